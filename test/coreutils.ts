@@ -33,7 +33,7 @@ async function ensureRustCoreutils(): Promise<string> {
 }
 
 /** Runs the selected tests, or mocha with the given arguments, with Rust coreutils first in the PATH. */
-async function main(words: readonly string[]): Promise<number> {
+async function main(args: readonly string[]): Promise<number> {
     process.env["PATH"] = `${await ensureRustCoreutils()}:${process.env["PATH"] ?? ""}`;
     console.log(await run("timeout", ["--version"]));
     const snapshots = ["snapshot", "restoreSnapshot"].map((name) => `test/integration/${name}.test.ts`);
@@ -44,7 +44,7 @@ async function main(words: readonly string[]): Promise<number> {
         ...testFiles("test/unit/steps").filter((file) => SELECTED.test(file)),
         ...snapshots,
     ];
-    return conclude([await mocha("Rust coreutils", words.length > 0 ? words : selected)]);
+    return conclude([await mocha("Rust coreutils", args.length > 0 ? args : selected)]);
 }
 
 handleInterrupts();

@@ -63,19 +63,19 @@ async function runTests(names: readonly string[], run: Step["run"]): Promise<Cou
     return [...prepared, ...(await performAll(names.map((title) => ({ title, missing: missingForLab, run }))))];
 }
 
-const rotating = (): string[] => available().filter((name) => !RELEASE_GATE.includes(name));
+const rotatingTests = (): string[] => available().filter((name) => !RELEASE_GATE.includes(name));
 const stillToPass = (names: readonly string[]): string[] => pending(names, readResults(), currentRevision().digestOf);
 
 /** @returns the exit status: 0 if the required tests have passed on this code */
 function printTables(required: readonly string[]): number {
     const [results, { digestOf }] = [readResults(), currentRevision()];
     const table = (names: readonly string[]): string => resultTable(names, results, digestOf, Date.now());
-    console.log(`Rotation:\n\n${table(rotating())}\n\nRelease gate:\n\n${table(RELEASE_GATE)}`);
+    console.log(`Rotation:\n\n${table(rotatingTests())}\n\nRelease gate:\n\n${table(RELEASE_GATE)}`);
     return pending(required, results, digestOf).length === 0 ? 0 : 1;
 }
 
 /** Runs those of the tests that have not passed on this code. @returns the exit status */
-async function complete(required: readonly string[]): Promise<number> {
+async function runPending(required: readonly string[]): Promise<number> {
     if (IS_PARTIAL) refuse("this runs whole tests on their own labs: unset QUORATE_TEST_LAB and QUORATE_PHASES");
     const names = stillToPass(required);
     if (names.length > 0) {
@@ -86,20 +86,20 @@ async function complete(required: readonly string[]): Promise<number> {
     return printTables(required);
 }
 
-async function main(words: string[]): Promise<number> {
-    if (words.join() === "--table") return printTables(RELEASE_GATE);
-    if (words.join() === "--gate") return complete(RELEASE_GATE);
-    if (words.join() === "--all") return complete(available());
-    if (words[0] === "--rotate") {
-        if (!/^[1-9]\d*$/.test(words.slice(1).join())) refuse("--rotate needs the number of tests to run");
-        return complete(stillToPass(rotating()).slice(0, Number(words[1])));
+async function main(args: string[]): Promise<number> {
+    if (args.join() === "--table") return printTables(RELEASE_GATE);
+    if (args.join() === "--gate") return runPending(RELEASE_GATE);
+    if (args.join() === "--all") return runPending(available());
+    if (args[0] === "--rotate") {
+        if (!/^[1-9]\d*$/.test(args.slice(1).join())) refuse("--rotate needs the number of tests to run");
+        return runPending(stillToPass(rotatingTests()).slice(0, Number(args[1])));
     }
-    const grep = words.slice(0, -1).includes("--grep") ? words.splice(words.indexOf("--grep"), 2) : [];
-    const unknown = words.filter((name) => !available().includes(name));
-    if (words.length === 0) refuse("no test is named");
+    const grep = args.slice(0, -1).includes("--grep") ? args.splice(args.indexOf("--grep"), 2) : [];
+    const unknown = args.filter((name) => !available().includes(name));
+    if (args.length === 0) refuse("no test is named");
     if (unknown.length > 0) refuse(`no long test is named ${unknown.join(" or ")}`);
     return conclude(
-        await runTests(words, grep.length > 0 || IS_PARTIAL ? (name) => longTest(name, grep) : recordedTest),
+        await runTests(args, grep.length > 0 || IS_PARTIAL ? (name) => longTest(name, grep) : recordedTest),
     );
 }
 

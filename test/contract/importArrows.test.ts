@@ -11,7 +11,7 @@ const eslint = new ESLint({
     ruleFilter: ({ ruleId }) => ARROWS.includes(ruleId),
 });
 
-async function reported(file: string, imported: string): Promise<readonly string[]> {
+async function lintMessages(file: string, imported: string): Promise<readonly string[]> {
     const results = await eslint.lintText(`import * as it from "${imported}";\nexport const all = it;\n`, {
         filePath: file,
     });
@@ -37,7 +37,8 @@ describe("an import", () => {
         ["lab/main.ts", "../steps/artifacts/catalogue"],
         ["test/unit/lab/wait.test.ts", "../../../lab/wait"],
     ] as const) {
-        it(`of ${imported} is allowed in ${file}`, async () => assert.deepEqual(await reported(file, imported), []));
+        it(`of ${imported} is allowed in ${file}`, async () =>
+            assert.deepEqual(await lintMessages(file, imported), []));
     }
 
     for (const [file, imported, message] of [
@@ -80,7 +81,7 @@ describe("an import", () => {
         ["lab/main.ts", "../maintenance/cli/main", /lab may import itself, model, steps\./],
     ] as const) {
         it(`of ${imported} is refused in ${file}`, async () => {
-            const [first, ...others] = await reported(file, imported);
+            const [first, ...others] = await lintMessages(file, imported);
             assert.match(first ?? "nothing was reported", message);
             assert.deepEqual(others, []);
         });

@@ -11,7 +11,7 @@ function json(file: string): Record<string, Record<string, unknown>> {
 
 const SDK = "@pulumi/pulumi";
 
-const declared = () => {
+const declaredVersions = () => {
     const { dependencies, devDependencies } = json("package.json");
     // The lock file pins the SDK to the lowest version of its range.
     return Object.entries({ ...dependencies, ...devDependencies, [SDK]: String(dependencies[SDK]).replace("^", "") });
@@ -19,11 +19,12 @@ const declared = () => {
 
 describe("npm packages", () => {
     it("are declared by exact version", () => {
-        assert.ok(declared().length > 0);
-        for (const [name, version] of declared()) assert.match(String(version), /^\d+\.\d+\.\d+(-[\w.]+)?$/, name);
+        assert.ok(declaredVersions().length > 0);
+        for (const [name, version] of declaredVersions())
+            assert.match(String(version), /^\d+\.\d+\.\d+(-[\w.]+)?$/, name);
     });
 
-    for (const [name, version] of declared()) {
+    for (const [name, version] of declaredVersions()) {
         it(`have ${name} installed and locked as declared`, () => {
             // @pulumi/policy writes a v in front of its own version.
             assert.equal(String(json(`node_modules/${name}/package.json`)["version"]).replace(/^v/, ""), version);

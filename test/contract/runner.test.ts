@@ -37,8 +37,8 @@ describe("the runner behind npm test", function () {
         return start(["test/run.ts"], { ...environment, QUORATE_TEST: selection });
     }
 
-    function start(words: readonly string[], environment: NodeJS.ProcessEnv = {}) {
-        const { status, stdout, stderr } = spawnSync(process.execPath, [...TYPESCRIPT, ...words], {
+    function start(args: readonly string[], environment: NodeJS.ProcessEnv = {}) {
+        const { status, stdout, stderr } = spawnSync(process.execPath, [...TYPESCRIPT, ...args], {
             cwd: directory,
             encoding: "utf8",
             env: { ...process.env, QUORATE_FORBID_SKIPS: "", ...environment },
@@ -199,8 +199,8 @@ describe("the runner behind npm test", function () {
         const tests = `it("quick\\nindeed", () => {}); it("one @slow", () => {});
             describe("two @slow", () => { it("a", () => {}); it("b\\n@simulation", () => {}); });
             describe("three @simulation", () => { it("a", () => {}); it("b", () => {}); });`;
-        const passed = (selection) => parseInt(run(tests, selection).lines.at(-1)!);
-        assert.deepEqual(["unit", "slow", "simulation", "slow,simulation"].map(passed), [1, 2, 3, 5]);
+        const passedCount = (selection) => parseInt(run(tests, selection).lines.at(-1)!);
+        assert.deepEqual(["unit", "slow", "simulation", "slow,simulation"].map(passedCount), [1, 2, 3, 5]);
     });
 
     it("refuses an unknown selection", () => {
@@ -227,8 +227,8 @@ describe("the runner behind npm test", function () {
             execFileSync("sh", ["-ec", script], { cwd: directory });
         };
         /** With its own temporary directory, so that it sees no lab of this machine. */
-        const long = (...words: readonly string[]) =>
-            start(["test/long.ts", ...words], { TMPDIR: path.join(directory, "tmp") });
+        const long = (...args: readonly string[]) =>
+            start(["test/long.ts", ...args], { TMPDIR: path.join(directory, "tmp") });
         const row = (name: string) => long("--table").lines.find((line) => line.startsWith(`| ${name} `)) ?? "";
 
         beforeEach(() => {
@@ -246,8 +246,8 @@ describe("the runner behind npm test", function () {
         });
 
         it("lists them and exits with 2 if none is named, or an unknown one", () => {
-            for (const words of [[], ["first", "third"]]) {
-                const { status, stderr } = long(...words);
+            for (const args of [[], ["first", "third"]]) {
+                const { status, stderr } = long(...args);
                 assert.equal(status, 2);
                 assert.match(stderr, /no (test|long test) is named.*runs one or more of: first, second$/m);
             }

@@ -8,7 +8,7 @@ const eslint = new ESLint({
     ruleFilter: ({ ruleId }) => ruleId === "quorate/seams",
 });
 
-async function reported(filePath: string, code: string): Promise<string> {
+async function lintMessages(filePath: string, code: string): Promise<string> {
     const [{ messages }] = await eslint.lintText(code, { filePath });
     return messages.map(({ message }) => message).join("\n");
 }
@@ -31,8 +31,8 @@ describe("the lint rule that confines distribution and endpoint specifics to the
     ]) {
         it(`allows only in a distribution: ${code}`, async () => {
             for (const file of [CHECK, ENDPOINT, "steps/host/hostUnits.ts"])
-                assert.match(await reported(file, code), /who installed/);
-            assert.equal(await reported(DISTRIBUTION, code), "");
+                assert.match(await lintMessages(file, code), /who installed/);
+            assert.equal(await lintMessages(DISTRIBUTION, code), "");
         });
     }
 
@@ -45,13 +45,13 @@ describe("the lint rule that confines distribution and endpoint specifics to the
         'switch (each.kind) { case "kube-vip": }',
     ]) {
         it(`allows only in an endpoint: ${code}`, async () => {
-            for (const file of [CHECK, DISTRIBUTION]) assert.match(await reported(file, code), /kind of endpoint/);
-            assert.equal(await reported(ENDPOINT, code), "");
+            for (const file of [CHECK, DISTRIBUTION]) assert.match(await lintMessages(file, code), /kind of endpoint/);
+            assert.equal(await lintMessages(ENDPOINT, code), "");
         });
     }
 
     it("allows other kinds, a layout's values, and writing a cluster file", async () => {
         const code = 'owner.kind === "DaemonSet"; host.layout?.etcdUnit === undefined; save({ installer: found })';
-        assert.equal(await reported(CHECK, code), "");
+        assert.equal(await lintMessages(CHECK, code), "");
     });
 });

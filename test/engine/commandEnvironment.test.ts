@@ -65,7 +65,7 @@ describe("command plugin: environment, logging and cancelling of remote commands
     });
 
     describe("logging", () => {
-        const logged = async (name: string, logging?: string) => {
+        const loggedLines = async (name: string, logging?: string) => {
             const urn = urnOf(type, name);
             const create = "echo out; sleep 0.1; echo err >&2";
             await suite.create(urn, { connection: suite.connection(host), create, ...(logging ? { logging } : {}) });
@@ -73,19 +73,19 @@ describe("command plugin: environment, logging and cancelling of remote commands
         };
 
         it("sends both streams by default", async () => {
-            assert.deepEqual(await logged("logDefault"), ["out", "err"]);
+            assert.deepEqual(await loggedLines("logDefault"), ["out", "err"]);
         });
         it("sends both streams", async () => {
-            assert.deepEqual(await logged("logBoth", "stdoutAndStderr"), ["out", "err"]);
+            assert.deepEqual(await loggedLines("logBoth", "stdoutAndStderr"), ["out", "err"]);
         });
         it("sends standard output only", async () => {
-            assert.deepEqual(await logged("logOut", "stdout"), ["out"]);
+            assert.deepEqual(await loggedLines("logOut", "stdout"), ["out"]);
         });
         it("sends standard error only", async () => {
-            assert.deepEqual(await logged("logErr", "stderr"), ["err"]);
+            assert.deepEqual(await loggedLines("logErr", "stderr"), ["err"]);
         });
         it("sends nothing", async () => {
-            assert.deepEqual(await logged("logNone", "none"), []);
+            assert.deepEqual(await loggedLines("logNone", "none"), []);
         });
 
         it("streams the lines while the command runs", async () => {

@@ -105,7 +105,7 @@ describe("quorate as a tool plugin of pulumi", function () {
                 const before = web.requests;
                 const child = start([...probe, "--max-stall", "1m"]);
                 await until({
-                    what: "quorate to be at work",
+                    what: "quorate to be running",
                     deadlineMs: 120_000,
                     observe: () => web.requests - before,
                     satisfied: (requests) => requests >= 40,

@@ -51,7 +51,7 @@ describe("command plugin: connections", () => {
             { name: "private key", host: () => ({ authorizedKey: suite.key.public }), connection: {} },
             { name: "password", host: () => ({ password: "p" }), connection: { password: "p", privateKey: null } },
             {
-                name: "password asked for as a dialogue",
+                name: "a keyboard-interactive password",
                 host: () => ({ password: "p", keyboardInteractive: true }),
                 connection: { password: "p", privateKey: null },
             },

@@ -7,34 +7,36 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
     const hostAt = (address: string) => inventory.hosts.find((host) => host.address === address)?.name ?? "";
     const hostOfServer = (server: string) => hostAt(new URL(server).hostname);
     const { endpoint } = inventory;
-    const byHost = (answers) => async (host: string) => given(answers[host]);
-    const kubernetes = (key: string) => async () => given(facts.kubernetes)[key];
+    const byHost = (results) => async (host: string) => valueOrThrow(results[host]);
+    const kubernetes = (key: string) => async () => valueOrThrow(facts.kubernetes)[key];
     const ports = {
         at(server: string) {
-            const version = async () => given(facts.apiServers.versions[hostOfServer(server)]);
+            const version = async () => valueOrThrow(facts.apiServers.versions[hostOfServer(server)]);
             return { ...ports, components: { ...ports.components, version } };
         },
-        drains: { read: async () => given(facts.drains) },
+        drains: { read: async () => valueOrThrow(facts.drains) },
         certificates: { onHost: byHost(facts.certificates) },
-        etcd: Object.fromEntries(Object.entries(facts.etcd).map(([query, answers]) => [query, byHost(answers)])),
+        etcd: Object.fromEntries(Object.entries(facts.etcd).map(([query, results]) => [query, byHost(results)])),
         components: {
             daemonSets: kubernetes("daemonSets"),
             deployments: kubernetes("deployments"),
             backupSchedules: kubernetes("backupSchedules"),
-            crashes: async () => given(facts.componentCrashes),
-            sandboxFailures: async () => given(facts.sandboxFailures),
+            crashes: async () => valueOrThrow(facts.componentCrashes),
+            sandboxFailures: async () => valueOrThrow(facts.sandboxFailures),
             async readiness({ address }) {
-                if (address === endpoint.address) return given(facts.apiServers.endpoint);
-                if (address === endpoint.name) return given(facts.apiServers.byName);
+                if (address === endpoint.address) return valueOrThrow(facts.apiServers.endpoint);
+                if (address === endpoint.name) return valueOrThrow(facts.apiServers.byName);
                 const host = hostAt(address);
-                return given(facts.apiServers.direct[host] ?? facts.apiServers.throughBalancer[host]);
+                return valueOrThrow(facts.apiServers.direct[host] ?? facts.apiServers.throughBalancer[host]);
             },
         },
-        balancers: { servers: async (name) => given(facts.balancers[name]) },
-        virtualAddress: { addresses: async (host) => given(facts.balancerAddresses[host]) },
+        balancers: { servers: async (name) => valueOrThrow(facts.balancers[name]) },
+        virtualAddress: { addresses: async (host) => valueOrThrow(facts.balancerAddresses[host]) },
         nodes: {
             async list() {
-                const { nodes, podCidrs, withoutFlannel, excluded, excludedFromRemediation } = given(facts.kubernetes);
+                const { nodes, podCidrs, withoutFlannel, excluded, excludedFromRemediation } = valueOrThrow(
+                    facts.kubernetes,
+                );
                 return nodes.map((node) => ({
                     ...node,
                     podCidr: podCidrs[node.name],
@@ -45,18 +47,18 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
             },
         },
         leaders: { leases: kubernetes("leases") },
-        health: { results: async () => given(facts.health) },
-        lease: { read: async () => given(facts.lease) },
-        unattended: { read: async () => given(facts.unattended) },
-        services: { movableIngress: async () => given(facts.movableIngress) },
+        health: { results: async () => valueOrThrow(facts.health) },
+        lease: { read: async () => valueOrThrow(facts.lease) },
+        unattended: { read: async () => valueOrThrow(facts.unattended) },
+        services: { movableIngress: async () => valueOrThrow(facts.movableIngress) },
         hosts: {
             services: async (host) => ({
-                units: given(facts.units[host]),
-                controlPlane: given(facts.controlPlaneServices[host]),
+                units: valueOrThrow(facts.units[host]),
+                controlPlane: valueOrThrow(facts.controlPlaneServices[host]),
             }),
             releaseState: async (host) => ({
-                active: given(facts.activeReleases[host]),
-                stagedKubeletFields: given(facts.stagedKubeletFields[host]),
+                active: valueOrThrow(facts.activeReleases[host]),
+                stagedKubeletFields: valueOrThrow(facts.stagedKubeletFields[host]),
             }),
             etcdDisk: byHost(facts.etcdDisks),
             hostLock: byHost(facts.hostLocks),
@@ -70,7 +72,7 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
     return ports;
 }
 
-function given<T>(answer: QueryResult<T> | undefined): T {
-    if (answer?.answered) return answer.value;
-    throw new Error(answer?.why ?? "not asked in this test");
+function valueOrThrow<T>(result: QueryResult<T> | undefined): T {
+    if (result?.answered) return result.value;
+    throw new Error(result?.why ?? "not asked in this test");
 }

@@ -27,12 +27,12 @@ export function printedGaps(output: string): PrintedGap[] {
 }
 
 /** Applies the printed advice to a file's content, as an operator would. */
-export function edited(content: string, { under, remove, add }: GapEdit): string {
+export function applyEdit(content: string, { under, remove, add }: GapEdit): string {
     const lines = content.trimEnd().split("\n");
-    const plain = (line: string) => line.trim().replace(/\s+/g, " ");
-    const indexOf = (wanted: string, from: number) => {
-        const index = lines.findIndex((line, at) => at >= from && plain(line) === plain(wanted));
-        assert.notEqual(index, -1, `no line ${wanted} in\n${content}`);
+    const normalize = (line: string) => line.trim().replace(/\s+/g, " ");
+    const indexOf = (expected: string, from: number) => {
+        const index = lines.findIndex((line, at) => at >= from && normalize(line) === normalize(expected));
+        assert.notEqual(index, -1, `no line ${expected} in\n${content}`);
         return index;
     };
     const start = under === undefined ? 0 : indexOf(under, 0) + 1;

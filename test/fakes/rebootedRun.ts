@@ -59,8 +59,8 @@ function turns(): Span[] {
 
 /** Whether a time is between the start of one phase of a host and the end of another. */
 function between(time: number, host: string, from: string, to: string): boolean {
-    const of = (phase: string) => spans.find((span) => span.host === host && span.phase === phase);
-    return time >= (of(from)?.start ?? Infinity) && time < (of(to)?.end ?? -Infinity);
+    const spanOf = (phase: string) => spans.find((span) => span.host === host && span.phase === phase);
+    return time >= (spanOf(from)?.start ?? Infinity) && time < (spanOf(to)?.end ?? -Infinity);
 }
 
 /** The cluster's observable state at a time. */

@@ -46,9 +46,9 @@ describe("a real API server, with the flags that kubeadm renders from quorate's 
         return [...command, ...args].filter((flag) => FLAGS.test(flag));
     }
 
-    async function kubectl(...words): Promise<string> {
+    async function kubectl(...args): Promise<string> {
         const options = ["--kubeconfig", server.kubeconfig, "--cache-dir", `${directory}/cache`];
-        return (await promisify(execFile)(path.join(programs, "kubectl"), [...options, ...words])).stdout.trim();
+        return (await promisify(execFile)(path.join(programs, "kubectl"), [...options, ...args])).stdout.trim();
     }
 
     /** The token's user; undefined if the token is rejected. */
@@ -121,7 +121,7 @@ describe("a real API server, with the flags that kubeadm renders from quorate's 
 
     it("accepts the tokens of the previous and the next step of an issuer change, but not of the step after", async () => {
         const runWith = (apiServer) => server.restart(flagsOf({ apiServer }));
-        const mint = (...words) => kubectl("create", "token", "robot", ...words);
+        const mint = (...args) => kubectl("create", "token", "robot", ...args);
         const accepts = async (token) => (await userOf(token)) !== undefined;
         await kubectl("create", "serviceaccount", "robot");
         const original = await mint();

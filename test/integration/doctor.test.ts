@@ -40,11 +40,11 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
     this.timeout(10 * 60_000);
     let server, directory, plant, cluster, token;
     const proxies = [];
-    const at = (name) => path.join(directory, name);
+    const pathOf = (name) => path.join(directory, name);
     const write = (name, content, mode = 0o600) => {
-        mkdirSync(path.dirname(at(name)), { recursive: true });
-        writeFileSync(at(name), typeof content === "string" ? content : JSON.stringify(content), { mode });
-        return at(name);
+        mkdirSync(path.dirname(pathOf(name)), { recursive: true });
+        writeFileSync(pathOf(name), typeof content === "string" ? content : JSON.stringify(content), { mode });
+        return pathOf(name);
     };
     const config = (user, context = {}, settings = cluster) => ({
         clusters: [{ name: "c", cluster: settings }],
@@ -92,7 +92,7 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
         server = await KubeApiServer.start({ etcd: (await etcdTools()).get("etcd"), apiServer }, [
             "--service-account-issuer=https://kubernetes.default.svc",
             `--audit-policy-file=${write("policy", { apiVersion: "audit.k8s.io/v1", kind: "Policy", rules })}`,
-            `--audit-log-path=${at("audit.log")}`,
+            `--audit-log-path=${pathOf("audit.log")}`,
         ]);
         cluster = JSON.parse(readFileSync(server.kubeconfig, "utf8")).clusters[0].cluster;
         plant = planter(server.api);
@@ -126,7 +126,12 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
         write("login/plugin", `#!/bin/sh\necho '${JSON.stringify({ status: { token } })}'\n`, 0o700);
         const { users, ...rest } = config({ exec: { command: "./plugin" } });
         const first = { contexts: [{ name: "other", context: { cluster: "none" } }], "current-context": "other" };
-        const files = [write("first", first), at("missing"), write("second", rest), write("login/users", { users })];
+        const files = [
+            write("first", first),
+            pathOf("missing"),
+            write("second", rest),
+            write("login/users", { users }),
+        ];
         assert.deepEqual(names(await report(["--context", "prod"], { KUBECONFIG: files.join(":") })), PLANTED);
     });
 
@@ -152,22 +157,25 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
         proxies.push(https.createServer(identity, forward), http.createServer(forward));
         await Promise.all(proxies.map((proxy) => once(proxy.listen(0, "127.0.0.1"), "listening")));
         const [secure, plain] = proxies.map((proxy) => `127.0.0.1:${proxy.address().port}${prefix}`);
-        const through = (settings) => ["--kubeconfig", write("proxied", config({ token: "proxy" }, {}, settings))];
+        const proxyOptions = (settings) => ["--kubeconfig", write("proxied", config({ token: "proxy" }, {}, settings))];
         const trusted = { SSL_CERT_FILE: write("system.pem", authority.pem) };
-        assert.deepEqual(names(await report(through({ server: `https://${secure}/` }), trusted)), PLANTED);
+        assert.deepEqual(names(await report(proxyOptions({ server: `https://${secure}/` }), trusted)), PLANTED);
         proxies[1].on("connect", (_, client) => {
             const target = connect(proxies[0].address().port, "127.0.0.1");
             client.write("HTTP/1.1 200 OK\r\n\r\n");
             pipeline(client, target, client, () => undefined);
         });
         const proxied = { ...trusted, HTTPS_PROXY: `127.0.0.1:${proxies[1].address().port}` };
-        assert.deepEqual(names(await report(through({ server: `https://api.invalid${prefix}` }), proxied)), PLANTED);
-        const untrusted = await doctor(through({ server: `https://${secure}` }));
+        assert.deepEqual(
+            names(await report(proxyOptions({ server: `https://api.invalid${prefix}` }), proxied)),
+            PLANTED,
+        );
+        const untrusted = await doctor(proxyOptions({ server: `https://${secure}` }));
         assert.deepEqual([untrusted.code, untrusted.out], [1, ""]);
         assert.match(untrusted.err, /certificate/);
         const insecure = { server: `https://${secure}`, "insecure-skip-tls-verify": true };
         for (const settings of [insecure, { server: `http://${plain}` }])
-            assert.deepEqual(names(await report(through(settings))), PLANTED);
+            assert.deepEqual(names(await report(proxyOptions(settings))), PLANTED);
     });
 
     it("fails for rejected credentials, and prints no report", async () => {
@@ -285,7 +293,7 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
     });
 
     it("has sent nothing but get and list, according to the audit log", () => {
-        const events = readFileSync(at("audit.log"), "utf8")
+        const events = readFileSync(pathOf("audit.log"), "utf8")
             .trim()
             .split("\n")
             .map((line) => JSON.parse(line));

@@ -17,7 +17,7 @@ describe("etcd member operations", function () {
     this.timeout(20 * 60_000);
     const cluster = etcdCluster();
 
-    async function listed() {
+    async function runList() {
         const { io, printed } = fakeIo();
         const code = await listMembers(cluster(), { timeout: Duration.seconds(60), json: false }, io);
         return { code, text: printed().out };
@@ -25,7 +25,7 @@ describe("etcd member operations", function () {
 
     it("move leadership to the named member, and remove a dead one on request", async () => {
         const { etcd, membership } = sshCluster(cluster().remote, cluster().inventory).recovery;
-        const allMembers = await listed();
+        const allMembers = await runList();
         assert.equal(allMembers.code, 0, allMembers.text);
         for (const host of ["cp1", "cp2"]) {
             await membership.moveLeaderTo(host);
@@ -80,7 +80,7 @@ describe("etcd member operations", function () {
 
     it("are listed without quorum, too", async () => {
         for (const name of ["cp2", "cp3"]) cluster().kill(name);
-        const { code, text } = await listed();
+        const { code, text } = await runList();
         assert.equal(code, 4);
         for (const name of ["cp1", "cp2", "cp3"]) assert.match(text, new RegExp(`NOT HEALTHY ${name}: `));
     });

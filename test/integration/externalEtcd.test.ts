@@ -14,16 +14,16 @@ describe("external etcd", function () {
         stop: (started) => started.remove(),
     });
     const three = withEtcdHosts(1, 2, 3);
-    const all = (finished: readonly { code: number | null; stderr: string }[]) => {
+    const assertAllSucceeded = (finished: readonly { code: number | null; stderr: string }[]) => {
         for (const { code, stderr } of finished) assert.equal(code, 0, stderr);
     };
-    const founded = () => {
-        all(members().found(three, FOUNDING));
-        all(members().turns(three));
+    const bootstrap = () => {
+        assertAllSucceeded(members().found(three, FOUNDING));
+        assertAllSucceeded(members().turns(three));
     };
 
     it("is bootstrapped by all members, which then drop the bootstrap settings", () => {
-        founded();
+        bootstrap();
         assert.equal(members().list("e2"), voters("e1", "e2", "e3"));
         for (const name of ["etcd-beginning", "etcd-token"]) {
             assert.equal(members().host("e1").exists(`/etc/kubernetes/quorate/${name}`), false, name);
@@ -37,7 +37,7 @@ describe("external etcd", function () {
     });
 
     it("does not bootstrap again on a host that has lost its data", async () => {
-        founded();
+        bootstrap();
         members().kill("e3");
         members().host("e3").run("rm -r /var/lib/etcd/member; systemctl start --no-block quorate-etcd");
         await until({
@@ -51,14 +51,14 @@ describe("external etcd", function () {
     });
 
     it("replaces a dead host that is no longer configured with a new one", () => {
-        founded();
+        bootstrap();
         members().kill("e3");
         const changed = withEtcdHosts(1, 2, 4);
-        all(members().found(changed, "none"));
+        assertAllSucceeded(members().found(changed, "none"));
         members().host("e4").write("/var/lib/quorate/release", "format=1\netcd=3.7.5\n");
         assert.match(members().turns(changed).at(-1)!.stderr, /the etcd members run 3\.6, not the declared 3\.7/);
         members().host("e4").write("/var/lib/quorate/release", "format=1\netcd=3.6.99\n");
-        all(members().turns(changed));
+        assertAllSucceeded(members().turns(changed));
         assert.equal(members().list("e4"), voters("e1", "e2", "e4"));
     });
 });

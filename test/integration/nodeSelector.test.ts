@@ -16,7 +16,7 @@ const LABELS = { w1: { [ZONE]: "a", disk: "ssd" }, w2: { [ZONE]: "b", cores: "64
 describe("node labels on a real API server", function () {
     this.timeout(10 * 60_000);
     let server, nodes;
-    const selected = async (selector) => {
+    const selectHosts = async (selector) => {
         const cluster = { inventory: sampleInventory(), ports: () => ({ nodes, drains: { read: async () => ({}) } }) };
         return (await resolveHosts({ host: [], selector }, cluster)).host.join();
     };
@@ -41,12 +41,12 @@ describe("node labels on a real API server", function () {
             [`${ZONE}=`, "w3"],
             ["cores>8", "w2"],
         ])
-            assert.equal(await selected(selector), hosts, selector);
+            assert.equal(await selectHosts(selector), hosts, selector);
     });
 
     it("select no host by an invalid selector", async () => {
         for (const selector of [",", "=", "disk=ssd,", "disk in (ssd", "a b", "disk=ssd&limit=1", "#", ";", "\u00a0"])
-            await assert.rejects(selected(selector), /is not a label selector/, selector);
+            await assert.rejects(selectHosts(selector), /is not a label selector/, selector);
     });
 
     it("name the zones", async () =>

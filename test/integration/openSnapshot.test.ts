@@ -18,7 +18,7 @@ const KILL_CALLER = `
 
 const TOPOLOGIES: Readonly<Record<string, (input: ClusterConfigInput) => void>> = {
     "with a member": () => undefined,
-    "beside members on hosts of their own": externalEtcd,
+    "with external etcd": externalEtcd,
 };
 
 for (const [where, topology] of Object.entries(TOPOLOGIES)) {

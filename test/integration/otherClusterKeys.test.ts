@@ -37,9 +37,9 @@ describe("Secrets that another cluster's API servers have written", function () 
     });
     afterEach(() => killAndWait(server));
 
-    const at = (name: string) => host().at(`${PKI}/${name}`);
-    const kubectl = (...words: readonly string[]) =>
-        execFileSync(host().at("/fakes/kubectl"), ["--kubeconfig", host().at("/etc/kubernetes/admin.conf"), ...words], {
+    const pathOf = (name: string) => host().at(`${PKI}/${name}`);
+    const kubectl = (...args: readonly string[]) =>
+        execFileSync(host().at("/fakes/kubectl"), ["--kubeconfig", host().at("/etc/kubernetes/admin.conf"), ...args], {
             encoding: "utf8",
             stdio: "pipe",
         });
@@ -70,24 +70,24 @@ describe("Secrets that another cluster's API servers have written", function () 
         host().write(KEYS, stringify(configuration));
         const flags = {
             "etcd-servers": member().url,
-            "etcd-cafile": at("etcd/ca.crt"),
-            "etcd-certfile": at("etcd/healthcheck-client.crt"),
-            "etcd-keyfile": at("etcd/healthcheck-client.key"),
+            "etcd-cafile": pathOf("etcd/ca.crt"),
+            "etcd-certfile": pathOf("etcd/healthcheck-client.crt"),
+            "etcd-keyfile": pathOf("etcd/healthcheck-client.key"),
             "bind-address": "127.0.0.1",
             "secure-port": port,
             "advertise-address": "192.0.2.1",
-            "tls-cert-file": at("etcd/healthcheck-client.crt"),
-            "tls-private-key-file": at("etcd/healthcheck-client.key"),
-            "client-ca-file": at("etcd/ca.crt"),
+            "tls-cert-file": pathOf("etcd/healthcheck-client.crt"),
+            "tls-private-key-file": pathOf("etcd/healthcheck-client.key"),
+            "client-ca-file": pathOf("etcd/ca.crt"),
             "authorization-mode": "AlwaysAllow",
             "service-cluster-ip-range": "10.96.0.0/16",
             "service-account-issuer": "https://test",
-            "service-account-key-file": at("ca.key"),
-            "service-account-signing-key-file": at("ca.key"),
+            "service-account-key-file": pathOf("ca.key"),
+            "service-account-signing-key-file": pathOf("ca.key"),
             "encryption-provider-config": host().at(KEYS),
         };
-        const words = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-        server = spawn(path.join(programs, "kube-apiserver"), words, { stdio: "ignore" });
+        const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+        server = spawn(path.join(programs, "kube-apiserver"), args, { stdio: "ignore" });
         await until({
             what: "the API server to serve",
             deadlineMs: 5 * 60_000,

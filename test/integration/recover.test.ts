@@ -22,7 +22,7 @@ describe("a cluster that has permanently lost most of its members", function () 
         host.fake("ip");
     });
 
-    function recovering(): SshCluster {
+    function recoveryCluster(): SshCluster {
         const { inventory, remote } = cluster();
         return sshCluster(new DetachedHost(remote), inventory, {
             stop: (host) => Promise.resolve(cluster().kill(host)),
@@ -32,7 +32,7 @@ describe("a cluster that has permanently lost most of its members", function () 
             },
         });
     }
-    const recover = (dryRun = false, ports = recovering()) =>
+    const recover = (dryRun = false, ports = recoveryCluster()) =>
         runJob(recoverJob(ports, { gone: [] }), { dryRun, takeOver: true });
 
     const get = (key: string, host = "cp1") => cluster().etcdctl(host, "get", key, "--print-value-only").trim();
@@ -46,9 +46,9 @@ describe("a cluster that has permanently lost most of its members", function () 
         rmSync(cluster().host("cp3").at("/var/lib/etcd/member"), { recursive: true });
         assert.throws(() => cluster().etcdctl("cp1", "--command-timeout=4s", "put", "last", "accepted"));
         cluster().host("cp1").write("/var/lib/etcd/before-09/snap/db", "of a restore");
-        const last = await recovering().recovery.recovery.lastEntry("cp1");
+        const last = await recoveryCluster().recovery.recovery.lastEntry("cp1");
         assert.ok((last?.index ?? 0) > 3, `the last entry is ${JSON.stringify(last)}`);
-        const dying = recovering();
+        const dying = recoveryCluster();
         const swapOnly = { ...dying.recovery.restore, startEtcd: () => Promise.reject(new Error("killed")) };
         await assert.rejects(
             recover(false, { ...dying, recovery: { ...dying.recovery, restore: swapOnly } }),
@@ -59,7 +59,7 @@ describe("a cluster that has permanently lost most of its members", function () 
 
         for (const host of ["cp1", "cp3"])
             assert.deepEqual([get("old", host), get("last", host)], ["kept", "accepted"]);
-        const members = (await recovering().recovery.etcd.view()).members;
+        const members = (await recoveryCluster().recovery.etcd.view()).members;
         assert.deepEqual(members.map(({ host, learner }) => [host, learner]).sort(), [
             ["cp1", false],
             ["cp3", false],
@@ -76,7 +76,7 @@ describe("a cluster that has permanently lost most of its members", function () 
     it("continues unchanged if the lost members return first", async () => {
         cluster().etcdctl("cp1", "put", "old", "kept");
         const claim = { id: "0a", snapshot: "quorate recover", holder: "", since: "2026-01-01T00:00:00.000Z" };
-        const { restore: control, recovery } = recovering().recovery;
+        const { restore: control, recovery } = recoveryCluster().recovery;
         await control.claim("cp1", claim);
         await recovery.saveBinary("cp1", claim.id);
         // An election may take these members longer than the recovery waits for a quorum.

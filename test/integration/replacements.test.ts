@@ -64,7 +64,7 @@ describe("a plan's server-side dry runs, on a real API server", function () {
         );
     }
 
-    async function tried(name) {
+    async function dryRunReplacements(name) {
         const pods = openPodControl(server.api);
         return pods.tryReplacements(await pods.evictable([name]));
     }
@@ -81,13 +81,13 @@ describe("a plan's server-side dry runs, on a real API server", function () {
         });
     const allRejected = (name, pattern) =>
         eventually(
-            () => tried(name),
+            () => dryRunReplacements(name),
             (results) => results.filter(({ kind, reason }) => kind === "rejected" && pattern.test(reason)).length === 3,
         );
 
     it("admits replacements and creates nothing, also at a quota's limit", async () => {
         await workloads("plain");
-        assert.deepEqual(await tried("plain"), []);
+        assert.deepEqual(await dryRunReplacements("plain"), []);
         const [within, hard] = ["/api/v1/namespaces/plain", { pods: "3" }];
         assert.equal((await readJson(server.api, `${within}/pods`)).items.length, 3);
         await create(`${within}/resourcequotas`, { metadata: { name: "full" }, spec: { hard } });
@@ -97,7 +97,7 @@ describe("a plan's server-side dry runs, on a real API server", function () {
             () => create(`${within}/pods`, another).then(String, String),
             (text) => text.includes("exceeded quota"),
         );
-        assert.deepEqual(await tried("plain"), []);
+        assert.deepEqual(await dryRunReplacements("plain"), []);
     });
 
     it("names Pod Security that was tightened after the pods had started", async () => {

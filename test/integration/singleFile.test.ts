@@ -37,21 +37,21 @@ describe("the CLI as one file", function () {
     let directory, cluster, ssh, api;
     const clientKey = testKey();
     const commands: string[] = [];
-    const at = (name) => join(directory, name);
+    const pathOf = (name) => join(directory, name);
 
     /** Outside the checkout, with nothing on the PATH but Node.js for a script. */
     function quorate(file, ...args) {
-        const env = { HOME: directory, PATH: at(file === "executable" ? "nothing" : "node") };
-        return execute(at(file), args, { cwd: directory, env });
+        const env = { HOME: directory, PATH: pathOf(file === "executable" ? "nothing" : "node") };
+        return execute(pathOf(file), args, { cwd: directory, env });
     }
 
     before(async () => {
         directory = mkdtempSync(join(tmpdir(), "quorate-single-"));
-        mkdirSync(at("node"));
-        symlinkSync(process.execPath, at("node/node"));
+        mkdirSync(pathOf("node"));
+        symlinkSync(process.execPath, pathOf("node/node"));
         const script = await buildScript(WITH_TEST_COMMANDS);
-        writeFileSync(at("script"), script, { mode: 0o755 });
-        writeFileSync(at("executable"), buildExecutable(script), { mode: 0o755 });
+        writeFileSync(pathOf("script"), script, { mode: 0o755 });
+        writeFileSync(pathOf("executable"), buildExecutable(script), { mode: 0o755 });
         const ca = testCa();
         cluster = await ProbedCluster.start(ca);
         api = createServer(ca.issue("127.0.0.1", new Date(Date.now() + 3_600_000)), (_, response) =>
@@ -70,8 +70,8 @@ describe("the CLI as one file", function () {
             ({ address: "127.0.0.1", port, ssh: ssh.asHost("").ssh, caHash: "" })[key] ?? value;
         const inventory = JSON.parse(JSON.stringify(sampleInventory({ isAlone: true })), onLoopback);
         const kubeconfig = loopbackKubeconfig(`https://127.0.0.1:${port}`, ca);
-        writeFileSync(at("outputs.json"), JSON.stringify({ inventory, kubeconfig }));
-        writeFileSync(at("key"), clientKey.privateKey, { mode: 0o600 });
+        writeFileSync(pathOf("outputs.json"), JSON.stringify({ inventory, kubeconfig }));
+        writeFileSync(pathOf("key"), clientKey.privateKey, { mode: 0o600 });
     });
     after(async () => {
         rmSync(directory, { recursive: true });
@@ -80,15 +80,15 @@ describe("the CLI as one file", function () {
     });
 
     it("is installed by one command, with its libraries' licenses, in place of a link", async () => {
-        mkdirSync(at("bin"));
-        writeFileSync(at("linked"), "kept");
-        symlinkSync(at("linked"), at("bin/quorate"));
-        const install = ["run", "--ignore-scripts", "install:cli", "--", at("bin")];
+        mkdirSync(pathOf("bin"));
+        writeFileSync(pathOf("linked"), "kept");
+        symlinkSync(pathOf("linked"), pathOf("bin/quorate"));
+        const install = ["run", "--ignore-scripts", "install:cli", "--", pathOf("bin")];
         assert.match((await execute("npm", install, { cwd: ROOT })).stdout, /is not on the PATH/);
         assert.deepEqual(await quorate("bin/quorate", "version"), { stdout: `${QUORATE_VERSION}\n`, stderr: "" });
-        assert.equal(readFileSync(at("linked"), "utf8"), "kept");
-        assert.ok(/^\/\/ ssh2 .*\n\/\/ \n\/\/ Copyright/m.test(readFileSync(at("bin/quorate"), "utf8")));
-        assert.ok(statSync(at("bin/quorate")).size < 12e6);
+        assert.equal(readFileSync(pathOf("linked"), "utf8"), "kept");
+        assert.ok(/^\/\/ ssh2 .*\n\/\/ \n\/\/ Copyright/m.test(readFileSync(pathOf("bin/quorate"), "utf8")));
+        assert.ok(statSync(pathOf("bin/quorate")).size < 12e6);
     });
 
     for (const file of ["script", "executable"]) {
@@ -113,7 +113,7 @@ describe("the CLI as one file", function () {
         });
 
         it(`creates a project from the package that is installed there: ${file}`, async () => {
-            const project = at(`${file}-project`);
+            const project = pathOf(`${file}-project`);
             cpSync(join(ROOT, "Pulumi.yaml"), join(project, "node_modules/quorate/Pulumi.yaml"));
             const hosts = `--control-planes 192.0.2.21@127.0.0.1 --ssh-port ${ssh.port} --endpoint 192.0.2.20`;
             await quorate(file, "init", "--yes", "--cwd", project, ...hosts.split(" "));
@@ -121,7 +121,7 @@ describe("the CLI as one file", function () {
         });
 
         it(`names the schema of a checkout, which has no installed package: ${file}`, async () => {
-            const checkout = at(`${file}-checkout`);
+            const checkout = pathOf(`${file}-checkout`);
             for (const name of ["Pulumi.yaml", "docs/reference/stack.schema.json"])
                 cpSync(join(ROOT, name), join(checkout, name));
             const hosts = `--control-planes 192.0.2.21@127.0.0.1 --ssh-port ${ssh.port} --endpoint 192.0.2.20`;

@@ -32,46 +32,46 @@ describe("an SFTP store on stock OpenSSH", function () {
     });
     beforeEach(() => (directory = sshd.directory(`test${count++}`)));
 
-    function pinned(hostKey = sshd.hostKey("ed25519")): StoreHost {
+    function storeHostPinning(hostKey = sshd.hostKey("ed25519")): StoreHost {
         const store = { kind: "sftp", name: "backup1", host: "127.0.0.1", port: proxy.port, user: sshd.user } as const;
         return new StoreHost(host(), { ...store, hostKey, directory }, sshd.clientKey);
     }
-    const stored = () => (existsSync(directory) ? readdirSync(directory).sort() : []);
+    const storedFiles = () => (existsSync(directory) ? readdirSync(directory).sort() : []);
     const rclone = () => execFileSync("bash", ["-c", "type -P rclone"], { encoding: "utf8" }).trim();
 
     for (const type of HOST_KEY_TYPES)
         it(`receives a snapshot when its ${type} host key is pinned`, async () => {
-            assert.deepEqual(await pinned(sshd.hostKey(type)).deliver(), OK);
-            assert.deepEqual(stored(), FILES);
+            assert.deepEqual(await storeHostPinning(sshd.hostKey(type)).deliver(), OK);
+            assert.deepEqual(storedFiles(), FILES);
         });
 
     it("is not logged in to once another key is pinned, whatever was learned from it before", async () => {
-        assert.equal((await pinned().run("list")).code, 0);
+        assert.equal((await storeHostPinning().run("list")).code, 0);
         host().fake("sleep");
         const logins = () => sshd.log().match(/Accepted publickey/g)?.length;
         const before = logins();
-        const { code, stderr } = await pinned(sshd.hostKey("stranger")).deliver();
+        const { code, stderr } = await storeHostPinning(sshd.hostKey("stranger")).deliver();
         assert.equal(code, 1);
         assert.match(stderr, /^backup1 did not accept the snapshot: .*does not have the pinned hostKey/);
-        assert.deepEqual([stored(), logins()], [[], before]);
+        assert.deepEqual([storedFiles(), logins()], [[], before]);
     });
 
     it("receives the snapshots of two clusters whose hosts have the same name, at the same time", async () => {
         const upload = (series: string) =>
             `echo ${series} >"$aside/${series}"; series=${series} bring backup1 "$aside/${series}"`;
-        const store = pinned();
+        const store = storeHostPinning();
         host().write("/other", `source <(sed '$d' ${host().at("/usr/local/lib/quorate/snapshot")}); ${upload("two")}`);
         // The second cluster uploads between the first one's upload and its rename.
         host().fake("rclone", `[[ $* != *moveto*/one ]] || bash ${host().at("/other")}; exec ${rclone()} "$@"`);
         assert.deepEqual(await store.run(upload("one")), OK);
         assert.deepEqual(
-            stored().map((name) => readFileSync(`${directory}/${name}`, "utf8")),
+            storedFiles().map((name) => readFileSync(`${directory}/${name}`, "utf8")),
             ["one\n", "two\n"],
         );
     });
 
     it("prunes a snapshot that another control plane has just pruned, and reports one that it cannot delete", async () => {
-        const store = pinned();
+        const store = storeHostPinning();
         assert.deepEqual(await store.deliver(), OK);
         assert.deepEqual(await store.run(`drop backup1 ${NAME}.json gone.json`), OK);
         execFileSync("chmod", ["a-w", directory]);
@@ -82,13 +82,13 @@ describe("an SFTP store on stock OpenSSH", function () {
     it("receives a snapshot when the connection drops once in each direction", async () => {
         host().fake("sleep");
         Object.assign(proxy, { drops: { up: 1, down: 1 }, afterBytes: MEBI });
-        assert.deepEqual(await pinned().deliver(3 * MEBI), OK);
-        assert.deepEqual([stored(), proxy.drops], [FILES, { up: 0, down: 0 }]);
+        assert.deepEqual(await storeHostPinning().deliver(3 * MEBI), OK);
+        assert.deepEqual([storedFiles(), proxy.drops], [FILES, { up: 0, down: 0 }]);
     });
 
     it("returns exactly the requested part of a file when the connection drops during the read", async () => {
         host().fake("sleep");
-        const store = pinned();
+        const store = storeHostPinning();
         assert.deepEqual(await store.deliver(3 * MEBI), OK);
         Object.assign(proxy, { drops: { up: 0, down: 1 }, afterBytes: MEBI });
         const { stdout } = await store.run(`slice backup1 ${NAME}.tar.zst.age 1000 ${2 * MEBI} | digest`);
@@ -102,15 +102,15 @@ describe("an SFTP store on stock OpenSSH", function () {
             "rclone",
             `[[ $* != *" cat "* ]] || { echo "connection lost" >&2; exit 1; }; exec ${rclone()} "$@"`,
         );
-        const { stderr } = await pinned().deliver();
+        const { stderr } = await storeHostPinning().deliver();
         assert.match(stderr, /^backup1 accepted the snapshot, but it could not be read back: connection lost\n$/);
-        assert.deepEqual(stored(), [`${NAME}.tar.zst.age`]);
+        assert.deepEqual(storedFiles(), [`${NAME}.tar.zst.age`]);
     });
 
     it("deletes an upload that differs after a complete read", async () => {
         const damage = `[[ $* != *" cat "* ]] || truncate -s 10 ${directory}/${NAME}.tar.zst.age`;
         host().fake("rclone", `${damage}; exec ${rclone()} "$@"`);
-        assert.match((await pinned().deliver()).stderr, /returned a file that differs from the upload/);
-        assert.deepEqual(stored(), []);
+        assert.match((await storeHostPinning().deliver()).stderr, /returned a file that differs from the upload/);
+        assert.deepEqual(storedFiles(), []);
     });
 });

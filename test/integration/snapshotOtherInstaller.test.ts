@@ -104,8 +104,8 @@ describe("a snapshot of another installer's cluster", function () {
         const cluster = open();
         const name = await cluster.snapshots.create("cp1", ignore);
         const older = name.replace(/-\d{8}T/, "-20240101T");
-        const at = (file: string) => host().at(`/var/backups/quorate/${file}`);
-        for (const ending of [".json", ".tar.zst.age"]) cpSync(at(name + ending), at(older + ending));
+        const pathOf = (file: string) => host().at(`/var/backups/quorate/${file}`);
+        for (const ending of [".json", ".tar.zst.age"]) cpSync(pathOf(name + ending), pathOf(older + ending));
         const { io, printed } = fakeIo();
         assert.equal(await pruneSnapshots(cluster, { dryRun: false } as never, io), 4);
         assert.equal(printed().out, `removed ${older} in cp1: outside the retention policy\n`);

@@ -20,9 +20,9 @@ const MEBI = 2 ** 20;
 async function withKmsEtags(port: number): Promise<Server> {
     const server = createServer((received, response) => {
         const { method, url: path, headers } = received;
-        const forwarded = request({ host: "127.0.0.1", port, method, path, headers }, (answer) => {
-            const etag = answer.headers.etag === undefined ? {} : { etag: `"${"0a".repeat(16)}"` };
-            answer.pipe(response.writeHead(answer.statusCode ?? 500, { ...answer.headers, ...etag }));
+        const forwarded = request({ host: "127.0.0.1", port, method, path, headers }, (upstream) => {
+            const etag = upstream.headers.etag === undefined ? {} : { etag: `"${"0a".repeat(16)}"` };
+            upstream.pipe(response.writeHead(upstream.statusCode ?? 500, { ...upstream.headers, ...etag }));
         });
         received.pipe(forwarded.on("error", () => response.destroy()));
     });
@@ -43,33 +43,33 @@ describe("an S3 store", function () {
     afterEach(() => execFileSync("find", [s3.bucket, "-type", "f", "-delete"]));
 
     const s3Port = () => Number(new URL(s3.endpoint).port);
-    const stored = () => readdirSync(s3.bucket).filter((name) => !name.startsWith("."));
-    function at(port: number, bucket = "snapshots"): StoreHost {
+    const storedFiles = () => readdirSync(s3.bucket).filter((name) => !name.startsWith("."));
+    function storeHostFor(port: number, bucket = "snapshots"): StoreHost {
         const store = { kind: "s3", name: "offsite", endpoint: `http://127.0.0.1:${port}`, bucket } as const;
         return new StoreHost(host(), { ...store, accessKeyId: s3.accessKeyId }, s3.secretAccessKey);
     }
 
     it("is listed as empty while its bucket is empty, and names a bucket that does not exist", async () => {
-        assert.deepEqual(await at(s3Port()).run("list"), { ...OK, stdout: "store offsite\n" });
-        const { code, stderr } = await at(s3Port(), "snapshost").run("list");
+        assert.deepEqual(await storeHostFor(s3Port()).run("list"), { ...OK, stdout: "store offsite\n" });
+        const { code, stderr } = await storeHostFor(s3Port(), "snapshost").run("list");
         assert.equal(code, 1);
         assert.match(stderr, /^offsite cannot be listed: the bucket snapshost does not exist/);
     });
 
     it("receives a snapshot when its ETags are not MD5 sums", async () => {
         const proxy = await withKmsEtags(s3Port());
-        const result = await at((proxy.address() as AddressInfo).port).deliver();
+        const result = await storeHostFor((proxy.address() as AddressInfo).port).deliver();
         proxy.close();
         assert.deepEqual(result, OK);
-        assert.deepEqual(stored().sort(), FILES);
+        assert.deepEqual(storedFiles().sort(), FILES);
     });
 
     it("receives a snapshot when the connection drops once in each direction", async () => {
         const proxy = Object.assign(await droppingProxy(s3Port()), { drops: { up: 1, down: 1 }, afterBytes: MEBI });
-        const result = await at(proxy.port).deliver(3 * MEBI);
+        const result = await storeHostFor(proxy.port).deliver(3 * MEBI);
         proxy.close();
         assert.deepEqual(result, OK);
-        assert.deepEqual([stored().sort(), proxy.drops], [FILES, { up: 0, down: 0 }]);
+        assert.deepEqual([storedFiles().sort(), proxy.drops], [FILES, { up: 0, down: 0 }]);
     });
 
     it("is reached through TLS with a private CA, and only with that CA", async () => {
@@ -88,10 +88,11 @@ describe("an S3 store", function () {
             bucket: "snapshots",
             accessKeyId: s3.accessKeyId,
         } as const;
-        const trusting = (ca?: string) => new StoreHost(host(), { ...store, ...(ca && { ca }) }, s3.secretAccessKey);
+        const storeHostTrusting = (ca?: string) =>
+            new StoreHost(host(), { ...store, ...(ca && { ca }) }, s3.secretAccessKey);
         try {
-            assert.deepEqual(await trusting(`# Root\n${ca.pem}`.replaceAll("\n", "\r\n")).deliver(), OK);
-            assert.match((await trusting().run("list")).stderr, /certificate signed by unknown authority/);
+            assert.deepEqual(await storeHostTrusting(`# Root\n${ca.pem}`.replaceAll("\n", "\r\n")).deliver(), OK);
+            assert.match((await storeHostTrusting().run("list")).stderr, /certificate signed by unknown authority/);
         } finally {
             front.close();
         }
@@ -100,10 +101,13 @@ describe("an S3 store", function () {
     it("names the permissions that a denied upload needs", async () => {
         host().fake("sleep");
         host().fake("rclone", 'echo "Failed to copyto: AccessDenied: Access Denied" >&2; exit 1');
-        assert.match((await at(s3Port()).deliver()).stderr, /with rclone before 1\.61 also s3:PutObjectAcl\n$/);
+        assert.match(
+            (await storeHostFor(s3Port()).deliver()).stderr,
+            /with rclone before 1\.61 also s3:PutObjectAcl\n$/,
+        );
     });
 
     it("prunes a file that is already gone", async () => {
-        assert.deepEqual(await at(s3Port()).run("drop offsite gone.json"), OK);
+        assert.deepEqual(await storeHostFor(s3Port()).run("drop offsite gone.json"), OK);
     });
 });

@@ -44,35 +44,35 @@ export class ClusterLab extends HostsLab {
     }
 
     /** Runs a local program, as in a shell after `eval "$(npm run lab -- env)"`. */
-    program(...words: readonly string[]): Promise<Finished> {
-        return this.inNamespace(["env", ...this.assignments(), ...words]);
+    program(...args: readonly string[]): Promise<Finished> {
+        return this.inNamespace(["env", ...this.assignments(), ...args]);
     }
 
-    pulumi(...words: readonly string[]): Promise<Finished> {
-        return this.program(...pulumiWords(this.stack, words));
+    pulumi(...args: readonly string[]): Promise<Finished> {
+        return this.program(...pulumiWords(this.stack, args));
     }
 
     /** Runs `pulumi` on the workloads stack. */
-    pulumiWorkloads(...words: readonly string[]): Promise<Finished> {
-        return this.program(...pulumiWords(workloadsStackName(this.state), words));
+    pulumiWorkloads(...args: readonly string[]): Promise<Finished> {
+        return this.program(...pulumiWords(workloadsStackName(this.state), args));
     }
 
-    kubectl(...words: readonly string[]): Promise<Finished> {
-        return this.program("kubectl", "--request-timeout=5s", ...words);
+    kubectl(...args: readonly string[]): Promise<Finished> {
+        return this.program("kubectl", "--request-timeout=5s", ...args);
     }
 
-    quorate(...words: readonly string[]): Promise<Finished> {
-        return this.program(...this.quorateArguments(words));
+    quorate(...args: readonly string[]): Promise<Finished> {
+        return this.program(...this.quorateArguments(args));
     }
 
     /** Starts `quorate` in the background. */
-    startQuorate(...words: readonly string[]): ChildProcess {
-        return this.startProgram(...this.quorateArguments(words));
+    startQuorate(...args: readonly string[]): ChildProcess {
+        return this.startProgram(...this.quorateArguments(args));
     }
 
     /** Like `program`, but in the background. */
-    startProgram(...words: readonly string[]): ChildProcess {
-        return this.startInNamespace(["env", ...this.assignments(), ...words]);
+    startProgram(...args: readonly string[]): ChildProcess {
+        return this.startInNamespace(["env", ...this.assignments(), ...args]);
     }
 
     /** Saves the stack outputs for `quorate`, and the kubeconfig for `kubectl`. */
@@ -127,9 +127,9 @@ export class ClusterLab extends HostsLab {
         return path.join(this.state, "outputs.json");
     }
 
-    protected quorateArguments(words: readonly string[]): string[] {
+    protected quorateArguments(args: readonly string[]): string[] {
         const outputs = ["--outputs", this.outputs, "--identity", path.join(this.state, "keys/id_ed25519")];
-        return ["node", "dist/maintenance/cli/main.js", ...words, ...outputs];
+        return ["node", "dist/maintenance/cli/main.js", ...args, ...outputs];
     }
 
     /** The arguments of `env` for {@link program}. */
@@ -145,8 +145,8 @@ function editStackFile<T>(file: string, key: string, edit: (value: T) => T): voi
     writeFileSync(file, stringify(content, { lineWidth: 0 }));
 }
 
-function pulumiWords(stack: string, words: readonly string[]): string[] {
-    return ["pulumi", ...words, "--stack", stack, "--non-interactive"];
+function pulumiWords(stack: string, args: readonly string[]): string[] {
+    return ["pulumi", ...args, "--stack", stack, "--non-interactive"];
 }
 
 /** The first use of a lab builds all binaries and images for its hosts. */

@@ -20,7 +20,7 @@ export interface Disturbance {
     readonly once: boolean;
     /** Whether a phase counts once for each role, or once by name. */
     readonly phaseKey: (role: string, phase: string) => string;
-    disturb(driver: BackgroundProcess): Promise<void>;
+    disturb(quorate: BackgroundProcess): Promise<void>;
 }
 
 /** How a quorate process exited. */
@@ -40,9 +40,9 @@ export async function disturbed(lab: ClusterLab, words: readonly string[], how: 
     const runsBefore = runs(lab).length;
     const entries = () => (isNew && runs(lab).length === runsBefore ? [] : journal(lab));
     let read = entries().length;
-    const driver = new BackgroundProcess(lab.startQuorate(...words, "--no-probe"));
+    const quorate = new BackgroundProcess(lab.startQuorate(...words, "--no-probe"));
     let hasEnded = false;
-    void driver.ended.then(() => (hasEnded = true));
+    void quorate.ended.then(() => (hasEnded = true));
     const met: string[] = [];
     while (!hasEnded) {
         await pause(LOOK_MS);
@@ -52,10 +52,10 @@ export async function disturbed(lab: ClusterLab, words: readonly string[], how: 
         if (how.once && met.length > 0) continue;
         // Concurrent phases are disturbed by the same fault.
         const now = started.filter((key) => how.pending.delete(key));
-        if (now.length > 0) await how.disturb(driver);
+        if (now.length > 0) await how.disturb(quorate);
         met.push(...now);
     }
-    return { code: await driver.ended, output: driver.output, met };
+    return { code: await quorate.ended, output: quorate.output, met };
 }
 
 /** The role of a lab host, by the prefix of its name. */

@@ -26,14 +26,14 @@ export async function driveStep(
     way: ConnectionOptions,
 ): Promise<StepOutcome> {
     const keys = path.join(lab.state, "keys");
-    const place = (host: string) => {
+    const sshSettingsOf = (host: string) => {
         const key = readFileSync(path.join(keys, `host_${host}.pub`), "utf8");
         return { user: way.user, port: 22, hostKey: key.split(" ").slice(0, 2).join(" ") };
     };
     const order: StepRequest = {
         keyFile: path.join(keys, "id_ed25519"),
-        host: { name, address: findHost(name).address, ssh: place(name) },
-        ...(way.bastion && { proxy: { host: findHost("bastion").address, ...place("bastion") } }),
+        host: { name, address: findHost(name).address, ssh: sshSettingsOf(name) },
+        ...(way.bastion && { proxy: { host: findHost("bastion").address, ...sshSettingsOf("bastion") } }),
         script,
         ...(way.attached && { attached: true }),
     };

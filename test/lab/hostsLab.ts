@@ -94,10 +94,10 @@ export class HostsLab {
 
     /** Runs a command over SSH as the given user, optionally through a jump host with the same user name. */
     login(user: string, host: string, command: string, through?: string): Promise<Finished> {
-        const place = (name: string) => `${user}@${sshAddress(findHost(name), this.state)}`;
+        const destinationOf = (name: string) => `${user}@${sshAddress(findHost(name), this.state)}`;
         const ssh = ["ssh", ...this.sshOptions()];
-        const hop = `ProxyCommand=${[...ssh, "-W", "%h:%p", place(through ?? host)].join(" ")}`;
-        return this.inNamespace([...ssh, ...(through === undefined ? [] : ["-o", hop]), place(host), command]);
+        const hop = `ProxyCommand=${[...ssh, "-W", "%h:%p", destinationOf(through ?? host)].join(" ")}`;
+        return this.inNamespace([...ssh, ...(through === undefined ? [] : ["-o", hop]), destinationOf(host), command]);
     }
 
     /** Copies a local file to a host. */
@@ -123,9 +123,9 @@ export class HostsLab {
     }
 
     /** Runs a local command in the lab's network. */
-    inNamespace(words: readonly string[], options: RunOptions = {}): Promise<Finished> {
+    inNamespace(args: readonly string[], options: RunOptions = {}): Promise<Finished> {
         const environment = { QUORATE_LAB_STATE: this.state };
-        return finish("nsenter", [this.network, ...words], {
+        return finish("nsenter", [this.network, ...args], {
             ...options,
             env: environment,
             cwd: this.checkout,
@@ -137,9 +137,9 @@ export class HostsLab {
         return new WatchedConnection(this.startInNamespace(["node", "-e", watcher(address)]));
     }
 
-    protected startInNamespace(words: readonly string[], environment: NodeJS.ProcessEnv = {}): ChildProcess {
+    protected startInNamespace(args: readonly string[], environment: NodeJS.ProcessEnv = {}): ChildProcess {
         const env = { ...process.env, QUORATE_LAB_STATE: this.state, ...environment };
-        return spawn("nsenter", [this.network, ...words], { env, cwd: this.checkout });
+        return spawn("nsenter", [this.network, ...args], { env, cwd: this.checkout });
     }
 }
 

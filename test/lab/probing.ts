@@ -48,7 +48,7 @@ export const API: readonly string[] = ["--api-rate", "20"];
 /** The request counts from the newest run's prober. */
 export function countedInRun(lab: Pick<ClusterLab, "runs">): Counted {
     const text = readFileSync(path.join(newestRun(lab), "availability/report.json"), "utf8");
-    return counted(probeReportSchema.parse(JSON.parse(text)));
+    return countRequests(probeReportSchema.parse(JSON.parse(text)));
 }
 
 /** The counts as text. */
@@ -66,7 +66,7 @@ export interface Counted {
     readonly stalled: number;
 }
 
-function counted({ targets, start, end, stalls }: ProbeReport): Counted {
+function countRequests({ targets, start, end, stalls }: ProbeReport): Counted {
     const ours = targets.filter((target) => target.counted);
     const sum = (key: "sent" | "failed") => ours.reduce((total, target) => total + target[key], 0);
     return {
@@ -123,7 +123,7 @@ export async function whileProbing(
     load = APPLICATION,
 ): Promise<ProbeReport> {
     const { report, output } = await probeDuring(lab, name, work, [...load, ...PATIENT]);
-    const { sent, failed, seconds } = counted(report);
+    const { sent, failed, seconds } = countRequests(report);
     const slowest = Math.max(...report.targets.filter((target) => target.counted).map(({ latency }) => latency.max));
     console.log(
         `      ${name}: ${failed} of ${sent} requests failed in ${seconds.toFixed(0)} s; the slowest took ${slowest.toFixed(0)} ms`,

@@ -24,8 +24,8 @@ export class SnapshotStore {
         const program = await ensureS3Server();
         mkdirSync(this.folder, { recursive: true });
         const access = ["--access", STORE.accessKeyId, "--secret", SECRET_KEY];
-        const words = ["--port", ADDRESS, ...access, "posix", path.dirname(this.folder)];
-        this.server = this.lab.startProgram(program, ...words);
+        const args = ["--port", ADDRESS, ...access, "posix", path.dirname(this.folder)];
+        this.server = this.lab.startProgram(program, ...args);
         this.server.stdout?.resume();
         this.server.stderr?.resume();
     }

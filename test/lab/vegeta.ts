@@ -52,12 +52,12 @@ export async function attack(
     program: string,
     { rate, connection, seconds }: Attack,
 ): Promise<VegetaResults> {
-    const words = [
+    const args = [
         ...["attack", `-rate=${rate}/s`, `-duration=${seconds}s`, "-timeout=5s", "-redirects=-1", "-max-body=0"],
         ...[`-keepalive=${connection === "reused"}`, "-http2=false", `-header="Host: ${applicationHost}"`],
     ].join(" ");
     const target = `GET http://${labNetwork.virtualAddress}/hostname`;
-    const script = `echo "${target}" | ${program} ${words} | ${program} encode --to json`;
+    const script = `echo "${target}" | ${program} ${args} | ${program} encode --to json`;
     const { status, stdout, stderr } = await lab.program("sh", "-c", script);
     assert.equal(status, 0, stderr);
     const results = parseLines(stdout);
@@ -82,7 +82,7 @@ export function startPosts(lab: ClusterLab, program: string, { url, rate, http2 
     const { hostname, port } = new URL(url);
     const route = `${hostname}:${port || 443}:${labNetwork.virtualAddress}:${port || 443}`;
     writeFileSync(`${file}.targets`, `POST ${url}\n`);
-    const words = [
+    const args = [
         ...[
             "attack",
             `-rate=${rate}/s`,
@@ -95,7 +95,7 @@ export function startPosts(lab: ClusterLab, program: string, { url, rate, http2 
         ...[`-targets=${file}.targets`, `-body=${PROBE_BODY_FILE}`, `-output=${file}`],
         ...[`-root-certs=${labCaPath()}`, `-connect-to=${route}`, "-dns-ttl=-1"],
     ];
-    const sender = new BackgroundProcess(lab.startProgram(program, ...words));
+    const sender = new BackgroundProcess(lab.startProgram(program, ...args));
     return async () => {
         sender.signal("SIGINT");
         assert.equal(await sender.ended, 0, sender.output);

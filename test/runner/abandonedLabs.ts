@@ -50,6 +50,6 @@ function removeNamespace(name: string): void {
 /** In an empty network namespace, because `down` deletes the bridge, which has the same name in the machine's own lab. */
 function down(state: string): boolean {
     const env = { ...process.env, QUORATE_LAB_STATE: state };
-    const words = ["--net", "npm", "run", "--silent", "lab", "--", "down"];
-    return spawnSync("unshare", words, { cwd: checkout, env, stdio: "inherit" }).status === 0;
+    const args = ["--net", "npm", "run", "--silent", "lab", "--", "down"];
+    return spawnSync("unshare", args, { cwd: checkout, env, stdio: "inherit" }).status === 0;
 }

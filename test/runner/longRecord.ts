@@ -10,7 +10,7 @@ const FILE = path.join(checkout, ".long-results.json");
 const WITHOUT_MARKDOWN = ["--", ".", ":!*.md"];
 
 const sha256 = (content: Buffer | string): string => createHash("sha256").update(content).digest("hex");
-const git = (...words: readonly string[]): string => execFileSync("git", words, { cwd: checkout, encoding: "utf8" });
+const git = (...args: readonly string[]): string => execFileSync("git", args, { cwd: checkout, encoding: "utf8" });
 
 /** The file of a long test. */
 export const longTestFile = (name: string): string => `test/lab/long/${name}.test.ts`;

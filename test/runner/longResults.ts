@@ -30,8 +30,10 @@ function verdict({ passed, failed, skipped }: Run): "passed" | "failed" | "skipp
  */
 export function pending(names: readonly string[], results: Results, digestOf: DigestOf): string[] {
     const isDone = (name: string, run?: Run): boolean => run?.digest === digestOf(name) && verdict(run) === "passed";
-    const finished = (name: string): number => results[name]?.finishedAt ?? 0;
-    return names.filter((name) => !isDone(name, results[name])).sort((one, other) => finished(one) - finished(other));
+    const finishTimeOf = (name: string): number => results[name]?.finishedAt ?? 0;
+    return names
+        .filter((name) => !isDone(name, results[name]))
+        .sort((one, other) => finishTimeOf(one) - finishTimeOf(other));
 }
 
 const minutes = (seconds: number): string => `${(seconds / 60).toFixed(1)} min`;

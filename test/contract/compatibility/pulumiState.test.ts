@@ -29,7 +29,7 @@ const isMerged = ({ type, urn, inputs }: StoredResource) =>
     (inputs?.delete === undefined &&
         /:remote:Command::.*-(accept|artifacts|kubelet|runtime|runtime-registries)$/.test(urn));
 const nameOf = (urn: string) => urn.split("::").at(-1);
-const revealed = (value: object) =>
+const unwrapSecrets = (value: object) =>
     JSON.parse(JSON.stringify(value, (_, inner) => (isSecret(inner) ? plain(inner) : inner)));
 
 /**
@@ -44,7 +44,7 @@ async function up({ config, resources }: Stack, cluster: Stack) {
             newResource: ({ type, name, inputs }) => {
                 if (type === "pulumi:pulumi:StackReference")
                     return { id: name, state: { name, outputs: cluster.outputs } };
-                inputsOf.set(`${type}::${name}`, revealed(inputs));
+                inputsOf.set(`${type}::${name}`, unwrapSecrets(inputs));
                 const stored = resources.find((other) => other.type === type && nameOf(other.urn) === name);
                 return { id: stored?.id, state: { ...stored?.outputs, ...inputs } };
             },

@@ -6,7 +6,7 @@ import { OTHER_HOST_KEY, configWith, hostInput } from "../../unit/model/sampleCo
 import { FOUNDING, REMOTE, record, defaultCluster } from "./support/recordedCluster";
 import { type Recorded, plain, settled } from "./support/recordedProgram";
 
-const recorded = (foundingId?: string) => clusterInventory(configWith(), "sha256:0a", foundingId);
+const storedInventory = (foundingId?: string) => clusterInventory(configWith(), "sha256:0a", foundingId);
 
 /** The script that a step sends to its host. */
 function script({ inputs }: Pick<Recorded, "inputs">): string {
@@ -29,23 +29,23 @@ describe("the preflight checks of hosts", () => {
 
     it("are not repeated on a recorded machine, whatever hosts are added or removed", async () => {
         const { program } = await record((input) => input.hosts.push(hostInput("worker", "w4", 34)), {
-            recorded: recorded(FOUNDING),
+            recorded: storedInventory(FOUNDING),
         });
-        const ignored = (name: string) => program.get(`${name}-accept`).options.ignoreChanges;
-        assert.deepEqual(ignored("w1"), ["environment"]);
-        assert.equal(ignored("w4"), undefined);
+        const ignoreChangesOf = (name: string) => program.get(`${name}-accept`).options.ignoreChanges;
+        assert.deepEqual(ignoreChangesOf("w1"), ["environment"]);
+        assert.equal(ignoreChangesOf("w4"), undefined);
     });
 
     it("are repeated on a machine with another host key under a recorded name", async () => {
         const { program } = await record((input) => (input.hosts[5]!.hostKey = OTHER_HOST_KEY), {
-            recorded: recorded(FOUNDING),
+            recorded: storedInventory(FOUNDING),
         });
         assert.equal(program.get("w1-accept").options.ignoreChanges, undefined);
         assert.deepEqual(program.get("w2-accept").options.ignoreChanges, ["environment"]);
     });
 
     it("let the hosts of a cluster from an earlier version verify that they belong to it", async () => {
-        const { program } = await record(undefined, { recorded: recorded() });
+        const { program } = await record(undefined, { recorded: storedInventory() });
         const text = (name: string) => preflight(program.get(`${name}-accept`));
         assert.match(text("w1"), /^known_ca=sha256:0a$/m);
         assert.match(text("lb1"), /^known_servers=\(10\.89\.0\.21:6443 10\.89\.0\.22:6443 10\.89\.0\.23:6443\)$/m);

@@ -20,9 +20,10 @@ describe("the version of quorate in a stack", () => {
 
     it("appears in no step, not even those that store the inventory, so a new version alone reruns no step", () => {
         const steps = commands(recorded.program).map(({ name, inputs }) => ({ name, text: JSON.stringify(inputs) }));
-        const containing = (word: string) => steps.filter(({ text }) => text.includes(word)).map(({ name }) => name);
-        assert.equal(containing("securityPreset").length, 4, "the ConfigMap, and each control plane's snapshots");
-        assert.deepEqual(containing("appliedBy"), []);
+        const stepsContaining = (word: string) =>
+            steps.filter(({ text }) => text.includes(word)).map(({ name }) => name);
+        assert.equal(stepsContaining("securityPreset").length, 4, "the ConfigMap, and each control plane's snapshots");
+        assert.deepEqual(stepsContaining("appliedBy"), []);
         const version = new RegExp(`(?<![\\d.])${QUORATE_VERSION.replaceAll(".", "\\.")}(?![.]?\\d)`);
         assert.deepEqual(
             steps.filter(({ text }) => version.test(text)).map(({ name }) => name),

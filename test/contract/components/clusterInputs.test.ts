@@ -92,12 +92,12 @@ describe("HaCluster with settings", function () {
     });
 
     it("changes only connections and requests when hosts get SSH addresses", async () => {
-        const moved = () => {
+        const withSshAddresses = () => {
             const hosts = sampleInput().hosts.map((host) => ({ ...host, sshAddress: `${host.name}.mgmt.example` }));
             return { ...plainSettings(), hosts };
         };
         const before = (await run(plainSettings, { recorded: RECORDED })).program;
-        const after = (await run(moved, { recorded: RECORDED })).program;
+        const after = (await run(withSshAddresses, { recorded: RECORDED })).program;
         assert.deepEqual(names(after), names(before));
         const stdin = (program, name) => plain(program.get(name).inputs["stdin"]);
         for (const { name, inputs } of commands(after).filter(({ type }) => type === REMOTE)) {
@@ -110,24 +110,24 @@ describe("HaCluster with settings", function () {
     });
 
     it("previews no replacement while a host's SSH address is unknown", async () => {
-        const moved = (vm) => {
+        const withSshAddresses = (vm) => {
             const hosts = sampleInput().hosts.map((host) =>
                 host.name === "w1" ? { ...host, sshAddress: vm("ip") } : host,
             );
             return { ...plainSettings(), hosts };
         };
-        const { program } = await run(moved, { preview: true, recorded: RECORDED });
+        const { program } = await run(withSshAddresses, { preview: true, recorded: RECORDED });
         assert.doesNotMatch(JSON.stringify(commands(program).map(({ inputs }) => inputs)), /QuorateUnknown/);
         // The step ignores its request only while no machine is replaced.
         assert.deepEqual(program.get("sample-replace").options.ignoreChanges, ["stdin"]);
     });
 
     it("keeps the steps of other hosts known when one new machine is unknown", async () => {
-        const added = (vm) => {
+        const withNewWorker = (vm) => {
             const w4 = { ...hostInput("worker", "w4", 34), address: vm("w4-vm"), hostKey: vm("w4-key") };
             return { ...plainSettings(), hosts: [...sampleInput().hosts, w4] };
         };
-        const { program } = await run(added, { preview: true, recorded: RECORDED });
+        const { program } = await run(withNewWorker, { preview: true, recorded: RECORDED });
         assert.ok(isUnknown(program, "w4-prepare"));
         for (const name of ["w1-prepare", "w1-runtime", "cp1-member", "lb1-load-balancer"])
             assert.ok(!isUnknown(program, name), name);
@@ -320,14 +320,14 @@ describe("HaCluster with settings", function () {
                   )
                 : []),
         ];
-        const replaced = (paths, value) => {
+        const withValueAt = (paths, value) => {
             const copy = structuredClone(rich());
             for (const keys of paths) keys.slice(0, -1).reduce((at, key) => at[key], copy)[keys.at(-1)] = value;
             return copy;
         };
         const mayBeOutputs = () =>
             below(rich()).filter((keys) => {
-                const inputs = findInputs(replaced([keys], pulumi.output("")));
+                const inputs = findInputs(withValueAt([keys], pulumi.output("")));
                 return plainValueProblems(inputs, PLAIN_SETTINGS).length === 0;
             });
         const isAbove = (one, other) => one !== other && isWithin(keyPath(other), keyPath(one));
@@ -338,7 +338,7 @@ describe("HaCluster with settings", function () {
             const inventory = recorded();
             assert.ok(mayBeOutputs().length > 50);
             for (const keys of mayBeOutputs()) {
-                const read = resolveSettings("sample", replaced([keys], unknown), inventory);
+                const read = resolveSettings("sample", withValueAt([keys], unknown), inventory);
                 await assert.doesNotReject(
                     read.then((settings) => comparedWith({ inventory }, settings)),
                     keyPath(keys),
@@ -352,7 +352,7 @@ describe("HaCluster with settings", function () {
             const values = all.filter((keys) => !all.some((other) => isAbove(keys, other)));
             const sections = all.filter((keys) => !all.some((other) => isAbove(other, keys)));
             for (const paths of [values, sections]) {
-                const { program } = await run((vm) => replaced(paths, vm("vm")), { preview: true });
+                const { program } = await run((vm) => withValueAt(paths, vm("vm")), { preview: true });
                 assert.deepEqual(names(program), expected);
             }
         });

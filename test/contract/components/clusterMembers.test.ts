@@ -5,7 +5,7 @@ import { OTHER_HOST_KEY, hostInput } from "../../unit/model/sampleConfig";
 import { IDENTITY, RECORDED, REMOTE, record, joinedCluster, defaultCluster } from "./support/recordedCluster";
 import { type RecordedProgram, plain } from "./support/recordedProgram";
 
-const later = (joining: readonly string[], change?: (input: ClusterConfigInput) => void) =>
+const recordLaterUp = (joining: readonly string[], change?: (input: ClusterConfigInput) => void) =>
     record(change, { joining, recorded: RECORDED });
 const stdin = (program: RecordedProgram, name: string) =>
     readInput(plain(program.get(name).inputs["stdin"]))?.stdin ?? "";
@@ -43,7 +43,7 @@ describe("a second pulumi up", () => {
     });
 
     it("changes nothing if another control plane now creates the tokens, and no host joins", async () => {
-        const moved = await later([], (input) => {
+        const moved = await recordLaterUp([], (input) => {
             input.hosts = input.hosts.filter(({ name }) => name !== "cp1");
             input.hosts.push(hostInput("control-plane", "cp4", 24));
         });
@@ -58,7 +58,7 @@ describe("a second pulumi up", () => {
     });
 
     it("creates a token for a new or reinstalled worker, and reruns only its join", async () => {
-        const { program } = await later(["w2"]);
+        const { program } = await recordLaterUp(["w2"]);
         for (const name of TOKENS) assert.ok(rerunSteps((await joinedCluster()).program, program).includes(name), name);
         assert.deepEqual(program.get("w2-joined").options.ignoreChanges ?? [], []);
         for (const name of ["w1-joined", "w3-joined", "cp1-identity"]) {
@@ -67,10 +67,10 @@ describe("a second pulumi up", () => {
     });
 
     it("gives a reinstalled node its labels and taints, and verifies the cluster again", async () => {
-        const reinstalled = (name: string) => (input: ClusterConfigInput) => {
+        const reinstall = (name: string) => (input: ClusterConfigInput) => {
             for (const host of input.hosts) if (host.name === name) host.hostKey = OTHER_HOST_KEY;
         };
-        const { program } = await later(["cp2"], reinstalled("cp2"));
+        const { program } = await recordLaterUp(["cp2"], reinstall("cp2"));
         const run = rerunSteps((await joinedCluster()).program, program);
         for (const name of ["sample-control-plane-pki", "sample-nodes", "sample-verify"])
             assert.ok(run.includes(name), name);
@@ -82,7 +82,7 @@ describe("a second pulumi up", () => {
     });
 
     it("creates no token when only control planes join, because they create their own", async () => {
-        const { program } = await later(["cp2"]);
+        const { program } = await recordLaterUp(["cp2"]);
         assert.deepEqual(rerunSteps((await defaultCluster()).program, program), ["cp2-identity"]);
     });
 });
@@ -101,7 +101,7 @@ describe("the identity of a cluster", () => {
     });
 
     it("bootstraps no member once the cluster is recorded, since a host without its data would form a second cluster", async () => {
-        const { program } = await later(["cp2"]);
+        const { program } = await recordLaterUp(["cp2"]);
         assert.equal(stdin(program, "cp2-identity"), `founding none\netcd-token none\nidentity ${IDENTITY}\n`);
     });
 });
@@ -113,7 +113,7 @@ describe("the member steps of control planes", () => {
     };
 
     it("start with the joining control planes, one at a time", async () => {
-        const { program } = await later(["cp4", "cp5"], grow);
+        const { program } = await recordLaterUp(["cp4", "cp5"], grow);
         const order = ["cp4", "cp5", "cp1", "cp2", "cp3"].map((name) => `${name}-member`);
         for (const [index, name] of order.slice(1).entries()) {
             assert.ok(program.inTurn(order[index] ?? "", name), `${name} did not wait for ${order[index]}`);

@@ -257,8 +257,9 @@ describe("the order of a cluster's growth", () => {
     });
 
     it("configures the running load balancers with a new peer before it starts, whatever its position in the configuration", async () => {
-        const first = (input: ClusterConfigInput) => input.hosts.unshift(hostInput("load-balancer", "lb0", 9));
-        const { program } = await record(first, { joining: [], recorded: RECORDED });
+        const addBalancerFirst = (input: ClusterConfigInput) =>
+            input.hosts.unshift(hostInput("load-balancer", "lb0", 9));
+        const { program } = await record(addBalancerFirst, { joining: [], recorded: RECORDED });
         assert.ok(program.inTurn("lb1-load-balancer", "lb2-load-balancer"));
         assert.ok(program.inTurn("lb2-load-balancer", "lb0-load-balancer"));
     });

@@ -11,7 +11,7 @@ describe("the removal of hosts", () => {
         const direct = program.get(name).dependsOn;
         return [...direct, ...direct.flatMap((other) => waitsFor(program, other))];
     };
-    const chained = (program: RecordedProgram, names: readonly string[]) => {
+    const assertChained = (program: RecordedProgram, names: readonly string[]) => {
         for (const [index, name] of names.slice(1).entries()) {
             assert.ok(
                 waitsFor(program, `${name}-departure`).includes(`${names[index]}-departure`),
@@ -36,7 +36,7 @@ describe("the removal of hosts", () => {
 
     it("removes control planes one at a time", async () => {
         const { program } = await defaultCluster();
-        chained(program, ["cp1", "cp2", "cp3"]);
+        assertChained(program, ["cp1", "cp2", "cp3"]);
     });
 
     it("removes control planes one at a time, whichever hosts are listed between them", async () => {
@@ -45,7 +45,7 @@ describe("the removal of hosts", () => {
             assert.ok(lb1 && lb2 && cp1 && cp2 && cp3 && w1 && w2 && w3);
             input.hosts = [cp1, w1, cp2, lb1, w2, cp3, lb2, w3];
         });
-        chained(program, ["cp1", "cp2", "cp3"]);
+        assertChained(program, ["cp1", "cp2", "cp3"]);
     });
 
     it("removes control planes one at a time if one between them stays", async () => {
@@ -97,11 +97,11 @@ describe("the removal of hosts", () => {
     });
 
     it("is refused for the identity and the whole cluster until protect is false", async () => {
-        const protectedBy = async (protect: boolean) => {
+        const protectedResources = async (protect: boolean) => {
             const { program } = await record((input) => (input.protect = protect));
             return [...program.resources.values()].filter(({ options }) => options.protect).map(({ name }) => name);
         };
-        assert.deepEqual((await protectedBy(true)).sort(), ["sample-control-plane-pki", "sample-departure"]);
-        assert.deepEqual(await protectedBy(false), []);
+        assert.deepEqual((await protectedResources(true)).sort(), ["sample-control-plane-pki", "sample-departure"]);
+        assert.deepEqual(await protectedResources(false), []);
     });
 });

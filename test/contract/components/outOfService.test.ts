@@ -5,7 +5,7 @@ import { commands, type Connection, record, RECORDED, REMOTE } from "./support/r
 import { plain, type RecordedProgram, settled } from "./support/recordedProgram";
 
 describe("a cluster with an ingress worker out of service", () => {
-    const recorded = (outOfService?: boolean) =>
+    const recordWith = (outOfService?: boolean) =>
         record(
             (input: ClusterConfigInput) => {
                 input.endpoint = { ...input.endpoint, localBalancer: true, ingressHosts: ["w2", "w3"] };
@@ -13,39 +13,41 @@ describe("a cluster with an ingress worker out of service", () => {
             },
             { joining: [], recorded: RECORDED },
         );
-    let usual: RecordedProgram;
+    let baseline: RecordedProgram;
     let program: RecordedProgram;
     let inventory;
     before(async function () {
         this.timeout(120_000);
-        usual = (await recorded()).program;
-        const made = await recorded(true);
-        program = made.program;
-        inventory = await settled(made.cluster.inventory);
+        baseline = (await recordWith()).program;
+        const recording = await recordWith(true);
+        program = recording.program;
+        inventory = await settled(recording.cluster.inventory);
     });
 
     it("runs no step on it", () => {
-        const running = (of: RecordedProgram) =>
-            of
+        const stepsRunningOnW3 = (recordedProgram: RecordedProgram) =>
+            recordedProgram
                 .ofType(REMOTE)
                 .filter(({ inputs }) => plain<Connection>(inputs["connection"]).host === "10.89.0.33")
                 .flatMap(({ name, inputs }) => ("create" in inputs ? name : []));
-        assert.ok(running(usual).includes("w3-prepare"));
-        assert.deepEqual(running(program), []);
+        assert.ok(stepsRunningOnW3(baseline).includes("w3-prepare"));
+        assert.deepEqual(stepsRunningOnW3(program), []);
     });
 
     it("keeps every resource whose deletion runs a command", () => {
-        const acting = (of: RecordedProgram) =>
-            commands(of).flatMap(({ name, parent, inputs }) => ("delete" in inputs ? `${parent} ${name}` : []));
-        assert.ok(acting(usual).includes("sample w3-local-balancer-end"));
-        assert.deepEqual(acting(program), acting(usual));
+        const resourcesWithDelete = (recordedProgram: RecordedProgram) =>
+            commands(recordedProgram).flatMap(({ name, parent, inputs }) =>
+                "delete" in inputs ? `${parent} ${name}` : [],
+            );
+        assert.ok(resourcesWithDelete(baseline).includes("sample w3-local-balancer-end"));
+        assert.deepEqual(resourcesWithDelete(program), resourcesWithDelete(baseline));
     });
 
     it("reruns only steps that write to the Kubernetes API", () => {
         const changed = program
             .ofType(REMOTE)
             .filter(({ options }) => !options.ignoreChanges?.includes("stdin"))
-            .filter(({ name, inputs }) => plain(inputs["stdin"]) !== plain(usual.get(name).inputs["stdin"]));
+            .filter(({ name, inputs }) => plain(inputs["stdin"]) !== plain(baseline.get(name).inputs["stdin"]));
         assert.deepEqual(
             changed.map(({ name }) => name),
             ["sample-network-addons", "sample-nodes", "sample-verify", "sample-inventory"],

@@ -8,7 +8,7 @@ import { type RecordedProgram, plain } from "./support/recordedProgram";
 const REPLACE = "sample-replace";
 
 describe("the step that removes replaced machines", () => {
-    async function replacing(names: readonly string[], change: object) {
+    async function recordReplacement(names: readonly string[], change: object) {
         const edit = (input: ClusterConfigInput) => {
             for (const host of input.hosts) if (names.includes(host.name)) Object.assign(host, change);
         };
@@ -22,7 +22,7 @@ describe("the step that removes replaced machines", () => {
     }
 
     it("runs after the successor's preflight checks, and before any other step on it or on the load balancers", async () => {
-        const program = await replacing(["w3"], { address: "10.89.0.99" });
+        const program = await recordReplacement(["w3"], { address: "10.89.0.99" });
         assert.deepEqual(addresses(program), ["10.89.0.33 10.89.0.99"]);
         assert.deepEqual(program.get(REPLACE).dependsOn, ["sample-turn", "w3-accept"]);
         assert.equal(program.get(REPLACE).options.ignoreChanges, undefined);
@@ -32,8 +32,8 @@ describe("the step that removes replaced machines", () => {
 
     it("lets a single reinstalled member be replaced by its join, but removes two, whose joins would block each other", async () => {
         const reinstalled = { hostKey: OTHER_HOST_KEY };
-        assert.deepEqual(addresses(await replacing(["cp3", "w3"], reinstalled)), []);
-        assert.deepEqual(addresses(await replacing(["cp2", "cp3"], reinstalled)), [
+        assert.deepEqual(addresses(await recordReplacement(["cp3", "w3"], reinstalled)), []);
+        assert.deepEqual(addresses(await recordReplacement(["cp2", "cp3"], reinstalled)), [
             "10.89.0.22 10.89.0.22",
             "10.89.0.23 10.89.0.23",
         ]);

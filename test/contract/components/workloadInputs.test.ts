@@ -19,7 +19,7 @@ import { RICH } from "./support/richArgs";
 const UNKNOWN = pulumi.runtime.unknownValue;
 const isNested = (value: unknown): value is object => typeof value === "object" && value !== null;
 const unknown = (): Changeable => pulumi.output(pulumi.unknown);
-const revealed = (value: unknown) => JSON.parse(JSON.stringify(value, (_, inner) => plain(inner)));
+const unwrapSecrets = (value: unknown) => JSON.parse(JSON.stringify(value, (_, inner) => plain(inner)));
 
 /** Every value, list and map in the arguments. */
 function partsOf(parent: object, above: (string | number)[] = []): { keys: (string | number)[]; value: unknown }[] {
@@ -100,7 +100,7 @@ for (const { Component, args, plain: plainArgs } of RICH) {
             await forEachPart(async ({ keys, value }) => {
                 const path = keyPath(keys);
                 const inputs = await run(() => new Component("app", withPart(args, keys, pulumi.secret(value))));
-                assert.deepEqual(revealed(inputs), revealed(expected), path);
+                assert.deepEqual(unwrapSecrets(inputs), unwrapSecrets(expected), path);
                 assertIdentityIsVisible(inputs, path);
                 // These are validated, but are in no object.
                 if (!/^(balancerNotices|criticalAddon|drain(\.app)?|resources\.qos)$/.test(path))
@@ -203,10 +203,10 @@ describe("a workload component with Outputs", () => {
     });
 
     it("reports invalid Outputs when they resolve, before any object is created", async () => {
-        const wrong = () => ({ image: pulumi.output("shop:latest"), replicas: pulumi.output(1) });
+        const invalidOutputs = () => ({ image: pulumi.output("shop:latest"), replicas: pulumi.output(1) });
         const message = /HaWorkload shop: 2 problems\n {2}image: "shop:latest" has the mutable.*\n {2}replicas: 1 rep/;
-        assert.match(await refusal(() => shop(wrong())), message);
-        assert.match(await refusal(() => shop({ ...wrong(), namespace: unknown() }), true), message);
+        assert.match(await refusal(() => shop(invalidOutputs())), message);
+        assert.match(await refusal(() => shop({ ...invalidOutputs(), namespace: unknown() }), true), message);
     });
 
     it("shows no secret in an error", async () => {

@@ -25,7 +25,7 @@ describe("a fault that a run has caused", () => {
         assert.deepEqual([result.code, cluster.boots()], [code, boots], result.text);
         return result.text;
     }
-    const advised = (text) => ({ acceptFaults: /`--accept-faults (\S+)`/.exec(text)[1].split(",") });
+    const advisedOptions = (text) => ({ acceptFaults: /`--accept-faults (\S+)`/.exec(text)[1].split(",") });
     const unlock = () => (cluster.world.lease = undefined);
 
     for (const owner of ["Deployment/app-*", "StatefulSet/app", "Database/app"])
@@ -39,7 +39,7 @@ describe("a fault that a run has caused", () => {
     it("can be accepted as the refusal advises, without accepting the next run's fault", async () => {
         fragile();
         await reboot({}, 4, [1, 0, 0]);
-        const accept = advised(await reboot({}, 4, [1, 0, 0]));
+        const accept = advisedOptions(await reboot({}, 4, [1, 0, 0]));
         await reboot({ ...accept, dryRun: true }, 0, [1, 0, 0]);
         await reboot({}, 4, [1, 0, 0]);
         await reboot({ ...accept, host: ["w2"] }, 4, [1, 1, 0]);

@@ -78,11 +78,12 @@ export class ClusterBehindNodePort extends ClusterWithService {
     async start() {
         await super.start();
         const { observe, ingressServers, setIngress } = this.ports.balancers;
-        const checked = (servers) =>
+        const withHealthChecks = (servers) =>
             servers.map((each) => (each.purpose === "ingress" ? { ...each, up: this.isChecked(each.host) } : each));
         Object.assign(this.ports.balancers, {
-            observe: async () => (await observe()).map((view) => ({ ...view, servers: checked(view.servers) })),
-            ingressServers: async (host) => checked(await ingressServers(host)),
+            observe: async () =>
+                (await observe()).map((view) => ({ ...view, servers: withHealthChecks(view.servers) })),
+            ingressServers: async (host) => withHealthChecks(await ingressServers(host)),
             setIngress: async (host, state) => {
                 if (this.stateOf(host) === "maint") this.checks[host] = { up: true, at: this.world.now };
                 await setIngress(host, state);

@@ -55,7 +55,7 @@ for (const shell of ["bash", "zsh", "fish"] as const) {
         });
         after(() => directory && rmSync(directory, { recursive: true }));
 
-        function offered(line: string): string[] {
+        function completionsFor(line: string): string[] {
             const { stdout, stderr } = spawnSync(shell, ["-c", SHELLS[shell](line)], {
                 cwd: directory,
                 encoding: "utf8",
@@ -71,36 +71,38 @@ for (const shell of ["bash", "zsh", "fish"] as const) {
         }
 
         it("offer the commands that help shows", () => {
-            const names = offered("quorate ");
+            const names = completionsFor("quorate ");
             for (const name of ["status", "reboot", "resume", "completion"]) assert.ok(names.includes(name), name);
             assert.ok(!names.includes("leave"));
         });
 
         it("offer a command's options", () => {
-            const options = offered("quorate reboot --");
+            const options = completionsFor("quorate reboot --");
             for (const name of ["--stack", "--only-required", "--format"]) assert.ok(options.includes(name), name);
             assert.ok(!options.includes("--ingress-url"));
         });
 
         it("offer the values of an option", () => {
-            const values = offered("quorate reboot --policy ");
+            const values = completionsFor("quorate reboot --policy ");
             for (const value of ["block", "skip", "force"]) assert.ok(values.includes(value), value);
         });
 
         it("offer the hosts of the cluster that the command line selects", () => {
-            for (const words of ["reboot", "etcd replace"])
-                assert.ok(offered(`quorate ${words} --cluster other.yaml w`).includes("w1.example.org"), words);
-            assert.ok(!offered("quorate status --cluster other.yaml w").includes("w1.example.org"));
+            for (const args of ["reboot", "etcd replace"])
+                assert.ok(completionsFor(`quorate ${args} --cluster other.yaml w`).includes("w1.example.org"), args);
+            assert.ok(!completionsFor("quorate status --cluster other.yaml w").includes("w1.example.org"));
         }).timeout(120_000);
 
         if (shell === "zsh") return;
         it("offer hosts for an option that takes them", () => {
-            assert.deepEqual(offered("quorate reboot --cluster other.yaml --out-of-service w"), ["w1.example.org"]);
+            assert.deepEqual(completionsFor("quorate reboot --cluster other.yaml --out-of-service w"), [
+                "w1.example.org",
+            ]);
         }).timeout(120_000);
 
         it("offer files where one is expected, and nothing for free text", () => {
-            assert.deepEqual(offered("quorate status --outputs an"), ["an outputs file"]);
-            assert.deepEqual(offered("quorate status --stack "), []);
+            assert.deepEqual(completionsFor("quorate status --outputs an"), ["an outputs file"]);
+            assert.deepEqual(completionsFor("quorate status --stack "), []);
         });
     });
 }

@@ -90,9 +90,9 @@ describe("ingress servers of an existing cluster that are down before a run", fu
     it("are found by their closed ports if HAProxy does not check them", async () => {
         await serving(["w1", "w2"]);
         const { observe } = cluster.ports.balancers;
-        const unchecked = (server) => ({ ...server, up: true, lastCheck: "" });
+        const withoutHealthCheck = (server) => ({ ...server, up: true, lastCheck: "" });
         cluster.ports.balancers.observe = async () =>
-            (await observe()).map((view) => ({ ...view, servers: view.servers.map(unchecked) }));
+            (await observe()).map((view) => ({ ...view, servers: view.servers.map(withoutHealthCheck) }));
         cluster.ports.hosts.closedIngress = () => cluster.ports.balancers.ingressServers("w3");
         await reboot({ host: ["w3"] }, 0, [0, 0, 1]);
     });

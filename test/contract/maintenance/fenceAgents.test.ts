@@ -101,31 +101,31 @@ describe("the real fence agents", function () {
     describe("fence_redfish with sushy-tools", () => {
         const [RUNNING, STOPPED, LAST] = [1, 2, 3].map((index) => `00000000-0000-4000-8000-00000000000${index}`);
         const server = new RedfishServer();
-        const shared = () => ({ ip: "127.0.0.1", ipport: server.port, ssl_insecure: 1, power_timeout: 60 });
+        const sharedOptions = () => ({ ip: "127.0.0.1", ipport: server.port, ssl_insecure: 1, power_timeout: 60 });
         const uri = (system: string) => `/redfish/v1/Systems/${system}`;
 
         before(() => server.start(directory, { [RUNNING]: "On", [STOPPED]: "Off", [LAST]: "On" }));
         after(() => killAndWait(server.process));
 
         it("sends no command with a misspelled option, which makes the agent select another system", async () => {
-            const options = { ...shared(), username: BMC_USER, password: PASSWORD, system_uri: uri(STOPPED) };
+            const options = { ...sharedOptions(), username: BMC_USER, password: PASSWORD, system_uri: uri(STOPPED) };
             const lines = Object.entries({ ...options, action: "status" }).map((pair) => `${pair.join("=")}\n`);
             const plain = await finish("/usr/sbin/fence_redfish", [], { input: lines.join("") });
             assert.deepEqual([plain.status, plain.stdout], [0, "Status: ON\n"]);
 
-            const agent = open("fence_redfish", shared(), { system_uri: uri(RUNNING) });
+            const agent = open("fence_redfish", sharedOptions(), { system_uri: uri(RUNNING) });
             await fails(agent.off(), /does not accept the option system_uri/);
             assert.deepEqual(server.commanded, []);
         });
 
         it("does not mistake an unknown system for a powered-off one", async () => {
-            const agent = open("fence_redfish", shared(), { systems_uri: uri("unknown") });
+            const agent = open("fence_redfish", sharedOptions(), { systems_uri: uri("unknown") });
             await fails(agent.off(), /did not report the power status/);
         });
 
         it("turns the selected systems off and on", async () => {
             const [running, stopped] = [RUNNING, STOPPED].map((system) =>
-                open("fence_redfish", shared(), { systems_uri: uri(system) }),
+                open("fence_redfish", sharedOptions(), { systems_uri: uri(system) }),
             );
             await Promise.all([running.off(), stopped.on()]);
             assert.deepEqual(await Promise.all([running.status(), stopped.status()]), ["off", "on"]);

@@ -19,13 +19,13 @@ const TIMEOUT = Duration.seconds(20);
 /** Reboots a simulated host, with a real health gate. */
 const reboot = (gate, api = undefined, timeout = TIMEOUT) => runGated(gate, gateBlockers(api, systemClock, timeout));
 
-async function blocks(run: ReturnType<typeof reboot>, reason: RegExp) {
+async function assertBlocked(run: ReturnType<typeof reboot>, reason: RegExp) {
     const { code, rebooted, text } = await run;
     assert.deepEqual([code, rebooted], [4, []], text);
     assert.match(text, reason);
 }
 
-async function passes(run: ReturnType<typeof reboot>) {
+async function assertPasses(run: ReturnType<typeof reboot>) {
     const { code, rebooted, text } = await run;
     assert.deepEqual([code, rebooted], [0, ["w1"]], text);
 }
@@ -50,24 +50,27 @@ describe("gates with the real Prometheus and Alertmanager", function () {
     after(() => servers?.stop());
 
     it("block while a query returns a series, except for the alerts that never block", async () => {
-        await blocks(promql('ALERTS{alertstate="firing"}'), /gate own is blocked by alert DiskFull, alert Inhibited:/);
-        await blocks(promql('0 + sum by (team) (ALERTS{team="a & b"})'), /by series \{team="a & b"\}:/);
-        await passes(promql('ALERTS{severity=""}'));
+        await assertBlocked(
+            promql('ALERTS{alertstate="firing"}'),
+            /gate own is blocked by alert DiskFull, alert Inhibited:/,
+        );
+        await assertBlocked(promql('0 + sum by (team) (ALERTS{team="a & b"})'), /by series \{team="a & b"\}:/);
+        await assertPasses(promql('ALERTS{severity=""}'));
     });
 
     it("block with a query, matcher or URL that cannot be evaluated", async () => {
-        await blocks(promql("rat(up[1m])"), /cannot be evaluated \(HTTP 400: .*unknown function/);
-        await blocks(promql("1"), /returns a scalar/);
-        await blocks(alerts('team=~"("'), /HTTP 400/);
-        await blocks(reboot({ alertmanager: { url: servers.urls.prometheus } }), /HTTP 404/);
+        await assertBlocked(promql("rat(up[1m])"), /cannot be evaluated \(HTTP 400: .*unknown function/);
+        await assertBlocked(promql("1"), /returns a scalar/);
+        await assertBlocked(alerts('team=~"("'), /HTTP 400/);
+        await assertBlocked(reboot({ alertmanager: { url: servers.urls.prometheus } }), /HTTP 404/);
     });
 
     it("block for an alert that matches and is not inhibited, until it is silenced", async () => {
-        await blocks(alerts(), /gate own is blocked by alert DiskFull:/);
-        await blocks(alerts("severity =~ warning|critical", 'team="a & b"'), /DiskFull/);
-        await passes(alerts("team=c", "severity=critical"));
+        await assertBlocked(alerts(), /gate own is blocked by alert DiskFull:/);
+        await assertBlocked(alerts("severity =~ warning|critical", 'team="a & b"'), /DiskFull/);
+        await assertPasses(alerts("team=c", "severity=critical"));
         await servers.silence("DiskFull");
-        await passes(alerts());
+        await assertPasses(alerts());
     });
 
     it("wait for an Alertmanager that has restarted during the run to receive its alerts", async () => {
@@ -80,7 +83,7 @@ describe("gates with the real Prometheus and Alertmanager", function () {
     });
 
     it("list the alert that a drill has caused, and fail the drill if no rule fires", async () => {
-        const drilled = async (...alerts) => {
+        const runDrill = async (...alerts) => {
             const healthChecks = [{ name: "alerts", alertmanager: { url: servers.urls.alertmanager } }];
             const { drill, results, faults, ports } = simDrill({
                 ...sampleInventory(),
@@ -92,17 +95,17 @@ describe("gates with the real Prometheus and Alertmanager", function () {
             await drill(["cpu-pressure"], { requireAlert: Duration.seconds(20) });
             return results()[0];
         };
-        const caused = await drilled({ alertname: "HighCpu" }, { alertname: "Minor", severity: "info" });
+        const caused = await runDrill({ alertname: "HighCpu" }, { alertname: "Minor", severity: "info" });
         assert.deepEqual([caused.verdict, caused.alerts], ["passed", ["HighCpu"]]);
-        const missing = await drilled();
+        const missing = await runDrill();
         assert.deepEqual([missing.verdict, missing.alerts], ["failed", []]);
         assert.match(missing.reasons.join(), /^no new alert fired within 20s/);
     });
 
     it("block while Prometheus is stopped", async () => {
-        await passes(promql("up == 0"));
+        await assertPasses(promql("up == 0"));
         await servers.stopPrometheus();
-        await blocks(promql("up == 0"), /gate own cannot be evaluated \(connect ECONNREFUSED/);
+        await assertBlocked(promql("up == 0"), /gate own cannot be evaluated \(connect ECONNREFUSED/);
     });
 });
 
@@ -115,7 +118,7 @@ describe("gates on a Service with two real replicas, of which one has just resta
     };
     const DOWN = "http://127.0.0.1:1";
     let servers, fresh;
-    const through = async (replicas, gate = GATES.prometheus) => {
+    const rebootViaService = async (replicas, gate = GATES.prometheus) => {
         const proxy = await serviceProxy(replicas);
         return reboot(gate, proxy.api).finally(proxy.close);
     };
@@ -131,26 +134,29 @@ describe("gates on a Service with two real replicas, of which one has just resta
     for (const [kind, gate] of Object.entries(GATES))
         it(`block while either ${kind} has the alert, and name it once`, async () => {
             const [old, restarted] = [{ url: servers.urls[kind] }, { url: fresh[kind] }];
-            await passes(through([restarted], gate));
+            await assertPasses(rebootViaService([restarted], gate));
             for (const replicas of [
                 [restarted, old],
                 [old, restarted],
                 [old, old],
             ])
-                await blocks(through(replicas, gate), /gate own is blocked by alert DiskFull:/);
+                await assertBlocked(rebootViaService(replicas, gate), /gate own is blocked by alert DiskFull:/);
         });
 
     it("block while a ready replica does not respond", () =>
-        blocks(through([{ url: fresh.prometheus }, { url: DOWN }]), /cannot be evaluated \(pod main-1: .*503/));
+        assertBlocked(
+            rebootViaService([{ url: fresh.prometheus }, { url: DOWN }]),
+            /cannot be evaluated \(pod main-1: .*503/,
+        ));
 
     it("skip a replica that is not ready, even if the Service publishes it", async () => {
         for (const conditions of [{ ready: false }, { ready: true, serving: false }, { terminating: true }])
-            await passes(through([{ url: DOWN, conditions }, { url: fresh.prometheus }]));
+            await assertPasses(rebootViaService([{ url: DOWN, conditions }, { url: fresh.prometheus }]));
     });
 
     it("block if no replica is ready", () => {
         const down = { url: DOWN, conditions: { ready: false } };
-        return blocks(through([down, down]), /no endpoints available/);
+        return assertBlocked(rebootViaService([down, down]), /no endpoints available/);
     });
 });
 
@@ -159,7 +165,7 @@ describe("gates behind a proxy", function () {
     const EMPTY = { status: "success", data: { resultType: "vector", result: [] } };
     let ca, server, directory;
     const file = (name, text) => (writeFileSync(join(directory, name), text), join(directory, name));
-    const at = (path, keys = {}) => ({
+    const gateAt = (path, keys = {}) => ({
         prometheus: { url: server.url + path, query: "up", caFile: file("ca", ca.pem), ...keys },
     });
 
@@ -186,18 +192,21 @@ describe("gates behind a proxy", function () {
     ])
         it(`send the content of ${key}, and neither print nor store it`, async () => {
             for (const path of ["", "/login", "/echo", "/denied"]) {
-                const { code, text } = await reboot(at(path, { [key]: file(key, `${content}\r\n`) }));
+                const { code, text } = await reboot(gateAt(path, { [key]: file(key, `${content}\r\n`) }));
                 assert.deepEqual([code, server.authorizations.at(-1)], [path === "" ? 0 : 4, header], text);
                 assert.doesNotMatch(text, new RegExp(`hunter2|${header}`));
             }
         });
 
     it("block without their token, a trusted certificate, or a complete response", async () => {
-        await blocks(reboot(at("", { bearerTokenFile: join(directory, "absent") })), /absent.*cannot be read/);
-        await blocks(reboot(at("", { caFile: undefined })), /cannot be evaluated .*certificate/);
-        await blocks(reboot(at("/partial")), /may be incomplete: a store is down/);
-        await blocks(reboot(at("/victoria")), /may be incomplete: .*partial/);
-        await blocks(reboot(at("/hanging"), undefined, Duration.milliseconds(200)), /no response within/);
+        await assertBlocked(
+            reboot(gateAt("", { bearerTokenFile: join(directory, "absent") })),
+            /absent.*cannot be read/,
+        );
+        await assertBlocked(reboot(gateAt("", { caFile: undefined })), /cannot be evaluated .*certificate/);
+        await assertBlocked(reboot(gateAt("/partial")), /may be incomplete: a store is down/);
+        await assertBlocked(reboot(gateAt("/victoria")), /may be incomplete: .*partial/);
+        await assertBlocked(reboot(gateAt("/hanging"), undefined, Duration.milliseconds(200)), /no response within/);
     });
 
     for (const [count, targets] of [
@@ -207,7 +216,7 @@ describe("gates behind a proxy", function () {
         it(`reach ${targets.join(" and ")} through the API server`, async () => {
             const proxy = await serviceProxy(Array(count).fill({ url: `data:,${JSON.stringify(EMPTY)}#` }));
             const gate = { prometheus: { service: "monitoring/https:main:web/prefix", query: "up + 1" } };
-            await passes(reboot(gate, proxy.api).finally(proxy.close));
+            await assertPasses(reboot(gate, proxy.api).finally(proxy.close));
             assert.deepEqual(
                 [...new Set(proxy.proxied)].sort(),
                 targets.map((target) => `${target}/proxy/prefix/api/v1/query?query=up+%2B+1`),

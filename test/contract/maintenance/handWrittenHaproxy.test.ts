@@ -21,7 +21,7 @@ import { hostLayoutSchema } from "../../../model/hostLayout";
 import type { ClusterInventory, InventoryHandWritten } from "../../../model/inventory";
 import { closeConnectionsScript } from "../../../steps/handWritten/handWrittenScripts";
 import { discoverReadableBalancers } from "../../fakes/discoveredFile";
-import { edited, printedGaps } from "../../fakes/printedGaps";
+import { applyEdit, printedGaps } from "../../fakes/printedGaps";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { type BalancerPrograms, balancerPrograms } from "../steps/balancerPrograms";
 import { skipWithoutRoot } from "../steps/startedForEachTest";
@@ -158,7 +158,7 @@ describe("a hand-written HAProxy", function () {
         const local = text.replace(/stats socket \S+/, `stats socket ${file("admin.sock")}`);
         for (const edit of printedGaps(local).flatMap(({ edits }) => edits)) {
             assert.equal(edit.file, file("haproxy.cfg"));
-            writeFileSync(edit.file, edited(readFileSync(edit.file, "utf8"), edit));
+            writeFileSync(edit.file, applyEdit(readFileSync(edit.file, "utf8"), edit));
         }
         await stop();
         await start();

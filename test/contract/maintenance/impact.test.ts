@@ -11,15 +11,17 @@ import { refusal } from "./rebootApi";
 
 const SAFE = "cluster-autoscaler.kubernetes.io/safe-to-evict";
 const WEBHOOK_DOWN = refusal(500, 'Internal error occurred: failed calling webhook "pods.example.org": refused');
-const mounting = (source, mountPath = "/data", mount = {}) => ({
+const podMounting = (source, mountPath = "/data", mount = {}) => ({
     spec: {
         volumes: [{ name: "data", ...source }],
         containers: [{ name: "app", volumeMounts: [{ name: "data", mountPath, ...mount }] }],
     },
 });
-const listening = (more = {}) => ({ spec: { containers: [{ name: "app", ports: [{ containerPort: 80 }], ...more }] } });
-const EMPTY_DIR = mounting({ emptyDir: {} });
-const HOST_PATH = mounting({ hostPath: { path: "/srv/db" } });
+const podWithPort = (more = {}) => ({
+    spec: { containers: [{ name: "app", ports: [{ containerPort: 80 }], ...more }] },
+});
+const EMPTY_DIR = podMounting({ emptyDir: {} });
+const HOST_PATH = podMounting({ hostPath: { path: "/srv/db" } });
 
 describe("a plan's forecast of user impact", () => {
     let cluster;
@@ -38,9 +40,9 @@ describe("a plan's forecast of user impact", () => {
     const TWO = ["w1", "w2"];
 
     it("names a pod whose liveness probe rules out the SIGTERM delay on its node", async () => {
-        add("Deployment/web", TWO, listening());
+        add("Deployment/web", TWO, podWithPort());
         add("DaemonSet/agent", ["w2", "w3"], {
-            ...listening({ livenessProbe: { failureThreshold: 1 } }),
+            ...podWithPort({ livenessProbe: { failureThreshold: 1 } }),
             status: { phase: "Running" },
         });
         const plan = async (delay) =>
@@ -50,15 +52,21 @@ describe("a plan's forecast of user impact", () => {
     });
 
     for (const [title, owner, nodes, more, expected] of [
-        ["replicas with a probe and no preStop hook", "Deployment", TWO, listening({ readinessProbe: {} }), /^$/],
-        ["no readiness probe", "Deployment", TWO, listening(), /^fails-requests: container app$/],
-        ["only a metrics port", "Deployment", TWO, listening({ ports: [{ name: "metrics" }] }), /^$/],
+        ["replicas with a probe and no preStop hook", "Deployment", TWO, podWithPort({ readinessProbe: {} }), /^$/],
+        ["no readiness probe", "Deployment", TWO, podWithPort(), /^fails-requests: container app$/],
+        ["only a metrics port", "Deployment", TWO, podWithPort({ ports: [{ name: "metrics" }] }), /^$/],
         ["data in an emptyDir", "StatefulSet", TWO, EMPTY_DIR, /^loses-data: emptyDir data$/],
-        ["an ephemeral volume", "Deployment", TWO, mounting({ ephemeral: {} }), /^loses-data: ephemeral volume data$/],
+        [
+            "an ephemeral volume",
+            "Deployment",
+            TWO,
+            podMounting({ ephemeral: {} }),
+            /^loses-data: ephemeral volume data$/,
+        ],
         ["a hostPath that is left behind", "Deployment", TWO, HOST_PATH, /^loses-data: hostPath \/srv\/db$/],
         ["a hostPath of a bound pod", "StatefulSet", TWO, { ...HOST_PATH, pin: "selector" }, /^degraded: .*$/],
-        ["an emptyDir for /tmp", "Deployment", TWO, mounting({ emptyDir: {} }, "/tmp"), /^$/],
-        ["a read-only emptyDir", "Deployment", TWO, mounting({ emptyDir: {} }, "/conf", { readOnly: true }), /^$/],
+        ["an emptyDir for /tmp", "Deployment", TWO, podMounting({ emptyDir: {} }, "/tmp"), /^$/],
+        ["a read-only emptyDir", "Deployment", TWO, podMounting({ emptyDir: {} }, "/conf", { readOnly: true }), /^$/],
         [
             "a disposable emptyDir",
             "Deployment",
@@ -86,7 +94,7 @@ describe("a plan's forecast of user impact", () => {
         });
 
     it("needs no permission to list Services", async () => {
-        add("Deployment/app", TWO, listening());
+        add("Deployment/app", TWO, podWithPort());
         const answer = cluster.answer.bind(cluster);
         cluster.answer = (request) =>
             request.path.endsWith("/services") ? refusal(403, "forbidden") : answer(request);
@@ -100,7 +108,7 @@ describe("a plan's forecast of user impact", () => {
     });
 
     it("misses the probe of a pod without declared ports only if a Service selects it", async () => {
-        add("Deployment/web", TWO, listening({ ports: undefined }));
+        add("Deployment/web", TWO, podWithPort({ ports: undefined }));
         assert.equal(await effects(), "");
         const objects = cluster.objects.bind(cluster);
         const service = { metadata: { namespace: "shop" }, spec: { selector: { app: "web" }, ports: [{ port: 80 }] } };
@@ -155,14 +163,17 @@ describe("a plan's forecast of user impact", () => {
         const pods = await cluster.ports.pods.evictable(["w1"]);
         pods[7].namespace = "other";
         const { api } = cluster.server;
-        const tried = async (workloads, time) =>
+        const dryRunReplacements = async (workloads, time) =>
             (await tryReplacements(api, freshReads(api), pods, { workloads, time }))
                 .filter(({ kind }) => kind !== "unchecked")
                 .map(({ workload }) => workload);
         cluster.admission = () => WEBHOOK_DOWN;
-        assert.deepEqual(await tried(2, Duration.seconds(60)), ["shop/Deployment/app0", "other/Deployment/app7"]);
+        assert.deepEqual(await dryRunReplacements(2, Duration.seconds(60)), [
+            "shop/Deployment/app0",
+            "other/Deployment/app7",
+        ]);
         cluster.admission = () => ({ ...WEBHOOK_DOWN, milliseconds: 200 });
-        assert.ok((await tried(8, Duration.milliseconds(100))).length <= 4);
+        assert.ok((await dryRunReplacements(8, Duration.milliseconds(100))).length <= 4);
     });
 
     it("fits one screen for 500 workloads, with the worst first; JSON and doctor have the same", async () => {
@@ -170,7 +181,7 @@ describe("a plan's forecast of user impact", () => {
         const reads = sharedReads(freshReads(api), cluster.ports.clock);
         cluster.ports.survey = () => ({ pods: openPodControl(api, reads), rollouts: openRolloutControl(api, reads) });
         for (const node of Object.values(cluster.nodes)) node.allocatable.pods = "1000";
-        const kinds = [EMPTY_DIR, listening(), { pin: "selector" }, {}];
+        const kinds = [EMPTY_DIR, podWithPort(), { pin: "selector" }, {}];
         for (let index = 0; index < 498; index++)
             add(`${index % 4 === 3 ? "Job" : "Deployment"}/app${index}`, [WORKERS[index % 3]], kinds[index % 4]);
         add("StatefulSet/prometheus", ["w3"], EMPTY_DIR);

@@ -36,7 +36,7 @@ export function importCases(current: () => RoundTrip & { readonly kubectlPath: s
         });
     };
     const list = (items: readonly object[]) => ({ apiVersion: "v1", kind: "List", items });
-    const exported = () => quorate(from, "export", directory, "-n", namespace);
+    const runExport = () => quorate(from, "export", directory, "-n", namespace);
     const edit = (file: string, before: string, after: string) => {
         const target = path.join(directory, namespace, file);
         writeFileSync(target, readFileSync(target, "utf8").replace(before, after));
@@ -54,7 +54,7 @@ export function importCases(current: () => RoundTrip & { readonly kubectlPath: s
 
     it("leave the owner of an unchanged object free to change it", async () => {
         kubectl(from, APPLY, deployment({ replicas: 2 }));
-        await exported();
+        await runExport();
         const version = () => kubectl(from, "get deployment web -o jsonpath={.metadata.resourceVersion}");
         const before = version();
         assert.equal(await quorate(from, "import", directory), "2 unchanged\n");
@@ -66,12 +66,12 @@ export function importCases(current: () => RoundTrip & { readonly kubectlPath: s
 
     it("leave the owner of a changed object free to change the other fields", async () => {
         kubectl(from, APPLY, deployment({ replicas: 2 }, { ports: [{ containerPort: 80 }] }));
-        await exported();
+        await runExport();
         edit("deployments.apps/web.yaml", "  replicas: 2", "  replicas: 2\n  minReadySeconds: 7");
         assert.match(await quorate(from, "import", directory), /1 changed/);
         kubectl(from, APPLY, deployment({ replicas: 3, revisionHistoryLimit: 1 }, { image: "web:2" }));
         assert.doesNotMatch(specs(from, "deployments").join(), /containerPort/);
-        await exported();
+        await runExport();
         edit("deployments.apps/web.yaml", "  minReadySeconds: 7\n", "");
         assert.match(await quorate(from, "import", directory), /1 changed/);
         assert.doesNotMatch(specs(from, "deployments").join(), /minReadySeconds/);
@@ -82,7 +82,7 @@ export function importCases(current: () => RoundTrip & { readonly kubectlPath: s
         const widgets = fc.sample(awkwardSpec, { seed: 29, numRuns }).map((spec, index) => widget(`w${index}`, spec));
         kubectl(from, "create --validate=false -f -", list(widgets));
         const original = specs(from, "widgets");
-        await exported();
+        await runExport();
         assert.doesNotMatch(await quorate(to, "import", directory), /DIFFERS/);
         assert.deepEqual(specs(to, "widgets"), original);
         assert.equal(await quorate(to, "import", directory), `${numRuns + 1} unchanged\n`);
@@ -99,7 +99,7 @@ export function importCases(current: () => RoundTrip & { readonly kubectlPath: s
             spec: { nodeName: "w1", containers: [{ name: "c", image: "c" }] },
         });
         kubectl(from, "create -f -", list([service("fixed", { clusterIP: "10.96.0.53" }), service("any", {}), pod]));
-        assert.match(await exported(), /spec\.clusterIP .*\n +Service case-\d+\/any\n/);
+        assert.match(await runExport(), /spec\.clusterIP .*\n +Service case-\d+\/any\n/);
         await quorate(to, "import", directory);
         assert.equal(kubectl(to, "get service fixed -o jsonpath={.spec.clusterIP}"), "10.96.0.53");
         assert.deepEqual(specs(to, "pods"), specs(from, "pods"));
@@ -112,9 +112,9 @@ export function importCases(current: () => RoundTrip & { readonly kubectlPath: s
             from,
             'patch deployment web --subresource=scale --type=merge --field-manager=kube-controller-manager -p {"spec":{"replicas":12}}',
         );
-        const summary = await exported();
+        const summary = await runExport();
         kubectl(from, "delete hpa web");
-        await exported();
+        await runExport();
         await quorate(to, "import", directory);
         assert.equal(kubectl(to, "get deployment web -o jsonpath={.spec.replicas}"), "12");
         assert.match(summary, /spec\.replicas .*\n +Deployment case-\d+\/web\n/);
@@ -124,7 +124,7 @@ export function importCases(current: () => RoundTrip & { readonly kubectlPath: s
         const env = ["first", "second"].map((value) => ({ name: "MODE", value }));
         const ports = ["http", "metrics"].map((name) => ({ name, containerPort: 80 }));
         kubectl(from, "create -f -", deployment({ replicas: 2 }, { env, ports }));
-        await exported();
+        await runExport();
         await quorate(to, "import", directory);
         assert.deepEqual(specs(to, "deployments"), specs(from, "deployments"));
         assert.equal(await quorate(to, "import", directory), "2 unchanged\n");
@@ -143,7 +143,7 @@ export function importCases(current: () => RoundTrip & { readonly kubectlPath: s
     it("may be a Pod that was debugged", async () => {
         kubectl(from, "run web --image=web:1");
         kubectl(from, "debug web --image=busybox --profile=general");
-        const summary = await exported();
+        const summary = await runExport();
         assert.match(await quorate(to, "import", directory), /2 created/);
         assert.match(summary, /spec\.ephemeralContainers/);
     });
@@ -151,7 +151,7 @@ export function importCases(current: () => RoundTrip & { readonly kubectlPath: s
     it("may be too large for managedFields", async () => {
         const keys = Array.from({ length: 25_000 }, (_, index) => [`a-rather-long-name-of-a-key-${index}`, "value"]);
         kubectl(from, "create -f -", widget("large", Object.fromEntries(keys)));
-        await exported();
+        await runExport();
         await quorate(to, "import", directory);
         assert.ok(specs(to, "widgets")[0] === specs(from, "widgets")[0]);
         edit("widgets.example.org/large.yaml", ": value", ": other");

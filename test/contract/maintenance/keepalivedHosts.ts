@@ -60,9 +60,9 @@ export class KeepalivedHosts implements Remote {
             files.write(name, text, name.startsWith("bin/") ? 0o755 : 0o644);
         for (const name of ["nginx", "keepalived"]) {
             // The copy of the loader gives the process the program's name.
-            const [loader, ...words] = debianProgram(root, `usr/sbin/${name}`);
+            const [loader, ...args] = debianProgram(root, `usr/sbin/${name}`);
             cpSync(loader, files.at(`loaders/${name}`), { dereference: true });
-            files.write(`bin/${name}`, `#!/bin/sh\nexec /etc/loaders/${name} ${words.join(" ")} "$@"\n`, 0o755);
+            files.write(`bin/${name}`, `#!/bin/sh\nexec /etc/loaders/${name} ${args.join(" ")} "$@"\n`, 0o755);
         }
         const client = await this.boot("client", ["sh", "-c", "echo ready; exec sleep infinity"]);
         await this.on("client", "ip link add br0 up type bridge && ip address add 192.0.2.1/24 dev br0");
@@ -81,7 +81,7 @@ export class KeepalivedHosts implements Remote {
 
     exec({ name }: { readonly name: string }, command: string): Promise<ExecResult> {
         const { pid } = this.hosts.get(name)!;
-        const words = [
+        const args = [
             `-t${pid}`,
             "-m",
             "-n",
@@ -93,7 +93,7 @@ export class KeepalivedHosts implements Remote {
             command,
         ];
         return new Promise((resolve) =>
-            execFile("nsenter", words, { env: ENVIRONMENT }, (error, stdout, stderr) =>
+            execFile("nsenter", args, { env: ENVIRONMENT }, (error, stdout, stderr) =>
                 resolve({ code: error ? 1 : 0, stdout, stderr }),
             ),
         );
@@ -114,8 +114,8 @@ export class KeepalivedHosts implements Remote {
     private async boot(name: string, command: readonly string[]): Promise<number> {
         const setUp = `mount --bind ${this.files.at("/")} /etc; mount -t tmpfs run /run; mount -t tmpfs tmp /tmp
             hostname ${name}; ip link set lo up; "$@" & wait`;
-        const words = ["-mnpu", "--mount-proc", "--kill-child", "sh", "-ec", setUp, "sh", ...command];
-        const host = spawn("unshare", words, { cwd: "/", env: ENVIRONMENT, stdio: ["ignore", "pipe", "inherit"] });
+        const args = ["-mnpu", "--mount-proc", "--kill-child", "sh", "-ec", setUp, "sh", ...command];
+        const host = spawn("unshare", args, { cwd: "/", env: ENVIRONMENT, stdio: ["ignore", "pipe", "inherit"] });
         this.hosts.set(name, host);
         await once(host.stdout, "data");
         return host.pid!;

@@ -39,14 +39,14 @@ export class KubeApiServer {
         flags: readonly string[] = [ISSUER],
     ): Promise<KubeApiServer> {
         const directory = mkdtempSync(path.join(tmpdir(), "quorate-api-"));
-        const at = (name: string) => path.join(directory, name);
+        const pathOf = (name: string) => path.join(directory, name);
         const [client, peer, port] = await Promise.all([freePort(), freePort(), freePort()]);
         const ca = testCa();
         const { cert, key } = ca.issue("127.0.0.1", new Date(Date.now() + 86_400_000));
         const signing = execFileSync("openssl", ["genrsa", "2048"], { encoding: "utf8", stdio: "pipe" });
         for (const [name, text] of Object.entries({ cert, key, signing, tokens: ADMINISTRATOR }))
-            writeFileSync(at(name), text, { mode: 0o600 });
-        const kubeconfig = at("kubeconfig");
+            writeFileSync(pathOf(name), text, { mode: 0o600 });
+        const kubeconfig = pathOf("kubeconfig");
         const text = loopbackKubeconfig(`https://127.0.0.1:${port}`, ca);
         writeFileSync(kubeconfig, text, { mode: 0o600 });
         const etcd = `http://127.0.0.1:${client}`;
@@ -56,7 +56,7 @@ export class KubeApiServer {
             });
         const children = [
             start(programs.etcd, {
-                "data-dir": at("etcd"),
+                "data-dir": pathOf("etcd"),
                 "listen-client-urls": etcd,
                 "advertise-client-urls": etcd,
                 "listen-peer-urls": `http://127.0.0.1:${peer}`,
@@ -70,12 +70,12 @@ export class KubeApiServer {
                     "etcd-servers": etcd,
                     "bind-address": "127.0.0.1",
                     "secure-port": `${port}`,
-                    "tls-cert-file": at("cert"),
-                    "tls-private-key-file": at("key"),
-                    "token-auth-file": at("tokens"),
+                    "tls-cert-file": pathOf("cert"),
+                    "tls-private-key-file": pathOf("key"),
+                    "token-auth-file": pathOf("tokens"),
                     "authorization-mode": "RBAC",
-                    "service-account-key-file": at("signing"),
-                    "service-account-signing-key-file": at("signing"),
+                    "service-account-key-file": pathOf("signing"),
+                    "service-account-signing-key-file": pathOf("signing"),
                     "service-cluster-ip-range": "10.96.0.0/16",
                     // No controller creates ServiceAccounts for pods.
                     "disable-admission-plugins": "ServiceAccount",

@@ -38,8 +38,8 @@ describe("disconnecting a worker's kubelet", () => {
             show() { echo "$(works 3 && echo kubelet) $(works 4 && echo proxy) $( (exec 5<>${api} && works 5) && echo new)" | xargs; }
             ${steps}`;
         const env = { PATH: `${host().at("/fakes")}:${process.env["PATH"]}` };
-        const words = ["-npf", "--mount-proc", "--kill-child", "bash", "--norc", "-c", script];
-        return spawnSync("unshare", words, { cwd: host().at("/"), env, encoding: "utf8" })
+        const args = ["-npf", "--mount-proc", "--kill-child", "bash", "--norc", "-c", script];
+        return spawnSync("unshare", args, { cwd: host().at("/"), env, encoding: "utf8" })
             .stdout.trim()
             .split("\n");
     }

@@ -43,7 +43,7 @@ describe("a reboot that has lost its terminal", function () {
             describe: () => readdirSync(directory).join(", "),
         });
     const waitForHook = (name: string) => wait(`hook ${name}`, () => existsSync(join(directory, name)));
-    const logged = (words: string) => wait(`"${words}" in the run's log`, () => runFile("run.log").includes(words));
+    const waitForLog = (words: string) => wait(`"${words}" in the run's log`, () => runFile("run.log").includes(words));
     const runFile = (name: string) => {
         const runs = runsFolder("sample", { XDG_STATE_HOME: directory });
         return readFileSync(join(runs, readdirSync(runs)[0] ?? "", name), "utf8");
@@ -64,7 +64,7 @@ describe("a reboot that has lost its terminal", function () {
         releaseHook("before");
         await waitForHook("after");
         terminal.kill("SIGKILL");
-        await logged("stopping: ");
+        await waitForLog("stopping: ");
         releaseHook("after");
         assert.deepEqual(await endState(), { code: 0, boots: 1, cordoned: [], lockHolder: "" });
         assert.match(runFile("journal.ndjson"), /"outcome":"finished"/);
@@ -79,7 +79,7 @@ describe("a reboot that has lost its terminal", function () {
         child.stdout.destroy();
         child.stderr.destroy();
         child.kill("SIGHUP");
-        await logged("stopping: ");
+        await waitForLog("stopping: ");
         for (let times = 0; times < 3; times++) child.kill("SIGHUP");
         releaseHook("before");
         assert.equal(await exited, 130);

@@ -60,7 +60,7 @@ export class ManagementHost {
     }
 
     /** Runs a command line. `kill()` simulates SIGKILL: no request returns afterwards, and no error handler runs. */
-    async quorate(...words) {
+    async quorate(...args) {
         let isDead = false;
         const killed = new Promise((resolve) => (this.kill = () => resolve((isDead = true) && "killed")));
         const killable =
@@ -82,8 +82,8 @@ export class ManagementHost {
             onInterrupt: (stop) => (this.interrupt = stop),
             cluster: { ...cluster, laneSources: () => lanes },
         });
-        const notify = /pause|diff/.test(words[0]) ? [] : ["--notify", this.url];
-        const code = await Promise.race([run([...words, ...notify], io), killed]);
+        const notify = /pause|diff/.test(args[0]) ? [] : ["--notify", this.url];
+        const code = await Promise.race([run([...args, ...notify], io), killed]);
         return { code, text: printed().out + printed().err };
     }
 

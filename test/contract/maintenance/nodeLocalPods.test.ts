@@ -62,13 +62,13 @@ describe("a node's DaemonSet and static pods over the Kubernetes API", () => {
         return (await nodes.unreadyLocalPods("w1", before)).join("; ");
     };
 
-    const noted = async (...seen: object[]) => {
+    const listLocalPods = async (...seen: object[]) => {
         pods = seen;
         return nodes.nodeLocalPods("w1");
     };
 
     it("are listed with their containers while they run", async () => {
-        const work = await noted(
+        const work = await listLocalPods(
             pod("c-1", "True"),
             pod("c-2", "True", { name: "etcd-w1", ...MIRROR }),
             pod("c-3", "True", { ownerReferences: [] }),
@@ -83,11 +83,11 @@ describe("a node's DaemonSet and static pods over the Kubernetes API", () => {
 
     it("are ready with containers of this boot and ready endpoints, whatever the clocks say", async () => {
         slices = [slice(true)];
-        assert.equal(await unready([pod("c-2", "True")], await noted(pod("c-1", "True"))), "");
+        assert.equal(await unready([pod("c-2", "True")], await listLocalPods(pod("c-1", "True"))), "");
     });
 
     it("are not ready while they show containers from before the boot", async () => {
-        const before = await noted(pod("c-1", "True"));
+        const before = await listLocalPods(pod("c-1", "True"));
         assert.equal(
             await unready([pod("c-1", "True")], before),
             "kube-system/flannel-1 still reports its status from before the reboot",
@@ -111,7 +111,7 @@ describe("a node's DaemonSet and static pods over the Kubernetes API", () => {
     });
 
     it("are missing if they are gone, or not yet bound to the node", async () => {
-        const before = await noted(pod("c-1", "True"), pod("c-2", "True", { name: "etcd-w1", ...MIRROR }));
+        const before = await listLocalPods(pod("c-1", "True"), pod("c-2", "True", { name: "etcd-w1", ...MIRROR }));
         pods = [];
         assert.deepEqual(await nodes.missingLocalPods("w1", before), [
             "DaemonSet kube-system/flannel has no pod on the node",
@@ -124,13 +124,13 @@ describe("a node's DaemonSet and static pods over the Kubernetes API", () => {
         const nodeSelectorTerms = [{ matchExpressions: [{ key, operator: "NotIn", values: ["true"] }] }];
         const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
         daemonSets = [{ ...flannel(), spec: { template: { spec: { affinity } } } }];
-        const before = await noted(pod("c-1", "True", { deletionTimestamp: "x" }));
+        const before = await listLocalPods(pod("c-1", "True", { deletionTimestamp: "x" }));
         pods = [];
         assert.deepEqual(await nodes.missingLocalPods("w1", before), []);
     });
 
     it("are not missing if they were replaced, or their DaemonSet was deleted or changed during the reboot", async () => {
-        const before = await noted(pod("c-1", "True"));
+        const before = await listLocalPods(pod("c-1", "True"));
         pods = [pod("c-2", "False", { name: "flannel-2", uid: "u-2" })];
         assert.deepEqual(await nodes.missingLocalPods("w1", before), []);
         pods = [];

@@ -65,7 +65,7 @@ describe("the hook of an external load balancer", function () {
     }
     const cp1 = { backend: "k8s-api", name: "cp1", address: "10.0.0.21", port: 6443 };
     const isDrained = (balancer: string) => existsSync(join(directory, balancer, "k8s-api,cp1"));
-    const drained = () => ["lb-a.example.org", "lb-b.example.org"].map(isDrained);
+    const drainStates = () => ["lb-a.example.org", "lb-b.example.org"].map(isDrained);
 
     describe("that the manual shows", () => {
         const example = () => program("own-balancer", fenced(PAGE, "hook"));
@@ -81,7 +81,7 @@ describe("the hook of an external load balancer", function () {
             await control.setApi("cp1", "drain");
             await control.setApi("cp1", "drain");
             assert.deepEqual(
-                [await state(), drained()],
+                [await state(), drainStates()],
                 [
                     ["drain", true, 6],
                     [true, true],
@@ -90,7 +90,7 @@ describe("the hook of an external load balancer", function () {
             await control.setApi("cp1", "ready");
             await control.setApi("cp1", "ready");
             assert.deepEqual(
-                [await state(), drained()],
+                [await state(), drainStates()],
                 [
                     ["ready", true, 6],
                     [false, false],
@@ -103,10 +103,10 @@ describe("the hook of an external load balancer", function () {
             writeFileSync(join(directory, "stuck"), "");
             const limits = { state: Duration.seconds(2), drain: Duration.seconds(2), ready: Duration.seconds(2) };
             await assert.rejects(callHook(hook, limits)("drain", [cp1]), /own-balancer 1 drain timed out after 2s/);
-            assert.deepEqual(drained(), [true, false]);
+            assert.deepEqual(drainStates(), [true, false]);
             rmSync(join(directory, "stuck"));
             await callHook(hook)("drain", [cp1]);
-            assert.deepEqual(drained(), [true, true]);
+            assert.deepEqual(drainStates(), [true, true]);
         });
 
         it("names a server that a load balancer does not know", async () => {

@@ -63,7 +63,7 @@ const replicas = (spec: object, ...others: readonly string[]) =>
             pod({ name: `other-${index}`, labels: { app: "web" } }, { ...spec, nodeName }),
         ),
     );
-const apart = (change: object = {}) => ({
+const withAntiAffinity = (change: object = {}) => ({
     affinity: {
         podAntiAffinity: {
             requiredDuringSchedulingIgnoredDuringExecution: [{ labelSelector: web, topologyKey: HOSTNAME, ...change }],
@@ -116,7 +116,7 @@ export const CASES: readonly (readonly [title: string, around: Responses, expect
         [/^leaves its node only when its finalizer example.org\/guard is removed/],
     ],
     [
-        "a pod that has ended behind a finalizer",
+        "a terminated pod with a finalizer",
         { pods: list(held), namespaces: list({ metadata: { name: "shop" } }) },
         [/^has terminated, but is held by the finalizer a\/b: /],
     ],
@@ -190,27 +190,31 @@ export const CASES: readonly (readonly [title: string, around: Responses, expect
     ],
     [
         "an anti-affinity where every node has a replica, or does not take the pod",
-        { pods: replicas(apart(), "w2"), nodes: list(node("w1"), node("w2"), tainted) },
+        { pods: replicas(withAntiAffinity(), "w2"), nodes: list(node("w1"), node("w2"), tainted) },
         [
             /^! cannot be scheduled next to its other replicas \(required podAntiAffinity\), which run on every other eligible node: add a worker/,
         ],
     ],
     [
         "nothing of an anti-affinity where a node is free",
-        { pods: replicas(apart(), "w2"), nodes: list(node("w1"), node("w2"), node("w3")) },
+        { pods: replicas(withAntiAffinity(), "w2"), nodes: list(node("w1"), node("w2"), node("w3")) },
         [],
     ],
     [
         "nothing of an anti-affinity to other pods",
-        { pods: replicas(apart({ labelSelector: { matchLabels: { app: "batch" } } }), "w2") },
+        { pods: replicas(withAntiAffinity({ labelSelector: { matchLabels: { app: "batch" } } }), "w2") },
         [],
     ],
-    ["nothing of an anti-affinity in other namespaces", { pods: replicas(apart({ namespaces: ["test"] }), "w2") }, []],
+    [
+        "nothing of an anti-affinity in other namespaces",
+        { pods: replicas(withAntiAffinity({ namespaces: ["test"] }), "w2") },
+        [],
+    ],
     [
         "nothing of an anti-affinity to a replica that is ending",
         {
             pods: list(
-                pod({ labels: { app: "web" } }, apart()),
+                pod({ labels: { app: "web" } }, withAntiAffinity()),
                 pod({ name: "old", labels: { app: "web" }, deletionTimestamp: ago(-1) }, { nodeName: "w2" }),
             ),
         },
@@ -222,7 +226,7 @@ export const CASES: readonly (readonly [title: string, around: Responses, expect
         { pods: replicas(spread(), "w2") },
         [/\(topologySpreadConstraints without `nodeTaintsPolicy: Honor`\)/],
     ],
-    ["nothing of a spread with room to spare", { pods: replicas(spread({ maxSkew: 2 }), "w2") }, []],
+    ["nothing for a topology spread with spare capacity", { pods: replicas(spread({ maxSkew: 2 }), "w2") }, []],
     [
         "nothing of a spread that is a wish",
         { pods: replicas(spread({ whenUnsatisfiable: "ScheduleAnyway" }), "w2") },

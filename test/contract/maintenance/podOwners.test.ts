@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
 import { list, refusal, startRebootApi, type FakeResponse, type RebootApi } from "./rebootApi";
 
-const owned = (kind: string, name: string, apiVersion = "apps/v1") => ({
+const ownedBy = (kind: string, name: string, apiVersion = "apps/v1") => ({
     ownerReferences: [{ kind, name, uid: `uid-${name}`, controller: true, apiVersion }],
 });
 const pod = (name: string, metadata: object) => ({
@@ -21,19 +21,19 @@ describe("owners of evicted pods over the Kubernetes API", () => {
         return (await openPodControl(server.api).evictable(["w1"])).map(({ owner }) => owner);
     }
 
-    async function unsettled(owner: string, answer: (path: string) => FakeResponse): Promise<readonly string[]> {
-        server = await startRebootApi(({ path }) => answer(path));
+    async function unsettled(owner: string, respond: (path: string) => FakeResponse): Promise<readonly string[]> {
+        server = await startRebootApi(({ path }) => respond(path));
         return openPodControl(server.api).unsettled([{ namespace: "shop", name: "web-1", owner }]);
     }
 
     it("are a ReplicaSet's parent only if that kind reports its replicas", async () => {
         const names = ["of-deployment", "of-rollout", "of-namesake", "of-nobody"];
         const owners = await ownersOf(
-            names.map((name) => pod(`pod-${name}`, owned("ReplicaSet", name))),
+            names.map((name) => pod(`pod-${name}`, ownedBy("ReplicaSet", name))),
             [
-                replicaSet("of-deployment", owned("Deployment", "web")),
-                replicaSet("of-rollout", owned("Rollout", "web", "argoproj.io/v1alpha1")),
-                replicaSet("of-namesake", owned("Deployment", "web", "apps.example.com/v1")),
+                replicaSet("of-deployment", ownedBy("Deployment", "web")),
+                replicaSet("of-rollout", ownedBy("Rollout", "web", "argoproj.io/v1alpha1")),
+                replicaSet("of-namesake", ownedBy("Deployment", "web", "apps.example.com/v1")),
                 replicaSet("of-nobody"),
             ],
         );
@@ -43,10 +43,10 @@ describe("owners of evicted pods over the Kubernetes API", () => {
 
     it("are found for hundreds of pods from the Deployments alone, without listing old ReplicaSets", async () => {
         const labels = { "pod-template-hash": "5d4f" };
-        const of = (name: string) => pod(`pod-${name}`, { ...owned("ReplicaSet", `${name}-5d4f`), labels });
+        const podOf = (name: string) => pod(`pod-${name}`, { ...ownedBy("ReplicaSet", `${name}-5d4f`), labels });
         const many = Array.from({ length: 201 }, (_, index) => `web${index}`);
         const deployments = many.map((name) => ({ metadata: { name, namespace: "shop" } }));
-        const pods = [...many, "orphan"].map(of);
+        const pods = [...many, "orphan"].map(podOf);
         server = await startRebootApi(({ path }) => list(...(path.endsWith("/deployments") ? deployments : pods)));
         const owners = (await openPodControl(server.api).evictable(["w1"])).map(({ owner }) => owner);
         assert.deepEqual(owners, [...many.map((name) => `Deployment/${name}`), "ReplicaSet/orphan-5d4f"]);
@@ -55,9 +55,9 @@ describe("owners of evicted pods over the Kubernetes API", () => {
 
     it("have their group in the name unless it is built in, so that equal kinds are not confused", async () => {
         const owners = await ownersOf([
-            pod("a", owned("StatefulSet", "db", "apps.kruise.io/v1beta1")),
-            pod("b", owned("Job", "copy", "batch/v1")),
-            pod("c", owned("ReplicationController", "old", "v1")),
+            pod("a", ownedBy("StatefulSet", "db", "apps.kruise.io/v1beta1")),
+            pod("b", ownedBy("Job", "copy", "batch/v1")),
+            pod("c", ownedBy("ReplicationController", "old", "v1")),
         ]);
         assert.deepEqual(owners, ["StatefulSet.apps.kruise.io/db", "Job/copy", "ReplicationController/old"]);
     });

@@ -158,7 +158,7 @@ describe("quorate probe", function () {
         ["an address that is none", ["--ingress-url", "10.89.0.10"], /--ingress-url: is not a valid URL/],
         ["a rate of nothing", ["--rate", "0"], /expected a number, more than 0/],
         ["a share above 1", ["--min-rate", "2"], /expected a number, 0 or more and at most 1/],
-        ["a budget that is no count", ["--budget-failed", "1.5"], /expected a whole number, 0 or more/],
+        ["a budget that is not a number", ["--budget-failed", "1.5"], /expected a whole number, 0 or more/],
     ] as const) {
         it(`refuses ${what} with exit code 2`, async () => {
             const { code, stderr } = await probe(...args);

@@ -34,7 +34,10 @@ describe("quorate probe is not misled", function () {
     });
     afterEach(() => cluster.stop());
 
-    async function tricked(trick: keyof typeof MACHINE_FAULTS, ...args: readonly string[]): Promise<ProberChild> {
+    async function startWithFault(
+        trick: keyof typeof MACHINE_FAULTS,
+        ...args: readonly string[]
+    ): Promise<ProberChild> {
         const file = join(cluster.folder, `${trick}.js`);
         writeFileSync(file, `const os = require("node:os"), dns = require("node:dns");\n${MACHINE_FAULTS[trick]}`);
         const prober = await cluster.startProber(args, [file]);
@@ -51,7 +54,7 @@ describe("quorate probe is not misled", function () {
     }
 
     it("by a suspended machine: the hour without requests was not measured", async () => {
-        assert.equal(await stopAfterMoreRequests(await tricked("suspended", "--max-stall", "10s")), 2);
+        assert.equal(await stopAfterMoreRequests(await startWithFault("suspended", "--max-stall", "10s")), 2);
         const { invalid, stalls, start, end } = cluster.report();
         assert.match(invalid.join("\n"), /stalled for 3[56]\d\ds, /);
         assert.ok(stalls.some(({ milliseconds }) => Math.abs(milliseconds - 3600e3) < 60e3));
@@ -59,7 +62,7 @@ describe("quorate probe is not misled", function () {
     });
 
     it("by a corrected clock: no request was missed", async () => {
-        assert.equal(await stopAfterMoreRequests(await tricked("corrected", ...GENEROUS_LIMITS)), 0);
+        assert.equal(await stopAfterMoreRequests(await startWithFault("corrected", ...GENEROUS_LIMITS)), 0);
         const { start, end } = cluster.report();
         assert.ok(end - start < 600e3);
     });
@@ -113,7 +116,7 @@ describe("quorate probe is not misled", function () {
 
     it("by a failure of its DNS resolver: names are resolved only once", async () => {
         const url = cluster.web.url.replace("127.0.0.1", "shop.test");
-        const prober = await tricked("nameless", ...GENEROUS_LIMITS, "--ingress-url", url);
+        const prober = await startWithFault("nameless", ...GENEROUS_LIMITS, "--ingress-url", url);
         const code = await stopAfterMoreRequests(prober);
         assert.deepEqual([cluster.report().failures, cluster.report().invalid, code], [[], [], 0]);
     });

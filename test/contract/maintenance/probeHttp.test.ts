@@ -68,7 +68,7 @@ describe("requests to a server that misbehaves", () => {
     for (const [what, handler, error, status, detail] of [
         ["resets", reset, "reset", null, /ECONNRESET|hang up/],
         ["answers 502", badGateway, "status", 502, /^no server$/],
-        ["breaks off in the middle of an answer", cut, "cut", 200, /response was truncated/],
+        ["disconnects in the middle of a response", cut, "cut", 200, /response was truncated/],
     ] as const) {
         it(`fail when it ${what}`, async () => {
             server.handler = handler;

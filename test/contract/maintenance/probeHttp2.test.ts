@@ -48,7 +48,7 @@ describe("the prober's HTTP/2 client", function () {
     const [FRESH, KEPT] = [false, true].map((reused) => ({ error: null, reused, resent: false }));
     const refuse: Handler = ({ stream }) => stream.on("error", () => undefined).close(constants.NGHTTP2_REFUSED_STREAM);
     const cut = () => web.sockets.forEach((socket) => socket.resetAndDestroy());
-    const end = () => web.sockets.forEach((socket) => socket.destroy());
+    const closeSockets = () => web.sockets.forEach((socket) => socket.destroy());
     /** Acts when the client has acknowledged everything that was sent before. */
     const then = ({ stream }: Http2ServerRequest, act: () => void) => stream.session!.ping(() => act());
 
@@ -103,13 +103,13 @@ describe("the prober's HTTP/2 client", function () {
         "a stream that is cancelled": [({ stream }) => stream.close(constants.NGHTTP2_CANCEL), "reset"],
         "a stream that is closed without a response": [({ stream }) => stream.close(), "reset"],
         "a connection that is reset": [cut, "reset"],
-        "a connection that is closed": [end, "reset"],
+        "a connection that is closed": [closeSockets, "reset"],
         "a stream that GOAWAY covers, when the connection is reset": [
             ({ stream }) => (stream.session!.goaway(), setTimeout(cut, 50)),
             "reset",
         ],
         "a response whose connection is closed": [
-            (request, response) => response.write("a", () => then(request, end)),
+            (request, response) => response.write("a", () => then(request, closeSockets)),
             "cut",
         ],
         "a response whose connection is reset after GOAWAY": [

@@ -32,11 +32,11 @@ describe("quorate probe over TLS", function () {
         writeFileSync(join(cluster.folder, "ca"), content);
         return join(cluster.folder, "ca");
     }
-    const trusted = () => ["--ca-file", file(ca.pem)];
+    const caFileOptions = () => ["--ca-file", file(ca.pem)];
     const shop = (url = web.url) => ["--ingress-url", url, "--ingress-host-header", "shop.test"];
     const brief = () => ["--no-api", "--rate", "16", "--duration", "1s", "--timeout", "20s", "--out", cluster.folder];
     const probe = (...args: string[]) => cluster.probe(...brief(), ...args);
-    const counted = () => cluster.report().targets.filter((target) => target.counted);
+    const countedTargets = () => cluster.report().targets.filter((target) => target.counted);
     async function serve(...args: Parameters<typeof startTlsServer>): Promise<void> {
         await web.close();
         web = await startTlsServer(...args);
@@ -55,7 +55,7 @@ describe("quorate probe over TLS", function () {
         const body = join(cluster.folder, "body");
         writeFileSync(body, "order");
         const posts = ["--method", "GET,POST", "--body-file", body];
-        const { code, stdout, stderr } = await probe(...shop(`${web.url}?token=hunter2`), ...trusted(), ...posts);
+        const { code, stdout, stderr } = await probe(...shop(`${web.url}?token=hunter2`), ...caFileOptions(), ...posts);
         assert.equal(code, 0, stdout + stderr);
         const names = ["new", "reused", "post-new", "post-reused"];
         assert.deepEqual(
@@ -82,9 +82,9 @@ describe("quorate probe over TLS", function () {
 
     it("gives HTTP/1.1 the whole rate where HTTP/2 is not offered", async () => {
         await serve(ca.issue("shop.test", TOMORROW), { http2: false });
-        assert.equal((await probe(...shop(), ...trusted())).code, 0);
+        assert.equal((await probe(...shop(), ...caFileOptions())).code, 0);
         assert.deepEqual(
-            counted().map(({ name, ok }) => `${name} ${ok}`),
+            countedTargets().map(({ name, ok }) => `${name} ${ok}`),
             ["ingress/new 8", "ingress/reused 8"],
         );
     });
@@ -97,7 +97,7 @@ describe("quorate probe over TLS", function () {
             if (code) stream.close(code);
             else response.end();
         };
-        assert.equal((await probe(...shop(), ...trusted())).code, 1);
+        assert.equal((await probe(...shop(), ...caFileOptions())).code, 1);
         assert.match(
             runVerdict(cluster.report()),
             /; 0 over HTTP\/1.1, 1 over HTTP\/2; 1 refused HTTP\/2 stream resent\n/,
@@ -106,10 +106,10 @@ describe("quorate probe over TLS", function () {
 
     it("measures several applications and WebSockets in one run", async () => {
         const others = ["--ingress-url", web.url.replace("https", "wss"), "--ingress-url", cluster.web.url];
-        const { code, stdout } = await probe(...shop(), ...others, ...trusted());
+        const { code, stdout } = await probe(...shop(), ...others, ...caFileOptions());
         assert.equal(code, 0, stdout);
         assert.deepEqual(
-            counted().map(({ name, ok }) => `${name} ${ok}`),
+            countedTargets().map(({ name, ok }) => `${name} ${ok}`),
             [
                 ...["new", "reused", "h2-new", "h2-reused"].map((name) => `ingress/${name} 2`),
                 ...["ingress-2/websocket 20", "ingress-3/new 4", "ingress-3/reused 4"],
@@ -130,7 +130,7 @@ describe("quorate probe over TLS", function () {
 
     it("only warns when the server is down", async () => {
         await web.close();
-        const { code, stderr } = await probe(...shop(), ...trusted());
+        const { code, stderr } = await probe(...shop(), ...caFileOptions());
         assert.equal(code, 1);
         assert.match(stderr, /ingress\/h2-new fails before the measurement starts: refused/);
     });
@@ -144,7 +144,7 @@ describe("quorate probe over TLS", function () {
             web.url,
             "--ingress-host-header",
             "192.0.2.7",
-            ...trusted(),
+            ...caFileOptions(),
         );
         assert.deepEqual([code, [...names]], [0, [false]], stderr);
     });
@@ -158,7 +158,7 @@ describe("quorate probe over TLS", function () {
             const child = spawn(process.execPath, [...main, ...args], { env, stdio: ["ignore", "ignore", "pipe"] });
             const [stderr, [code]] = await Promise.all([text(child.stderr), once(child, "exit")]);
             assert.equal(code, 0, stderr);
-            assert.equal(counted().length, 5);
+            assert.equal(countedTargets().length, 5);
         });
     }
 
@@ -178,7 +178,7 @@ describe("quorate probe over TLS", function () {
             it(`stops before the first request: ${message.source}`, async () => {
                 await serve(certificate());
                 for (const scheme of ["https", "wss"]) {
-                    const { code, stderr } = await probe(...shop(web.url.replace("https", scheme)), ...trusted());
+                    const { code, stderr } = await probe(...shop(web.url.replace("https", scheme)), ...caFileOptions());
                     assert.equal(code, 2);
                     assert.match(stderr, message);
                     assert.doesNotMatch(stderr, /probing /);
@@ -208,7 +208,7 @@ describe("quorate probe over TLS", function () {
             web.server.setSecureContext(selfSigned());
             const good = ca.issue("shop.test", TOMORROW);
             web.server.once("connection", () => setImmediate(() => web.server.setSecureContext(good)));
-            assert.equal((await probe(...shop(), ...trusted())).code, 0);
+            assert.equal((await probe(...shop(), ...caFileOptions())).code, 0);
         });
 
         it("trusts the server's own certificate as the CA file", async () => {

@@ -27,7 +27,7 @@ describe("quorate probe against nginx with a request limit per connection", func
     let cluster: ProbedCluster;
     let nginx: ChildProcess;
     let port: number;
-    const at = (name: string) => join(cluster.folder, name);
+    const pathOf = (name: string) => join(cluster.folder, name);
 
     before(async function () {
         skipWithoutRoot(this);
@@ -37,9 +37,9 @@ describe("quorate probe against nginx with a request limit per connection", func
         [cluster, port] = await Promise.all([ProbedCluster.start(ca), freePort()]);
         // Larger than a flow-control window, so that data still flows after GOAWAY.
         const files = { pem: cert + key, ca: ca.pem, conf: configuration(port), large: "x".repeat(200_000) };
-        for (const [name, text] of Object.entries(files)) writeFileSync(at(name), text);
+        for (const [name, text] of Object.entries(files)) writeFileSync(pathOf(name), text);
         nginx = spawn(program, [...words, "-p", cluster.folder, "-e", "stderr", "-c", "conf"], { stdio: "inherit" });
-        while (!existsSync(at("pid")) && nginx.exitCode === null) await pause(20);
+        while (!existsSync(pathOf("pid")) && nginx.exitCode === null) await pause(20);
     });
     after(async () => {
         if (nginx?.kill()) await once(nginx, "exit");
@@ -51,10 +51,10 @@ describe("quorate probe against nginx with a request limit per connection", func
         ["early", "with responses that precede the end of the request"],
     ]) {
         it(`fails no request and has none processed twice, ${what}`, async () => {
-            writeFileSync(at("requests"), "");
+            writeFileSync(pathOf("requests"), "");
             const { code, stdout, stderr } = await cluster.probe(
-                ...["--ingress-url", `https://127.0.0.1:${port}/${path}`, "--ca-file", at("ca"), "--no-api"],
-                ...["--method", "GET,POST", "--body-file", at("large"), "--out", cluster.folder],
+                ...["--ingress-url", `https://127.0.0.1:${port}/${path}`, "--ca-file", pathOf("ca"), "--no-api"],
+                ...["--method", "GET,POST", "--body-file", pathOf("large"), "--out", cluster.folder],
                 ...["--rate", "80", "--duration", "2s", "--timeout", "1m"],
             );
             assert.equal(code, 0, stdout + stderr);
@@ -64,7 +64,7 @@ describe("quorate probe against nginx with a request limit per connection", func
                 [20, 20, 20, 20],
             );
             // Each method is also tried once before the measurement.
-            assert.equal(readFileSync(at("requests"), "utf8").match(/HTTP\/2/g)?.length, 82);
+            assert.equal(readFileSync(pathOf("requests"), "utf8").match(/HTTP\/2/g)?.length, 82);
         });
     }
 });

@@ -19,7 +19,7 @@ describe("the prober's WebSocket sessions", function () {
     async function until(condition: () => boolean): Promise<void> {
         while (!condition()) await pause(10);
     }
-    const opened = (count: number) => until(() => samples.filter(({ ok }) => ok).length >= count);
+    const waitForSessions = (count: number) => until(() => samples.filter(({ ok }) => ok).length >= count);
     async function result() {
         const { sessions, planned } = await held.finish();
         assert.equal(planned, samples.length);
@@ -36,7 +36,7 @@ describe("the prober's WebSocket sessions", function () {
         samples = [];
         const recorder = { add: (sample: Sample) => void samples.push(sample), moment: unwatched };
         held = holdSessions({ ...target, channels: 3, endpoint }, 3000, recorder);
-        await opened(3);
+        await waitForSessions(3);
     });
     afterEach(async () => {
         await held.finish();
@@ -45,15 +45,15 @@ describe("the prober's WebSocket sessions", function () {
 
     it("counts close frames and resets, reconnects, and fails nothing", async () => {
         web.webSockets.clients.forEach((client) => client.close(1001));
-        await opened(6);
+        await waitForSessions(6);
         web.sockets.forEach((socket) => socket.resetAndDestroy());
-        await opened(9);
+        await waitForSessions(9);
         assert.deepEqual(await result(), { ...NONE, closed: 3, reset: 3 });
     });
 
     it("detects an unresponsive session, and keeps those that respond to pings", async () => {
         [...web.webSockets.clients][0].pause();
-        await opened(4);
+        await waitForSessions(4);
         assert.deepEqual(await result(), { ...NONE, silent: 1 });
     });
 
@@ -61,7 +61,7 @@ describe("the prober's WebSocket sessions", function () {
         let attempts = 0;
         web.accepts = () => ++attempts > 2;
         [...web.webSockets.clients][0].close();
-        await opened(4);
+        await waitForSessions(4);
         assert.deepEqual(await result(), { ...NONE, closed: 1, failed: [503] });
         assert.ok(samples[4].planned - samples[3].planned > 1900, "one attempt a second");
     });

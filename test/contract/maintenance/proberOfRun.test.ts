@@ -32,7 +32,7 @@ describe("the prober of a run", function () {
     });
     afterEach(() => cluster.stop());
 
-    function started(probeRate: number): Promise<Prober> {
+    function startProberAt(probeRate: number): Promise<Prober> {
         const { folder, outputs, web } = cluster;
         const given = { outputs, cwd: folder, json: false, timeout: Duration.seconds(10) };
         const measured = { probe: true, probeIngress: web.url, probeRate, maxStall: Duration.seconds(60) };
@@ -45,7 +45,7 @@ describe("the prober of a run", function () {
     }
 
     it("exits with 0 within the budget", async () => {
-        const prober = await started(40);
+        const prober = await startProberAt(40);
         await untilMeasured();
         const { code, summary } = await prober.stop();
         assert.equal(code, 0, summary);
@@ -142,7 +142,7 @@ describe("the prober of a run", function () {
     });
 
     it("exits with 1 over the error budget, and reports that while it is still running", async () => {
-        const prober = await started(40);
+        const prober = await startProberAt(40);
         await untilMeasured();
         assert.equal(await prober.exceededSoFar(), "");
         cluster.web.handler = badGateway;
@@ -155,7 +155,7 @@ describe("the prober of a run", function () {
     });
 
     it("reports its counts periodically, and they match its verdict", async () => {
-        const prober = await started(40);
+        const prober = await startProberAt(40);
         let counts = { requests: 0, failed: 0 };
         prober.onCounts((latest) => (counts = latest));
         while (counts.requests < 20) await pause(20);
@@ -171,7 +171,7 @@ describe("the prober of a run", function () {
 
     it("is abandoned, and then killed, if it hangs", async () => {
         const { mock: spawned } = mock.method(childProcess, "spawn");
-        const prober = await started(40).finally(() => spawned.restore());
+        const prober = await startProberAt(40).finally(() => spawned.restore());
         const [child] = spawned.calls.map(({ result }) => result);
         child.kill("SIGSTOP");
         mock.timers.enable({ apis: ["setTimeout"] });
@@ -189,7 +189,7 @@ describe("the prober of a run", function () {
     });
 
     it("exits with 2 if it is inconclusive", async () => {
-        const { code, summary } = await (await started(0.01)).stop();
+        const { code, summary } = await (await startProberAt(0.01)).stop();
         assert.equal(code, 2);
         assert.match(summary, /nothing was measured at ingress\/new/);
     });

@@ -52,7 +52,7 @@ const ca = testCa();
  * @param timeout the timeout of each request
  */
 export async function startRebootApi(
-    answer: (request: ReceivedRequest) => FakeResponse,
+    respond: (request: ReceivedRequest) => FakeResponse,
     deadServersFirst = 0,
     timeout = Duration.seconds(10),
 ): Promise<RebootApi> {
@@ -60,7 +60,7 @@ export async function startRebootApi(
     const server = createServer(ca.issue("127.0.0.1", new Date(Date.now() + 3_600_000)), (request, response) => {
         void readRequest(request).then(async (read) => {
             requests.push(read);
-            const { status = 200, body, milliseconds } = answer(read);
+            const { status = 200, body, milliseconds } = respond(read);
             if (milliseconds !== undefined) await setTimeout(milliseconds);
             response.writeHead(status, { "content-type": "application/json" });
             response.end(Buffer.isBuffer(body) ? body : JSON.stringify(body));

@@ -38,8 +38,8 @@ describe("pods over the Kubernetes API", () => {
     let server: RebootApi | undefined;
     afterEach(() => server?.close());
 
-    async function open(answer: (request: ReceivedRequest) => FakeResponse) {
-        server = await startRebootApi(answer);
+    async function open(respond: (request: ReceivedRequest) => FakeResponse) {
+        server = await startRebootApi(respond);
         return openPodControl(server.api);
     }
 
@@ -93,26 +93,26 @@ describe("pods over the Kubernetes API", () => {
         assert.deepEqual(done?.body["deleteOptions"], { preconditions: { uid: "uid-shop-1" } });
     });
 
-    const evictionRefused = (answer: FakeResponse, ...budgets: object[]) =>
+    const evictionRefused = (respond: FakeResponse, ...budgets: object[]) =>
         open(({ path }) => {
-            if (path.endsWith("/eviction")) return answer;
+            if (path.endsWith("/eviction")) return respond;
             return path.endsWith("/poddisruptionbudgets") ? list(...budgets) : list(pod("shop-1"));
         });
 
     it("names the PDB that blocks", async () => {
         const message = "The disruption budget shop needs 2 healthy pods and has 2 currently";
-        const answer = refusal(429, "Cannot evict pod as it would violate the pod's disruption budget.", [
+        const respond = refusal(429, "Cannot evict pod as it would violate the pod's disruption budget.", [
             { reason: "DisruptionBudget", message },
         ]);
-        const pods = await evictionRefused(answer, budget("shop", 0));
+        const pods = await evictionRefused(respond, budget("shop", 0));
         const result = await pods.evict(shop1, { dryRun: true });
         assert.deepEqual(result, { kind: "blocked", budget: "shop/shop", reason: message });
     });
 
     it("names all PDBs if more than one selects the pod", async () => {
-        const answer = refusal(500, "This pod has more than one PodDisruptionBudget");
+        const respond = refusal(500, "This pod has more than one PodDisruptionBudget");
         const result = await (
-            await evictionRefused(answer, budget("a", 1), budget("b", 1))
+            await evictionRefused(respond, budget("a", 1), budget("b", 1))
         ).evict(shop1, { dryRun: true });
         assert.equal(result.kind === "blocked" && result.budget, "shop/a and shop/b");
     });
@@ -138,7 +138,7 @@ describe("pods over the Kubernetes API", () => {
             'pods "shop-1" is forbidden: ValidatingAdmissionPolicy "calm" with binding "calm" denied request: too early',
         ],
         ["an admission policy that denies", 422, 'ValidatingAdmissionPolicy "calm" denied request: too early'],
-        ["a server that is asked too much", 429, "too many requests, please try again later"],
+        ["a server that is rate limiting", 429, "too many requests, please try again later"],
         ["an admission webhook that fails", 500, 'failed calling webhook "guard.example.org": connection refused'],
         ["an admission webhook without endpoints", 503, 'no endpoints available for service "guard"'],
         ["a server that is late", 504, "the server was unable to return a response in the time allotted"],

@@ -46,8 +46,8 @@ export class RedfishServer {
         const lines = Object.entries(settings).map(
             ([name, value]) => `SUSHY_EMULATOR_${name} = ${JSON.stringify(value)}`,
         );
-        const words = ["-m", "sushy_tools.emulator.main", "--fake", "--config", write("sushy.conf", lines.join("\n"))];
-        this.process = spawn("python3", words, {
+        const args = ["-m", "sushy_tools.emulator.main", "--fake", "--config", write("sushy.conf", lines.join("\n"))];
+        this.process = spawn("python3", args, {
             env: { ...process.env, PYTHONPATH: await powerPrograms() },
             stdio: ["ignore", "ignore", "pipe"],
         });

@@ -32,8 +32,8 @@ describe("single-replica Deployments over the Kubernetes API", () => {
     let server: RebootApi | undefined;
     afterEach(() => server?.close());
 
-    async function open(answer: (request: ReceivedRequest) => FakeResponse | undefined) {
-        server = await startRebootApi((request) => answer(request) ?? refusal(404, "not found"));
+    async function open(respond: (request: ReceivedRequest) => FakeResponse | undefined) {
+        server = await startRebootApi((request) => respond(request) ?? refusal(404, "not found"));
         return openRolloutControl(server.api);
     }
 
@@ -47,16 +47,20 @@ describe("single-replica Deployments over the Kubernetes API", () => {
         });
 
     const claim = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] };
-    const rolling = (rollingUpdate: object) => ({ strategy: { type: "RollingUpdate", rollingUpdate } });
+    const rollingStrategy = (rollingUpdate: object) => ({ strategy: { type: "RollingUpdate", rollingUpdate } });
     const cases: readonly (readonly [title: string, obstacle: string, change: Change, modes?: readonly string[]])[] = [
         ["as it is by default", "", {}],
-        ["with a small share as surge, which is rounded up", "", { spec: rolling({ maxSurge: "1%" }) }],
+        ["with a small share as surge, which is rounded up", "", { spec: rollingStrategy({ maxSurge: "1%" }) }],
         ["with a volume that many nodes can use", "", { pod: claim }, ["ReadWriteOnce", "ReadWriteMany"]],
         ["with a port of its host", "", { pod: { containers: [{ name: "c", ports: [{ hostPort: 80 }] }] } }],
-        ["without surge", "allows no surge", { spec: rolling({ maxSurge: 0, maxUnavailable: 1 }) }],
-        ["with no share as surge", "allows no surge", { spec: rolling({ maxSurge: "0%" }) }],
-        ["that may be unavailable", "allows the old pod to terminate first", { spec: rolling({ maxUnavailable: 1 }) }],
-        ["that is made anew in place", "has the strategy Recreate", { spec: { strategy: { type: "Recreate" } } }],
+        ["without surge", "allows no surge", { spec: rollingStrategy({ maxSurge: 0, maxUnavailable: 1 }) }],
+        ["with no share as surge", "allows no surge", { spec: rollingStrategy({ maxSurge: "0%" }) }],
+        [
+            "that may be unavailable",
+            "allows the old pod to terminate first",
+            { spec: rollingStrategy({ maxUnavailable: 1 }) },
+        ],
+        ["with the Recreate strategy", "has the strategy Recreate", { spec: { strategy: { type: "Recreate" } } }],
         ["that is paused", "is paused", { spec: { paused: true } }],
         ["with a volume for one node", "has the PVC data", { pod: claim }, ["ReadWriteOnce"]],
         ["with a volume for one pod", "has the PVC data", { pod: claim }, ["ReadWriteOncePod"]],
@@ -74,19 +78,14 @@ describe("single-replica Deployments over the Kubernetes API", () => {
 
     const limited = { containers: [{ name: "c", resources: { limits: { memory: "1Gi" } } }] };
     const quotas: readonly (readonly [title: string, obstacle: string, hard: object, used: object, spec?: object])[] = [
-        ["no room for pods", "1 of 1 pods", { pods: "1" }, { pods: "1" }],
-        ["no room for objects that are pods", "5 of 5 count/pods", { "count/pods": "5" }, { "count/pods": "5" }],
-        ["no room for processors", "250m of 300m requests.cpu", { "requests.cpu": "300m" }, { "requests.cpu": "250m" }],
-        ["no room for memory", "9Mi of 9Mi memory", { memory: "9Mi" }, { memory: "9Mi" }],
-        [
-            "no room for limits",
-            "1Gi of 1536Mi limits.memory",
-            { "limits.memory": "1536Mi" },
-            { "limits.memory": "1Gi" },
-        ],
-        ["just enough room", "", { cpu: "300m", pods: "2" }, { cpu: "200m", pods: "1" }],
-        ["no room for what no pod takes", "", { services: "1" }, { services: "1" }],
-        ["no room for pods of another kind", "", { pods: "1" }, { pods: "1" }, { scopes: ["BestEffort"] }],
+        ["no pods left", "1 of 1 pods", { pods: "1" }, { pods: "1" }],
+        ["no pod objects left", "5 of 5 count/pods", { "count/pods": "5" }, { "count/pods": "5" }],
+        ["no CPU left", "250m of 300m requests.cpu", { "requests.cpu": "300m" }, { "requests.cpu": "250m" }],
+        ["no memory left", "9Mi of 9Mi memory", { memory: "9Mi" }, { memory: "9Mi" }],
+        ["no limits left", "1Gi of 1536Mi limits.memory", { "limits.memory": "1536Mi" }, { "limits.memory": "1Gi" }],
+        ["just enough left", "", { cpu: "300m", pods: "2" }, { cpu: "200m", pods: "1" }],
+        ["exhausted a resource that pods do not use", "", { services: "1" }, { services: "1" }],
+        ["no pods left in another scope", "", { pods: "1" }, { pods: "1" }, { scopes: ["BestEffort"] }],
     ];
     it("can surge if a rollout in progress has created the new pod, and a quota allows no third", async () => {
         const status = { hard: { pods: "2" }, used: { pods: "2" } };
@@ -191,12 +190,12 @@ describe("single-replica Deployments over the Kubernetes API", () => {
     it("are not restarted twice for one request, during a rollout, or if they are gone", async () => {
         const annotations = { "kubectl.kubernetes.io/restartedAt": AT };
         const had = { spec: { template: { metadata: { annotations }, spec: { containers: [] } } } };
-        for (const answer of [
+        for (const respond of [
             { body: deployment(had) },
             { body: deployment({ status: { replicas: 2 } }) },
             undefined,
         ]) {
-            await (await open(() => answer)).restart(web, AT);
+            await (await open(() => respond)).restart(web, AT);
             assert.deepEqual([...new Set(server!.requests.map(({ method }) => method))], ["GET"]);
             await server?.close();
         }

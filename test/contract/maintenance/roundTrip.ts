@@ -17,18 +17,18 @@ export interface RoundTrip {
 }
 
 /** Runs a command line that must succeed, and returns its standard output. */
-export function quorate(server: KubeApiServer, ...words: readonly string[]): Promise<string> {
-    return quorateExiting(EXIT.ok, server, ...words);
+export function quorate(server: KubeApiServer, ...args: readonly string[]): Promise<string> {
+    return quorateExiting(EXIT.ok, server, ...args);
 }
 
 /** Runs quorate, and asserts the given exit code. */
 export async function quorateExiting(
     expected: number,
     { kubeconfig }: KubeApiServer,
-    ...words: readonly string[]
+    ...args: readonly string[]
 ): Promise<string> {
     const { io, printed } = fakeIo();
-    const code = await run([...words, "--kubeconfig", kubeconfig], io);
+    const code = await run([...args, "--kubeconfig", kubeconfig], io);
     const { out, err } = printed();
     assert.equal(code, expected, `${out}${err}`);
     return out;

@@ -14,7 +14,7 @@ import { balancerInventory } from "../../../model/clusterFileBalancers";
 import { Duration } from "../../../model/duration";
 import { parseInventory } from "../../../model/inventory";
 import { discoverReadableBalancers } from "../../fakes/discoveredFile";
-import { edited } from "../../fakes/printedGaps";
+import { applyEdit } from "../../fakes/printedGaps";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { testCa } from "../../fakes/testCertificates";
 import { BashHost } from "../../unit/steps/bashHost";
@@ -92,7 +92,7 @@ describe("real HAProxy and keepalived, as others configure them", function () {
             });
         },
     };
-    const on = (command) => execOk(remote, HOSTS[0], command);
+    const runOnBalancer = (command) => execOk(remote, HOSTS[0], command);
     const eventually = (what, observe, satisfied) =>
         until({ what, deadlineMs: 60_000, observe, satisfied, describe: (seen) => JSON.stringify(seen) });
 
@@ -113,9 +113,9 @@ describe("real HAProxy and keepalived, as others configure them", function () {
         execFileSync("cp", ["-a", "/etc/alternatives", files.at("/")]);
         for (const name of ["haproxy", "keepalived"]) {
             // The copy of the loader gives the process the program's name.
-            const [loader, ...words] = debianProgram(root, `usr/sbin/${name}`);
+            const [loader, ...args] = debianProgram(root, `usr/sbin/${name}`);
             cpSync(loader, files.at(`loaders/${name}`), { dereference: true });
-            files.write(`bin/${name}`, `#!/bin/sh\nexec /etc/loaders/${name} ${words.join(" ")} "$@"\n`, 0o755);
+            files.write(`bin/${name}`, `#!/bin/sh\nexec /etc/loaders/${name} ${args.join(" ")} "$@"\n`, 0o755);
         }
     });
     after(() => files?.remove());
@@ -124,7 +124,7 @@ describe("real HAProxy and keepalived, as others configure them", function () {
         const setUp = `mount --bind ${files.at("/")} /etc; mount -t tmpfs run /run; mount -t tmpfs tmp /tmp; hostname lb1
             ip link add e0 type veth peer name e1; for link in lo e0 e1; do ip link set $link up; done
             ip address add 192.0.2.11/23 dev e0; "$@" & wait`;
-        const words = [
+        const args = [
             "-mnpu",
             "--mount-proc",
             "--kill-child",
@@ -136,7 +136,7 @@ describe("real HAProxy and keepalived, as others configure them", function () {
             "-e",
             SERVERS,
         ];
-        namespaces = spawn("unshare", words, {
+        namespaces = spawn("unshare", args, {
             cwd: "/",
             env: { PATH: process.env.PATH },
             stdio: ["ignore", "pipe", "inherit"],
@@ -151,11 +151,13 @@ describe("real HAProxy and keepalived, as others configure them", function () {
         await reload();
     }
     const reload = () =>
-        on("PORT=8443 WEB=80 DIR=/run haproxy -D -f /etc/haproxy.cfg -p /run/pid -st $(cat /run/pid 2>/dev/null)");
-    const discovered = () => discoverReadableBalancers(remote, HOSTS, HOSTS.slice(1, 3), ENDPOINT);
+        runOnBalancer(
+            "PORT=8443 WEB=80 DIR=/run haproxy -D -f /etc/haproxy.cfg -p /run/pid -st $(cat /run/pid 2>/dev/null)",
+        );
+    const discover = () => discoverReadableBalancers(remote, HOSTS, HOSTS.slice(1, 3), ENDPOINT);
 
     async function balancers() {
-        const { loadBalancers, endpoint } = balancerInventory(await discovered(), HOSTS);
+        const { loadBalancers, endpoint } = balancerInventory(await discover(), HOSTS);
         const parts = { installer: "kubeadm", hosts: HOSTS, loadBalancers, endpoint: { ...endpoint, ...ENDPOINT } };
         const inventory = parseInventory({
             ...SAMPLE,
@@ -194,7 +196,7 @@ describe("real HAProxy and keepalived, as others configure them", function () {
         const more = 'listen web\nbind ":${WEB}"\nserver a 127.1.0.3:30080';
         await haproxy({ global: 'stats socket "${DIR}/admin.sock" level admin', bind: '":${PORT}"', more });
         assert.deepEqual(
-            (await discovered()).haproxy[0]?.backends.map(({ ports }) => ports),
+            (await discover()).haproxy[0]?.backends.map(({ ports }) => ports),
             [[8443], [80]],
         );
         assert.equal((await servers(await balancers())).length, 3);
@@ -208,7 +210,7 @@ describe("real HAProxy and keepalived, as others configure them", function () {
 
     it("drains a disabled server that was enabled at runtime", async () => {
         await haproxy({ api: `${API_SERVERS} disabled` });
-        assert.deepEqual((await discovered()).haproxy[0].backends[0].servers, { cp1: 6443 });
+        assert.deepEqual((await discover()).haproxy[0].backends[0].servers, { cp1: 6443 });
         await haproxyServers(remote, { host: HOSTS[0], adminSocket: "/run/admin.sock" }, ["enable server api/b"]);
         const control = await balancers();
         await control.setApi("cp2", "drain");
@@ -234,7 +236,7 @@ describe("real HAProxy and keepalived, as others configure them", function () {
                 const control = await balancers();
                 const { edits, next } = await gap(control, "readyz-check");
                 assert.equal(edits.length, 1, next);
-                const config = edited(files.read("haproxy.cfg"), edits[0]);
+                const config = applyEdit(files.read("haproxy.cfg"), edits[0]);
                 const results = async (text, wanted) => {
                     files.write("haproxy.cfg", text);
                     await reload();
@@ -258,7 +260,7 @@ describe("real HAProxy and keepalived, as others configure them", function () {
                 const control = await balancers();
                 const { edits, next } = await gap(control, "readyz-check");
                 assert.equal(edits.length, 1, next);
-                await on("touch /run/closed");
+                await runOnBalancer("touch /run/closed");
                 assert.match((await gap(control, "readyz-check")).next, /would fail.*api\/b failed: .*code: 401/);
             });
 
@@ -273,7 +275,7 @@ describe("real HAProxy and keepalived, as others configure them", function () {
                 );
             await checked("L4OK");
             const { edits } = await gap(control, "readyz-check");
-            files.write("haproxy.cfg", edits.reduce(edited, files.read("haproxy.cfg")));
+            files.write("haproxy.cfg", edits.reduce(applyEdit, files.read("haproxy.cfg")));
             const unloaded = await gap(control, "readyz-check");
             assert.deepEqual(unloaded?.edits, []);
             assert.match(unloaded.next, /has not loaded/);
@@ -289,10 +291,10 @@ describe("real HAProxy and keepalived, as others configure them", function () {
                 cp /etc/ca.pem /etc/haproxy.cfg etc; mount --rbind /dev dev; mount -t proc proc proc
                 mount --bind ${await servicePrograms()}/usr usr; cp /usr/sbin/chroot .; pivot_root . old
                 exec /chroot --userspec=99:99 / /usr/sbin/haproxy -db -f /etc/haproxy.cfg`;
-            await on(`kill -KILL $(cat /run/pid); unshare -mpf sh -ec '${image}' &>/run/log </dev/null &`);
+            await runOnBalancer(`kill -KILL $(cat /run/pid); unshare -mpf sh -ec '${image}' &>/run/log </dev/null &`);
             await eventually(
                 "the container",
-                () => on("cat /run/log; ss -lte"),
+                () => runOnBalancer("cat /run/log; ss -lte"),
                 (seen) => seen.includes("uid:99"),
             );
             const { edits, next } = await gap(control, "readyz-check");
@@ -300,7 +302,7 @@ describe("real HAProxy and keepalived, as others configure them", function () {
         });
 
         it("is withheld without anonymous access, unless HAProxy has a client certificate", async () => {
-            await on("touch /run/closed");
+            await runOnBalancer("touch /run/closed");
             await haproxy({});
             const control = await balancers();
             const { edits, next } = await gap(control, "readyz-check");
@@ -328,10 +330,10 @@ describe("real HAProxy and keepalived, as others configure them", function () {
     const read = () => readKeepalived(remote, HOSTS[0], ENDPOINT.address);
     async function keepalived(config, environment = "") {
         files.write("keepalived/keepalived.conf", config);
-        await on(`${environment} keepalived`);
+        await runOnBalancer(`${environment} keepalived`);
         await eventually(
             "the VIP",
-            () => on("ip address"),
+            () => runOnBalancer("ip address"),
             (text) => text.includes(`${ENDPOINT.address}/`),
         );
     }
@@ -346,7 +348,7 @@ describe("real HAProxy and keepalived, as others configure them", function () {
         const apply = ({ edits }) => {
             for (const edit of edits) {
                 const file = edit.file.replace("/etc/", "");
-                files.write(file, edited(files.read(file), edit));
+                files.write(file, applyEdit(files.read(file), edit));
             }
         };
 
@@ -362,7 +364,7 @@ describe("real HAProxy and keepalived, as others configure them", function () {
                 await keepalived(instance(lines));
                 apply(await preemption());
                 assert.notEqual(await preemption(), undefined);
-                await on("kill -HUP $(cat /run/keepalived.pid)");
+                await runOnBalancer("kill -HUP $(cat /run/keepalived.pid)");
                 await eventually("no gap", preemption, (found) => found === undefined);
             });
 
@@ -377,7 +379,7 @@ describe("real HAProxy and keepalived, as others configure them", function () {
             files.write("keepalived/addresses", `${ENDPOINT.address}/24\n192.0.2.9\n`);
             await keepalived(instance("", "include addresses"));
             await haproxy({});
-            assert.deepEqual((await discovered()).haproxy[0].keepalived, { advertIntervalMs: 100 });
+            assert.deepEqual((await discover()).haproxy[0].keepalived, { advertIntervalMs: 100 });
             assert.deepEqual((await read()).otherAddresses, ["192.0.2.9"]);
         });
 
@@ -386,11 +388,11 @@ describe("real HAProxy and keepalived, as others configure them", function () {
             ["TMPDIR", "TMPDIR=/run/dumps"],
         ])
             it(`manages the addresses that it has loaded, and leaves no dump in ${where}`, async () => {
-                await on("mkdir /run/dumps");
+                await runOnBalancer("mkdir /run/dumps");
                 await keepalived(instance(""), environment);
                 files.write("keepalived/keepalived.conf", instance("", "192.0.2.9"));
                 assert.deepEqual((await read())?.otherAddresses, []);
-                assert.equal(await on("find /tmp /run/dumps -type f"), "");
+                assert.equal(await runOnBalancer("find /tmp /run/dumps -type f"), "");
             });
     });
 
@@ -400,15 +402,15 @@ describe("real HAProxy and keepalived, as others configure them", function () {
         it("reports its own settings, and leaves neither a file nor its password", async () => {
             for (const found of await Promise.all([read(), read()]))
                 assert.deepEqual([found?.priority, found?.nopreempt, found?.otherAddresses], [150, false, []]);
-            assert.equal(await on("ls -A /tmp"), "");
+            assert.equal(await runOnBalancer("ls -A /tmp"), "");
             assert.doesNotMatch(outputs.join(), /hunter2/);
         });
 
         it("stops preempting with the printed lines", async () => {
             await haproxy({});
             const { edits } = await gap(await balancers(), "nopreempt");
-            files.write("keepalived/keepalived.conf", edits.reduce(edited, KEEPALIVED));
-            await on("kill -HUP $(cat /run/keepalived.pid)");
+            files.write("keepalived/keepalived.conf", edits.reduce(applyEdit, KEEPALIVED));
+            await runOnBalancer("kill -HUP $(cat /run/keepalived.pid)");
             await eventually("nopreempt", read, (found) => found?.nopreempt);
         });
 

@@ -44,39 +44,39 @@ describe("--selector", () => {
     });
     afterEach(() => Promise.all([host.close(), server.close()]));
 
-    async function exits(code, ...words) {
-        const result = await host.quorate(...words);
-        assert.equal(result.code, code, `${words.join(" ")}: ${result.text}`);
+    async function exits(code, ...args) {
+        const result = await host.quorate(...args);
+        assert.equal(result.code, code, `${args.join(" ")}: ${result.text}`);
         return result.text;
     }
-    const planned = async (...words) =>
-        [...(await exits(0, ...words, "--dry-run")).matchAll(/\d\. (\w+) \(/g)].map(([, name]) => name).sort();
+    const plannedHosts = async (...args) =>
+        [...(await exits(0, ...args, "--dry-run")).matchAll(/\d\. (\w+) \(/g)].map(([, name]) => name).sort();
 
-    for (const words of MANY_HOSTS.slice(0, 3))
-        it(`selects the matching nodes: ${words[0]}`, async () =>
-            assert.deepEqual(await planned(...words, "-l", "disk=ssd"), ["cp1", "w2", "w3"]));
+    for (const args of MANY_HOSTS.slice(0, 3))
+        it(`selects the matching nodes: ${args[0]}`, async () =>
+            assert.deepEqual(await plannedHosts(...args, "-l", "disk=ssd"), ["cp1", "w2", "w3"]));
 
     it("narrows the other options and itself, and skips hosts that are out of service", async () => {
-        const narrowed = (...words) => planned("reboot", "-l", "disk=ssd", ...words);
-        assert.deepEqual(await narrowed("w1", "w2"), ["w2"]);
-        assert.deepEqual(await narrowed("--role", "control-plane"), ["cp1"]);
-        assert.deepEqual(await narrowed("--pool", "default"), ["w2", "w3"]);
-        assert.deepEqual(await narrowed("--selector", "rack in (a, b)"), ["w3"]);
-        assert.deepEqual(await narrowed("--out-of-service", "w2"), ["cp1", "w3"]);
+        const plannedWith = (...args) => plannedHosts("reboot", "-l", "disk=ssd", ...args);
+        assert.deepEqual(await plannedWith("w1", "w2"), ["w2"]);
+        assert.deepEqual(await plannedWith("--role", "control-plane"), ["cp1"]);
+        assert.deepEqual(await plannedWith("--pool", "default"), ["w2", "w3"]);
+        assert.deepEqual(await plannedWith("--selector", "rack in (a, b)"), ["w3"]);
+        assert.deepEqual(await plannedWith("--out-of-service", "w2"), ["cp1", "w3"]);
         await exits(0, "drain", "w3");
-        assert.deepEqual(await narrowed(), ["cp1", "w2"]);
+        assert.deepEqual(await plannedWith(), ["cp1", "w2"]);
     });
 
-    for (const words of [...MANY_HOSTS, ...ONE_HOST, ["reboot", "--unattended"]])
-        it(`never falls back to all hosts: ${words.join(" ")}`, async () => {
+    for (const args of [...MANY_HOSTS, ...ONE_HOST, ["reboot", "--unattended"]])
+        it(`never falls back to all hosts: ${args.join(" ")}`, async () => {
             const before = changeable(world);
-            assert.match(await exits(2, ...words, "-l", " "), /expected a label selector/);
-            assert.match(await exits(2, ...words, "-l", "gpu=yes"), /"gpu=yes": matches no node/);
-            assert.match(await exits(2, ...words, "-l", "a in (("), /is not a label selector: found '\('/);
-            assert.match(await exits(2, ...words, "-l", "foreign"), /stranger/);
-            assert.match(await exits(2, ...words, "w1", "-l", "disk=ssd"), /matches (only )?cp1, w2, w3/);
+            assert.match(await exits(2, ...args, "-l", " "), /expected a label selector/);
+            assert.match(await exits(2, ...args, "-l", "gpu=yes"), /"gpu=yes": matches no node/);
+            assert.match(await exits(2, ...args, "-l", "a in (("), /is not a label selector: found '\('/);
+            assert.match(await exits(2, ...args, "-l", "foreign"), /stranger/);
+            assert.match(await exits(2, ...args, "w1", "-l", "disk=ssd"), /matches (only )?cp1, w2, w3/);
             isApiDown = true;
-            assert.match(await exits(1, ...words, "-l", "disk=ssd"), /name the hosts while it is unavailable/);
+            assert.match(await exits(1, ...args, "-l", "disk=ssd"), /name the hosts while it is unavailable/);
             assert.equal(changeable(world), before);
         });
 

@@ -8,7 +8,7 @@ describe("the pods that serve on a node", () => {
     let server;
     afterEach(() => server.close());
 
-    async function serving({ port = {}, spec = {}, own = {}, other = {} }) {
+    async function listServingPods({ port = {}, spec = {}, own = {}, other = {} }) {
         const ownerReferences = [{ kind: "DaemonSet", name: "web", controller: true }];
         const endpoints = [
             { targetRef: { uid: "a" }, nodeName: "w1", conditions: { ready: true, serving: true }, ...own },
@@ -46,7 +46,7 @@ describe("the pods that serve on a node", () => {
         ["one whose sibling is on the same node", { other: { nodeName: "w1" } }, { isReplaceable: false }],
     ])
         it(`include ${title}`, async () =>
-            assert.deepEqual(await serving(cluster), [
+            assert.deepEqual(await listServingPods(cluster), [
                 { ...POD, node: "w1", nodeWorkload: "shop/DaemonSet/web", ...usual, ...expected },
             ]));
 
@@ -55,7 +55,7 @@ describe("the pods that serve on a node", () => {
         ["one that is only scraped", { port: { name: "http-metrics" } }],
         ["one whose clients stop with its node", { spec: { internalTrafficPolicy: "Local", type: "ClusterIP" } }],
     ])
-        it(`exclude ${title}`, async () => assert.deepEqual(await serving(cluster), []));
+        it(`exclude ${title}`, async () => assert.deepEqual(await listServingPods(cluster), []));
 
     it("are marked unready by a patch that keeps their other conditions", async () => {
         server = await startRebootApi(() => ({ body: {} }));

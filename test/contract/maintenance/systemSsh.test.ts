@@ -23,7 +23,7 @@ const PATIENT = Duration.seconds(100);
 const environment = { PATH: process.env["PATH"] };
 const HOLDER = [...TYPESCRIPT, require.resolve("./sshHolder")];
 
-const at = (address: string, ssh: RemoteHost["ssh"] = {}, name = address): RemoteHost => ({ name, address, ssh });
+const hostAt = (address: string, ssh: RemoteHost["ssh"] = {}, name = address): RemoteHost => ({ name, address, ssh });
 
 function eventually(what: string, holds: () => boolean): Promise<boolean> {
     return until({ what, deadlineMs: PATIENT.milliseconds, observe: holds, satisfied: Boolean, describe: String });
@@ -92,8 +92,8 @@ describe("SSH to a real sshd", function () {
         opened.push(remote);
         return remote;
     }
-    const pinned = (change: RemoteHost["ssh"] = {}, name = "pinned") =>
-        at("127.0.0.1", { user: "deploy", port: server.port, hostKey: server.read("host.pub"), ...change }, name);
+    const pinnedHost = (change: RemoteHost["ssh"] = {}, name = "pinned") =>
+        hostAt("127.0.0.1", { user: "deploy", port: server.port, hostKey: server.read("host.pub"), ...change }, name);
     const count = (log: string, part: string) => log.split(part).length - 1;
 
     describe("with the system's client", () => {
@@ -101,7 +101,9 @@ describe("SSH to a real sshd", function () {
             const remote = open();
             const command = "id -un; cat; echo error >&2; exit 255";
             const inputs = Array.from({ length: 12 }, (_, index) => `~.\n${index}`.repeat(20_000));
-            const results = await Promise.all(inputs.map((stdin) => remote.exec(at("certified"), command, { stdin })));
+            const results = await Promise.all(
+                inputs.map((stdin) => remote.exec(hostAt("certified"), command, { stdin })),
+            );
             assert.deepEqual(
                 results,
                 inputs.map((stdin) => ({ code: 255, stdout: `root\n${stdin}`, stderr: "error\n" })),
@@ -111,7 +113,10 @@ describe("SSH to a real sshd", function () {
         });
 
         it("ignores settings for interactive logins, and needs no sudo as root", async () => {
-            const { stdout } = await open().exec(at("target", { user: "root" }), "[ -t 0 ] || cat /proc/$PPID/comm");
+            const { stdout } = await open().exec(
+                hostAt("target", { user: "root" }),
+                "[ -t 0 ] || cat /proc/$PPID/comm",
+            );
             assert.match(stdout, /^sshd/);
         });
 
@@ -121,13 +126,13 @@ describe("SSH to a real sshd", function () {
             ["keyless", "RemoteError", /login at keyless refused: .*Permission denied/],
         ] as const) {
             it(`fails with ${name}, and without a prompt, for the host ${alias}`, () =>
-                assert.rejects(open().exec(at(alias), "true"), { name, message }));
+                assert.rejects(open().exec(hostAt(alias), "true"), { name, message }));
         }
 
         it("reports a host as unreachable only if the jump host is not at fault", async () => {
             const remote = open({ dialTimeout: Duration.seconds(8) });
             const fails = (alias: string, name: string) =>
-                assert.rejects(remote.exec(at(alias), "true"), { name, message: /Connection refused/ });
+                assert.rejects(remote.exec(hostAt(alias), "true"), { name, message: /Connection refused/ });
             await Promise.all([
                 fails("dead", "UnreachableError"),
                 fails("dead-behind-jump", "UnreachableError"),
@@ -137,24 +142,24 @@ describe("SSH to a real sshd", function () {
 
         it("prefers a pinned key and a bastion to the user's configuration", async () => {
             const proxy = { host: "jump", port: jump.port, user: "deploy", hostKey: jump.read("host.pub") };
-            const host = pinned({ address: "lax" });
+            const host = pinnedHost({ address: "lax" });
             assert.equal((await open({ proxy }).exec(host, "id -un")).stdout, "root\n");
             const mismatch = { name: "HostKeyError", message: /host key mismatch .* found SHA256:/ };
-            const other = pinned({ address: "lax", hostKey: proxy.hostKey });
+            const other = pinnedHost({ address: "lax", hostKey: proxy.hostKey });
             await assert.rejects(open({ proxy }).exec(other, "true"), mismatch);
             const wrongBastion = { ...proxy, hostKey: server.read("host.pub") };
             await assert.rejects(open({ proxy: wrongBastion }).exec(host, "true"), {
                 ...mismatch,
                 host: "bastion jump",
             });
-            const dead = pinned({ port: await freePort() });
+            const dead = pinnedHost({ port: await freePort() });
             const remote = open({ proxy, dialTimeout: Duration.seconds(8) });
             await assert.rejects(remote.exec(dead, "true"), { name: "UnreachableError" });
         });
 
         it("reports a connection that is killed during a command, and connects again", async () => {
             const proxy = await droppingProxy(server.port);
-            const [remote, host] = [open(), at("target", { port: proxy.port })];
+            const [remote, host] = [open(), hostAt("target", { port: proxy.port })];
             Object.assign(proxy, { afterBytes: 100_000, drops: { up: 0, down: 1 } });
             try {
                 await assert.rejects(remote.exec(host, "head -c 9000000 /dev/zero"), { name: "BrokenConnectionError" });
@@ -166,10 +171,10 @@ describe("SSH to a real sshd", function () {
 
         it("times out, and keeps the connection", async () => {
             const remote = open({ minTimeout: undefined, dialTimeout: PATIENT });
-            const late = remote.exec(at("target"), "sleep 5", { timeout: Duration.milliseconds(300) });
+            const late = remote.exec(hostAt("target"), "sleep 5", { timeout: Duration.milliseconds(300) });
             await assert.rejects(late, { name: "RemoteError", message: /timed out after 300ms running: sleep 5/ });
             const logins = count(server.read("log"), "Accepted publickey");
-            assert.equal((await remote.exec(at("target"), "true", { timeout: PATIENT })).code, 0);
+            assert.equal((await remote.exec(hostAt("target"), "true", { timeout: PATIENT })).code, 0);
             assert.equal(count(server.read("log"), "Accepted publickey"), logins);
         });
 
@@ -177,9 +182,9 @@ describe("SSH to a real sshd", function () {
             let lockChecks = 0;
             const verifyLock = () => (++lockChecks < 2 ? Promise.resolve() : Promise.reject(new Error("lock lost")));
             const remote = open();
-            const change = () => remote.exec(at("target"), `touch ${server.file("changed")}`);
+            const change = () => remote.exec(hostAt("target"), `touch ${server.file("changed")}`);
             await assert.rejects(fenced(verifyLock, change), /lock lost/);
-            assert.equal((await remote.exec(at("target"), `test -e ${server.file("changed")}`)).code, 1);
+            assert.equal((await remote.exec(hostAt("target"), `test -e ${server.file("changed")}`)).code, 1);
         });
 
         it("carries a stream to the host's loopback, and reports a closed port", async () => {
@@ -188,9 +193,9 @@ describe("SSH to a real sshd", function () {
             const remote = open();
             try {
                 const sent = "0123456789".repeat(200_000);
-                const stream = await remote.connect(at("target"), (echo.address() as AddressInfo).port);
+                const stream = await remote.connect(hostAt("target"), (echo.address() as AddressInfo).port);
                 assert.ok((await text(stream.end(sent))) === sent);
-                await assert.rejects(remote.connect(at("target"), await freePort()), /nothing listens there/);
+                await assert.rejects(remote.connect(hostAt("target"), await freePort()), /nothing listens there/);
             } finally {
                 echo.close();
             }
@@ -227,7 +232,7 @@ describe("SSH to a real sshd", function () {
 
     for (const ssh of ["openssh", "builtin"] as const) {
         describe(`and sudo, with --ssh ${ssh}`, () => {
-            const as = (user: string, name = user) => pinned({ user }, name);
+            const as = (user: string, name = user) => pinnedHost({ user }, name);
             beforeEach(() => rmSync(server.file("sudo.log"), { force: true }));
 
             async function login(password: string | undefined, hosts?: readonly RemoteHost[], more = {}) {

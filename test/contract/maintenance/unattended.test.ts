@@ -41,15 +41,15 @@ describe("unattended runs", () => {
     }
     const boots = () => [...world.hosts.values()].map((each) => each.boots);
     const total = () => boots().reduce((sum, each) => sum + each);
-    const cordoned = () => [...world.hosts].filter(([, each]) => each.cordonedBy).map(([name]) => name);
+    const cordonedNodes = () => [...world.hosts].filter(([, each]) => each.cordonedBy).map(([name]) => name);
     const tomorrowAt = (hour) => (world.now = (Math.floor(world.now / (24 * HOUR)) * 24 + 24 + hour) * HOUR);
     const files = (name) => readdirSync(host.home, { recursive: true }).filter((path) => path.endsWith(name));
-    const advised = (text) => /`quorate (unpause [^`]+)`/.exec(text)[1].split(" ");
+    const advisedCommand = (text) => /`quorate (unpause [^`]+)`/.exec(text)[1].split(" ");
     const outcomes = () =>
         host.notices.map(({ state, exitCode, verdict }) => [state, exitCode, verdict].join(" ").trim());
 
-    async function exits(code, ...words) {
-        const result = await host.quorate(...words);
+    async function exits(code, ...args) {
+        const result = await host.quorate(...args);
         assert.equal(result.code, code, result.text);
         return result.text;
     }
@@ -63,11 +63,11 @@ describe("unattended runs", () => {
         };
     }
 
-    async function staysStopped(words = PATCH) {
+    async function staysStopped(args = PATCH) {
         const [before, touched] = [boots(), []];
         host.before = (request) =>
             /\.(cordon|install|reboot|handOver|uncordon)$/.test(request) && touched.push(request);
-        for (let count = 0; count < 10; count++) await exits(4, ...words);
+        for (let count = 0; count < 10; count++) await exits(4, ...args);
         assert.deepEqual([boots(), touched, host.notices.length], [before, [], 1]);
     }
 
@@ -95,12 +95,12 @@ describe("unattended runs", () => {
         assertNothingLeft(world);
     });
 
-    for (const words of [PATCH, REBOOT])
-        it(`reach every host, although all are due again before each window: ${words[0]}`, async () => {
+    for (const args of [PATCH, REBOOT])
+        it(`reach every host, although all are due again before each window: ${args[0]}`, async () => {
             for (let day = 0; day < 2; day++) {
                 publish({ needsReboot: true });
                 tomorrowAt(2);
-                await exits(0, ...words, ...WINDOW, "--host-delay", "15m");
+                await exits(0, ...args, ...WINDOW, "--host-delay", "15m");
             }
             assert.deepEqual(new Set(boots()), new Set([1]));
             assertNothingBroken(world);
@@ -154,7 +154,7 @@ describe("unattended runs", () => {
         };
         tomorrowAt(12);
         await exits(0, "certs", "renew", "--unattended", ...WINDOW);
-        assert.deepEqual([host.notices, await status(), cordoned().length], [[], "", 1]);
+        assert.deepEqual([host.notices, await status(), cordonedNodes().length], [[], "", 1]);
         await exits(75, "certs", "renew", "--unattended");
     });
 
@@ -190,11 +190,11 @@ describe("unattended runs", () => {
             assert.equal(total(), 0);
         });
 
-        for (const words of [PATCH, ["reboot"], ["certs", "renew"]])
-            it(`skip it in its pool: ${words[0]}`, async () => {
+        for (const args of [PATCH, ["reboot"], ["certs", "renew"]])
+            it(`skip it in its pool: ${args[0]}`, async () => {
                 await exits(0, "drain", "w1");
-                assert.match(await exits(0, ...words, "--pool", "default"), /w1 is drained by/);
-                assert.deepEqual(rebooted(), words[0] === "certs" ? [] : ["w2", "w3"]);
+                assert.match(await exits(0, ...args, "--pool", "default"), /w1 is drained by/);
+                assert.deepEqual(rebooted(), args[0] === "certs" ? [] : ["w2", "w3"]);
             });
     });
 
@@ -203,10 +203,10 @@ describe("unattended runs", () => {
             it(`at ${request}, return the host even outside the window, and continue in the next`, async () => {
                 at(request, () => host.kill());
                 await exits("killed", ...PATCH);
-                assert.equal(cordoned().length, 1);
+                assert.equal(cordonedNodes().length, 1);
                 tomorrowAt(12);
                 await exits(0, ...PATCH, ...WINDOW);
-                assert.deepEqual([cordoned(), world.lease.holder, host.notices.length], [[], "", 1]);
+                assert.deepEqual([cordonedNodes(), world.lease.holder, host.notices.length], [[], "", 1]);
                 assert.match(host.notices[0].text, /has died/);
                 assertNothingLeft(world);
                 await exits(0, ...PATCH);
@@ -250,7 +250,7 @@ describe("unattended runs", () => {
             await exits("killed", ...PATCH);
             at("nodes.uncordon", () => host.interrupt());
             await exits(130, ...PATCH);
-            assert.deepEqual([total(), cordoned()], [0, []]);
+            assert.deepEqual([total(), cordonedNodes()], [0, []]);
         });
 
         it("leave an operator's run alone, and report the lock once", async () => {
@@ -258,7 +258,7 @@ describe("unattended runs", () => {
             await exits("killed", "reboot");
             await exits(75, ...PATCH);
             await exits(75, ...PATCH);
-            assert.deepEqual([cordoned().length, outcomes()], [1, ["started", "refused 75 not measured"]]);
+            assert.deepEqual([cordonedNodes().length, outcomes()], [1, ["started", "refused 75 not measured"]]);
             assert.match(await status(), /upgrade is blocked since/);
             await exits(0, "abort");
             await exits(0, ...PATCH);
@@ -277,18 +277,18 @@ describe("unattended runs", () => {
 
     describe("touch no other host, and notify once, after", () => {
         it("an update that breaks a host, until the operator accepts that", async () => {
-            const words = [...PATCH, "--role", "worker"];
+            const args = [...PATCH, "--role", "worker"];
             world.hosts.get("w1").trouble = "never-back";
-            await exits(1, ...words);
-            await staysStopped(words);
+            await exits(1, ...args);
+            await staysStopped(args);
             assert.match(host.notices[0].text, /w1 failed in phase/);
             Object.assign(world.hosts.get("w1"), { upAt: 0, readyAt: 0, ingressReadyAt: 0 });
             await exits(0, "abort");
             await exits(4, "unpause");
             await exits(4, "unpause", "--accept-faults", "another");
             await exits(4, "certs", "renew", "--unattended");
-            await exits(0, ...advised(host.notices[0].text));
-            await exits(0, ...words);
+            await exits(0, ...advisedCommand(host.notices[0].text));
+            await exits(0, ...args);
             assert.equal(total(), 3);
         });
 
@@ -322,7 +322,7 @@ describe("unattended runs", () => {
                 host.exceeded = () => "";
                 await staysStopped();
                 assert.deepEqual([total(), host.notices[0].verdict], [1, "over budget"]);
-                await exits(0, ...advised(await status()));
+                await exits(0, ...advisedCommand(await status()));
                 assert.equal(await status(), "");
                 await exits(0, ...PATCH);
             });
@@ -335,7 +335,7 @@ describe("unattended runs", () => {
                 warnings: [],
             });
             assert.match(await exits(4, ...PATCH), /containerd rejects/);
-            assert.deepEqual(cordoned(), []);
+            assert.deepEqual(cordonedNodes(), []);
             await staysStopped();
         });
 
@@ -370,7 +370,7 @@ describe("unattended runs", () => {
         it("stop after the current host, while an operator's runs still work", async () => {
             at("hosts.reboot", () => exits(0, ...PAUSE));
             await exits(0, ...PATCH);
-            assert.deepEqual([total(), cordoned()], [1, []]);
+            assert.deepEqual([total(), cordonedNodes()], [1, []]);
             await exits(0, "reboot", "w1");
             await exits(0, "unpause");
             await exits(0, ...PATCH);
@@ -394,8 +394,8 @@ describe("unattended runs", () => {
         });
 
         it("need a reason and an expiry", async () => {
-            for (const words of [PAUSE.slice(0, 3), PAUSE.with(2, "0s"), PAUSE.with(2, "400d"), PAUSE.with(4, " ")])
-                await exits(2, ...words);
+            for (const args of [PAUSE.slice(0, 3), PAUSE.with(2, "0s"), PAUSE.with(2, "400d"), PAUSE.with(4, " ")])
+                await exits(2, ...args);
         });
     });
 

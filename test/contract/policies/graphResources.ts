@@ -8,15 +8,15 @@ export function graphResources(program: RecordedProgram): readonly GraphResource
         urn: name,
         type,
         name,
-        properties: unwrapped(inputs),
+        properties: unwrapSecrets(inputs),
         protect: options.protect === true,
         deleteBeforeReplace: options.deleteBeforeReplace === true,
     }));
 }
 
-function unwrapped(wrapped: unknown): Value {
+function unwrapSecrets(wrapped: unknown): Value {
     const value = plain(wrapped);
-    if (Array.isArray(value)) return value.map(unwrapped);
+    if (Array.isArray(value)) return value.map(unwrapSecrets);
     if (typeof value !== "object" || value === null) return value as Value;
-    return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, unwrapped(inner)]));
+    return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, unwrapSecrets(inner)]));
 }

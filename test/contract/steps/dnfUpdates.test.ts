@@ -11,7 +11,7 @@ const script = (verb: "list" | "install", scope: PackageScope) => packageScript(
 describe("package updates with the real dnf", () => {
     const host = packageHost("rpm");
     const lines = (text: string) => host.run(text).split("\n").sort();
-    const upgraded = () => lines("rpm --query --all | sed -nE 's/-(2-1|1.35.5).*//p'");
+    const upgradedPackages = () => lines("rpm --query --all | sed -nE 's/-(2-1|1.35.5).*//p'");
     beforeEach(() => host.run("echo 'exclude=haproxy keepalived database' >>/etc/dnf/dnf.conf"));
 
     it("are the updates in scope, including the packages that quorate excludes, but not those that the operator excludes", () => {
@@ -22,14 +22,14 @@ describe("package updates with the real dnf", () => {
         ] as const) {
             assert.deepEqual(lines(script("list", scope)), listed);
             host.run(script("install", scope));
-            assert.deepEqual(upgraded(), all);
+            assert.deepEqual(upgradedPackages(), all);
         }
     });
 
     it("leave an existing cluster's Kubernetes alone, even if it is not excluded and an update needs it", () => {
         host.run(`sed -i /^exclude/d ${SOURCE.rpm}; echo best=True >>/etc/dnf/dnf.conf`);
         host.run(packageScript("install", "all", existing, existing.hosts[0]));
-        assert.deepEqual(upgraded(), ["glibc", "utility"]);
+        assert.deepEqual(upgradedPackages(), ["glibc", "utility"]);
     });
 
     it("are an error if the operating system's repository is unreachable, even if dnf may skip it", () => {

@@ -80,7 +80,7 @@ export class EtcdCluster {
     }
 
     /** Runs etcdctl against a host's member. */
-    etcdctl(name: string, ...words: readonly string[]): string {
+    etcdctl(name: string, ...args: readonly string[]): string {
         const pki = this.host(name).at("/etc/kubernetes/pki/etcd");
         const tls = [`--cacert=${pki}/ca.crt`, `--cert=${pki}/healthcheck-client.crt`];
         const timeouts = ["--command-timeout=60s", "--dial-timeout=60s"];
@@ -91,7 +91,7 @@ export class EtcdCluster {
                 ...timeouts,
                 ...tls,
                 `--key=${pki}/healthcheck-client.key`,
-                ...words,
+                ...args,
             ],
             { encoding: "utf8", stdio: "pipe" },
         );

@@ -117,15 +117,15 @@ export class ExistingMembers {
     }
 
     /** Repeats a request to a host's member until it succeeds. */
-    async etcdctl(name: string, ...words: readonly string[]): Promise<string> {
+    async etcdctl(name: string, ...args: readonly string[]): Promise<string> {
         const files = { cacert: "ca.crt", cert: "healthcheck-client.crt", key: "healthcheck-client.key" };
         const tls = Object.entries(files).map(([flag, file]) => `--${flag}=${PKI}/${file}`);
-        const command = [this.host(name).at("/client"), `--endpoints=${this.clientUrl(name)}`, ...tls, ...words].join(
+        const command = [this.host(name).at("/client"), `--endpoints=${this.clientUrl(name)}`, ...tls, ...args].join(
             " ",
         );
         const host = this.host(name);
         let output = "";
-        await untilSucceeds(`etcdctl ${words.join(" ")} on ${name}`, WAIT_MS, async () => {
+        await untilSucceeds(`etcdctl ${args.join(" ")} on ${name}`, WAIT_MS, async () => {
             const { code, stdout, stderr } = await host.start(command);
             assert.equal(code, 0, `${stderr}\n${host.read(LOG).slice(-1500)}`);
             output = stdout.trim();

@@ -90,12 +90,12 @@ export class ExternalMembers {
     }
 
     /** Runs etcdctl against a host's member. */
-    etcdctl(name: string, ...words: readonly string[]): string {
+    etcdctl(name: string, ...args: readonly string[]): string {
         const pki = "/etc/kubernetes/pki/etcd";
         const tls = `--cacert ${pki}/ca.crt --cert ${pki}/healthcheck-client.crt --key ${pki}/healthcheck-client.key`;
         const timeouts = "--command-timeout=60s --dial-timeout=60s";
         const { code, stdout, stderr } = this.host(name).run(
-            `etcdctl --endpoints https://${addressOf(name)}:2379 ${tls} ${timeouts} ${words.join(" ")}`,
+            `etcdctl --endpoints https://${addressOf(name)}:2379 ${tls} ${timeouts} ${args.join(" ")}`,
         );
         if (code !== 0) throw new Error(stderr);
         return stdout.trim();

@@ -149,7 +149,7 @@ describe("HAProxy in front of the API", function () {
         const reconnected = new Set<string>();
         fail();
         await until({
-            what: "nobody to be answered by cp2",
+            what: "cp2 to stop serving requests",
             deadlineMs: DEADLINE_MS,
             observe: async () => {
                 // The request in flight when a session closes gets no response.

@@ -21,8 +21,8 @@ export const sshdRoot = (): Promise<string> => packageRoot("openssh-server", "/u
 /** `/` if the machine has the file, else a directory with the unpacked package and the libraries that the machine lacks. */
 export async function packageRoot(name: string, file: string): Promise<string> {
     if (existsSync(file)) return "/";
-    const run = (cwd: string, program: string, ...words: string[]) =>
-        execFileSync(program, words, { cwd, encoding: "utf8", stdio: "pipe" });
+    const run = (cwd: string, program: string, ...args: string[]) =>
+        execFileSync(program, args, { cwd, encoding: "utf8", stdio: "pipe" });
     return ensureCached(`artifacts/${name}-${process.arch}`, async (directory) => {
         const plan = () => run(directory, "apt-get", "install", "--simulate", "--no-install-recommends", name);
         const wanted = new RegExp(`(?<=^Inst )(${name}|lib\\S+)`, "gm");

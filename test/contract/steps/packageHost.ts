@@ -70,17 +70,17 @@ rpm --upgrade /srv/core:/stable:/v1.35/rpm/*_1.35.[04]-* /srv/os/rpm/*_1-1.rpm`,
  */
 export function packageHost(format: Format, setup = "") {
     let directory = "";
-    const at = (name: string) => path.join(directory, name);
+    const pathOf = (name: string) => path.join(directory, name);
     const copy = (from: string, to: string) => {
-        rmSync(at(to), { recursive: true, force: true });
-        execFileSync("cp", ["--archive", at(from), at(to)]);
+        rmSync(pathOf(to), { recursive: true, force: true });
+        execFileSync("cp", ["--archive", pathOf(from), pathOf(to)]);
     };
     const attempt = (script: string) =>
         spawnSync(
             "unshare",
             ["--mount-proc", "--net", "--pid", "--fork", "bash", "--norc", "-c", ENTER, "bash", script],
             {
-                cwd: at("host"),
+                cwd: pathOf("host"),
                 env: { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", HOME: "/root", LC_ALL: "C" },
                 encoding: "utf8",
             },
@@ -101,9 +101,9 @@ export function packageHost(format: Format, setup = "") {
         directory = mkdtempSync(path.join(os.tmpdir(), "quorate-packages-"));
         // The machine's own file system may be an overlay, which cannot be the upper layer of another.
         execFileSync("mount", ["-t", "tmpfs", "tmpfs", directory]);
-        for (const name of ["host", "repositories"]) mkdirSync(at(name));
+        for (const name of ["host", "repositories"]) mkdirSync(pathOf(name));
         const build = `${REPOSITORY_FUNCTIONS}\n${readFileSync(path.join(__dirname, "packageRepositories.sh"), "utf8")}`;
-        execFileSync("bash", ["-c", build, "bash", format], { cwd: at("repositories"), stdio: "pipe" });
+        execFileSync("bash", ["-c", build, "bash", format], { cwd: pathOf("repositories"), stdio: "pipe" });
         run(`${COMMON}\n${INSTALL[format]}\n${setup}`);
         save("new");
     });
@@ -114,6 +114,6 @@ export function packageHost(format: Format, setup = "") {
         rmSync(directory, { recursive: true });
     });
     /** Copies a file of this machine into the host's /tmp, /opt or /var. */
-    const put = (from: string, to: string) => copyFileSync(from, at(`host${to}`));
+    const put = (from: string, to: string) => copyFileSync(from, pathOf(`host${to}`));
     return { attempt, run, save, put };
 }

@@ -250,10 +250,10 @@ describe("package updates with dnf", () => {
     });
 
     it("come with a warning if the repositories have no advisories for the operating system", () => {
-        const listed = (advisories: string) =>
+        const listUpdates = (advisories: string) =>
             run(script("list", "security"), `[ "$1" != updateinfo ] || echo '${advisories}'`).stdout;
-        assert.match(listed("FEDORA-EPEL-2026-1 bugfix rclone-1.57.0-1.el9.x86_64"), /^warning .* no advisories/);
-        assert.equal(listed("i RLSA-2026:1 Important/Sec. glibc-2.34-100.el9.x86_64"), "");
+        assert.match(listUpdates("FEDORA-EPEL-2026-1 bugfix rclone-1.57.0-1.el9.x86_64"), /^warning .* no advisories/);
+        assert.equal(listUpdates("i RLSA-2026:1 Important/Sec. glibc-2.34-100.el9.x86_64"), "");
     });
 
     it("upgrade OpenSSH if sshd no longer starts, and fail if that does not help", () => {

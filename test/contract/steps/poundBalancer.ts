@@ -203,7 +203,7 @@ export class PoundBalancer {
             const tls = { ...own, requestCert: true, rejectUnauthorized: false };
             const api = https.createServer(tls, (request, response) => {
                 if (request.url === "/readyz") response.statusCode = this.leaving.has(name) ? 500 : 200;
-                response.end(JSON.stringify(seen(name, request)));
+                response.end(JSON.stringify(describeRequest(name, request)));
             });
             const ingress = http.createServer(({ headers }, response) =>
                 response.setHeader("Forwarded-For", String(headers["x-forwarded-for"])).end(name),
@@ -212,16 +212,16 @@ export class PoundBalancer {
                 socket.write("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n");
                 socket.pipe(socket).on("error", () => undefined);
             });
-            await listening(api, address, 6443);
-            await listening(ingress, address, INGRESS_PORT);
+            await listen(api, address, 6443);
+            await listen(ingress, address, INGRESS_PORT);
             this.servers.push(api, ingress);
         }
     }
 
-    private run(name: keyof BalancerPrograms, ...words: string[]): void {
+    private run(name: keyof BalancerPrograms, ...args: string[]): void {
         const [program, ...first] = this.programs[name];
         const log = this.at(`/${name}.log`);
-        const child = spawn("sh", ["-c", `exec "$@" >${log} 2>&1`, "sh", program, ...first, ...words]);
+        const child = spawn("sh", ["-c", `exec "$@" >${log} 2>&1`, "sh", program, ...first, ...args]);
         this.processes.push(child);
     }
 
@@ -242,7 +242,7 @@ export class PoundBalancer {
     }
 }
 
-function seen(server: string, request: http.IncomingMessage): ReceivedRequest {
+function describeRequest(server: string, request: http.IncomingMessage): ReceivedRequest {
     const { rawHeaders, headers } = request;
     // Node.js decodes header bytes as Latin-1.
     const values = (name: string) =>
@@ -258,6 +258,6 @@ function seen(server: string, request: http.IncomingMessage): ReceivedRequest {
     };
 }
 
-function listening(server: http.Server, address: string, port: number): Promise<void> {
+function listen(server: http.Server, address: string, port: number): Promise<void> {
     return new Promise((resolve, reject) => server.once("error", reject).listen(port, address, resolve));
 }

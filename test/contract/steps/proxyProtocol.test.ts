@@ -73,9 +73,9 @@ describe("endpoint.ingress[].proxyProtocol", function () {
                     server.emit("connection", socket);
                 });
             });
-        const curl = async (...words) => {
+        const curl = async (...args) => {
             const options = ["--silent", "--insecure", "--noproxy", "*", "--max-time", "10", "--interface", CLIENT];
-            return (await run("curl", [...options, ...words])).stdout;
+            return (await run("curl", [...options, ...args])).stdout;
         };
 
         before(async function () {
@@ -97,8 +97,8 @@ describe("endpoint.ingress[].proxyProtocol", function () {
                 mkdirSync(path.join(folder, directory), { recursive: true });
             writeFileSync(path.join(folder, lua.path), lua.content);
             writeFileSync(path.join(folder, "haproxy.cfg"), text);
-            const [program, ...words] = (await balancerPrograms()).haproxy;
-            haproxy = spawn(program, [...words, "-db", "-f", path.join(folder, "haproxy.cfg")], { stdio: "ignore" });
+            const [program, ...args] = (await balancerPrograms()).haproxy;
+            haproxy = spawn(program, [...args, "-db", "-f", path.join(folder, "haproxy.cfg")], { stdio: "ignore" });
             await untilMetric(/^haproxy_backend_active_servers\{proxy="failing"\} 0/m);
         });
         after(async () => {
@@ -124,7 +124,7 @@ describe("endpoint.ingress[].proxyProtocol", function () {
                 ["--data", "a", `http://${vip}`],
                 [`https://${vip}:444`],
             ];
-            for (const words of requests) assert.equal(await curl(...words), CLIENT, words.join(" "));
+            for (const args of requests) assert.equal(await curl(...args), CLIENT, args.join(" "));
         });
 
         it("sends no header on another port", async () => {

@@ -10,6 +10,6 @@ export function raiseAlarm(host: BashHost, url: string, alarm: "NOSPACE" | "CORR
     const pki = host.at("/etc/kubernetes/pki/etcd");
     const tls = ["--cacert", `${pki}/ca.crt`, "--cert", `${pki}/healthcheck-client.crt`];
     const request = JSON.stringify({ action: "ACTIVATE", memberID: BigInt(`0x${id}`).toString(), alarm });
-    const words = [...tls, "--key", `${pki}/healthcheck-client.key`, "--data", request, `${url}/v3/maintenance/alarm`];
-    assert.match(execFileSync("curl", ["-sS", "--noproxy", "*", ...words], { encoding: "utf8" }), new RegExp(alarm));
+    const args = [...tls, "--key", `${pki}/healthcheck-client.key`, "--data", request, `${url}/v3/maintenance/alarm`];
+    assert.match(execFileSync("curl", ["-sS", "--noproxy", "*", ...args], { encoding: "utf8" }), new RegExp(alarm));
 }

@@ -23,7 +23,7 @@ export function sshCluster(
     const connect = () => Promise.reject(new Error("no API server"));
     const ssh = {
         connect,
-        exec: (...words: Parameters<Remote["exec"]>) => remote.exec(...words),
+        exec: (...args: Parameters<Remote["exec"]>) => remote.exec(...args),
         close: () => undefined,
     };
     const ports = openRecoveryPorts(ssh, inventory, Duration.seconds(60));

@@ -72,7 +72,7 @@ export class S3Server {
         });
         this.child = child;
         await until({
-            what: "the S3 server to answer",
+            what: "the S3 server to respond",
             deadlineMs: 60_000,
             intervalMs: 50,
             observe: () =>

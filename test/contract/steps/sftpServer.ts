@@ -23,8 +23,8 @@ export class SftpServer {
         const port = await freePort();
         const keys = ["--key", path.join(root, "host"), "--authorized-keys", path.join(root, "client.pub")];
         const serve = ["serve", "sftp", "--addr", `127.0.0.1:${port}`, "--dir-cache-time", "0"];
-        const words = [...serve, ...keys, path.join(root, "files")];
-        const server = new SftpServer(spawn("rclone", words, { stdio: "ignore" }), root, port);
+        const args = [...serve, ...keys, path.join(root, "files")];
+        const server = new SftpServer(spawn("rclone", args, { stdio: "ignore" }), root, port);
         await until({
             what: "the SFTP server to listen",
             deadlineMs: 60_000,

@@ -109,8 +109,8 @@ export class SnapshotHost {
     }
 
     /** Runs the snapshot script that the steps have installed. */
-    snapshot(...words: readonly string[]): Finished {
-        return this.host.run(`${SNAPSHOT_PROGRAM} ${words.map(shellQuote).join(" ")}`);
+    snapshot(...args: readonly string[]): Finished {
+        return this.host.run(`${SNAPSHOT_PROGRAM} ${args.map(shellQuote).join(" ")}`);
     }
 
     /** The snapshot state file, which `quorate status` reads. */
@@ -140,12 +140,12 @@ export class SnapshotHost {
         return this.host.run(this.forMember(script));
     }
 
-    etcdctl(...words: readonly string[]): string {
+    etcdctl(...args: readonly string[]): string {
         const directory = this.host.at("/etc/kubernetes/pki/etcd");
         const tls = [`--cacert=${directory}/ca.crt`, `--cert=${directory}/healthcheck-client.crt`];
         const timeouts = ["--dial-timeout=60s", "--command-timeout=60s"];
         const options = [`--endpoints=${this.url}`, ...timeouts, ...tls, `--key=${directory}/healthcheck-client.key`];
-        return execFileSync(this.tool("etcdctl"), [...options, ...words], { encoding: "utf8", stdio: "pipe" });
+        return execFileSync(this.tool("etcdctl"), [...options, ...args], { encoding: "utf8", stdio: "pipe" });
     }
 
     stop(): Promise<void> {

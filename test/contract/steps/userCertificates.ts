@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 
 const KEY = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-utf8"];
-const openssl = (...words: string[]) => execFileSync("openssl", words, { stdio: "pipe" });
+const openssl = (...args: string[]) => execFileSync("openssl", args, { stdio: "pipe" });
 
 export interface Certificate {
     readonly cert: string;

@@ -73,11 +73,11 @@ function borrow(installed: string, place: string): void {
 }
 
 /** Runs npm without lifecycle scripts, which would rebuild the checkout and its dependencies. */
-function npm(cwd: string, ...words: readonly string[]): string {
+function npm(cwd: string, ...args: readonly string[]): string {
     // `npm test` passes its own directory to child processes. The offline installation needs the cache that `npm ci`
     // has filled.
     const own = Object.entries(process.env).filter(([name]) => !/^npm_(?!config_cache$)/i.test(name));
-    return execFileSync("npm", [...words, "--ignore-scripts", "--loglevel", "error"], {
+    return execFileSync("npm", [...args, "--ignore-scripts", "--loglevel", "error"], {
         cwd,
         env: Object.fromEntries(own),
         encoding: "utf8",

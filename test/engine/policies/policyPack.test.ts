@@ -53,7 +53,8 @@ describe("pulumi preview --policy-pack policies", function () {
         await project().succeed("stack", "init", stack);
     };
     const short = ({ policyName, message }: PolicyEvent) => `${policyName}: ${message}`;
-    const found = (checked: Checked, name: string) => checked.findings.filter(({ policyName }) => policyName === name);
+    const findingsOf = (checked: Checked, name: string) =>
+        checked.findings.filter(({ policyName }) => policyName === name);
 
     describe("on a program without faults", () => {
         it("reports no finding, even where values are unknown", async () => {
@@ -99,7 +100,7 @@ describe("pulumi preview --policy-pack policies", function () {
 
         it("has a finding for every rule of the pack, each at its resource", () => {
             assert.deepEqual(
-                RULES.map(({ name }) => name).filter((name) => found(checked, name).length === 0),
+                RULES.map(({ name }) => name).filter((name) => findingsOf(checked, name).length === 0),
                 [],
             );
             for (const { resourceUrn } of checked.findings) assert.doesNotMatch(resourceUrn, /pulumi:pulumi:Stack/);
@@ -134,18 +135,18 @@ describe("pulumi preview --policy-pack policies", function () {
 
         it("passes with advisory findings, and skips disabled rules", () => {
             assert.equal(checked.code, 0, checked.output);
-            assert.deepEqual(found(checked, "image-tag"), []);
+            assert.deepEqual(findingsOf(checked, "image-tag"), []);
         });
 
         it("applies the configured thresholds", () => {
-            const words = found(checked, "replicas").map(({ message }) => message);
+            const words = findingsOf(checked, "replicas").map(({ message }) => message);
             assert.ok(words.some((message) => /shop\/cart: has 4 replicas; write 5 or more/.test(message)));
-            assert.match(found(checked, "odd-etcd").map(short).join(), /write 1 or 3/);
+            assert.match(findingsOf(checked, "odd-etcd").map(short).join(), /write 1 or 3/);
         });
 
         it("remediates where that is safe, which leaves no finding", () => {
             for (const rule of ["budget-unhealthy-pods", "pre-stop-fits-grace"]) {
-                assert.deepEqual(found(checked, rule).map(short), []);
+                assert.deepEqual(findingsOf(checked, rule).map(short), []);
                 assert.ok(checked.log.includes(`"policyName":"${rule}"`), rule);
             }
             assert.match(checked.log, /"terminationGracePeriodSeconds":90/);

@@ -8,12 +8,12 @@ import { hostKeyOf } from "../../unit/model/sampleConfig";
 import { pulumiProject } from "../support/pulumiProject";
 
 const root = resolve(__dirname, "../../..");
-const own = (name: string) => readFileSync(join(root, name), "utf8");
+const readRepoFile = (name: string) => readFileSync(join(root, name), "utf8");
 
 /** A directory that Pulumi treats as a checkout. */
 const CHECKOUT = {
-    "Pulumi.yaml": own("Pulumi.yaml"),
-    "package.json": own("package.json"),
+    "Pulumi.yaml": readRepoFile("Pulumi.yaml"),
+    "package.json": readRepoFile("package.json"),
     "stacks/index.ts": `import program = require(${JSON.stringify(join(root, "stacks"))});\nexport = program;\n`,
 };
 

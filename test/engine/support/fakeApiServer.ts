@@ -128,18 +128,18 @@ export class FakeApiServer {
         const body: unknown = text === "" ? undefined : parse(text);
         const seen = { method: request.method ?? "", path: url.pathname, query: url.searchParams, body };
         this.requests.push(seen);
-        const answer = (code: number, value: unknown): void => {
+        const respond = (code: number, value: unknown): void => {
             response.writeHead(code, { "Content-Type": "application/json" }).end(JSON.stringify(value));
         };
         try {
             // An empty body is a valid protobuf message: an OpenAPI document without schemas.
             if (seen.path === "/openapi/v2") response.end();
             else if (seen.query.has("watch")) serveWatch(response, () => this.answer(seen) as ObjectList);
-            else answer(200, this.answer(seen));
+            else respond(200, this.answer(seen));
         } catch (error) {
             if (!(error instanceof Refusal)) throw error;
             const { code, reason, message, details } = error;
-            answer(code, { apiVersion: "v1", kind: "Status", status: "Failure", code, reason, message, details });
+            respond(code, { apiVersion: "v1", kind: "Status", status: "Failure", code, reason, message, details });
         }
     }
 

@@ -6,7 +6,7 @@ const { STATUS_CODE, flagsToString } = utils.sftp;
 
 /** Serves local files over SFTP, with only the part of the protocol that copying to a host needs. */
 export function serveFiles(sftp: SFTPWrapper): void {
-    const done = (request: number, act: () => void): void => {
+    const replyWithStatus = (request: number, act: () => void): void => {
         try {
             act();
             sftp.status(request, STATUS_CODE.OK);
@@ -34,13 +34,13 @@ export function serveFiles(sftp: SFTPWrapper): void {
         }
     });
     sftp.on("WRITE", (request, handle, offset, data) =>
-        done(request, () => writeSync(handle.readUInt32BE(), data, 0, data.length, offset)),
+        replyWithStatus(request, () => writeSync(handle.readUInt32BE(), data, 0, data.length, offset)),
     );
     sftp.on("FSTAT", (request) => sftp.attrs(request, { mode: 0o100644, uid: 0, gid: 0, size: 0, atime: 0, mtime: 0 }));
     sftp.on("SETSTAT", (request) => sftp.status(request, STATUS_CODE.OK));
     sftp.on("FSETSTAT", (request) => sftp.status(request, STATUS_CODE.OK));
-    sftp.on("MKDIR", (request, path) => done(request, () => mkdirSync(path)));
+    sftp.on("MKDIR", (request, path) => replyWithStatus(request, () => mkdirSync(path)));
     // Closes when the client has closed its side, like a real server.
     sftp.on("end", () => sftp.end());
-    sftp.on("CLOSE", (request, handle) => done(request, () => closeSync(handle.readUInt32BE())));
+    sftp.on("CLOSE", (request, handle) => replyWithStatus(request, () => closeSync(handle.readUInt32BE())));
 }

@@ -12,7 +12,7 @@ export const NAMED: Readonly<Record<string, RegExp>> = {
     ),
     "a finalizer": /kept\/clinging on w3 leaves its node only when its finalizer quorate.test\/kept is removed/,
     "a namespace that is being deleted": /leaving\/last\b.* blocks the deletion of its namespace/,
-    "a budget at its limit": /PodDisruptionBudget default\/idle blocks pod default\/counted on w1/,
+    "a PDB at its limit": /PodDisruptionBudget default\/idle blocks pod default\/counted on w1/,
     "a local volume": /default\/ledger-0 on w2 has the volume ledger, which no other node can reach/,
     "a DaemonSet with volumes": /DaemonSet scribe\b.* volume of default\/scribe\b/,
     "a Job without retries": /default\/errand on w3: is the last attempt of Job errand \(backoffLimit 0\)/,
@@ -62,7 +62,7 @@ function ledger(node: string): readonly object[] {
     const spec = { replicas: 1, serviceName: "ledger", ...running("ledger", "ledger") };
     return [
         ...volume("ledger", "ReadWriteOnce", source),
-        { apiVersion: "apps/v1", kind: "StatefulSet", metadata: named("ledger"), spec },
+        { apiVersion: "apps/v1", kind: "StatefulSet", metadata: metadataOf("ledger"), spec },
     ];
 }
 
@@ -71,7 +71,7 @@ function errand(node: string): object {
     const { template } = running("errand");
     const place = { restartPolicy: "Never", nodeSelector: { "kubernetes.io/hostname": node } };
     const spec = { backoffLimit: 0, template: { ...template, spec: { ...template.spec, ...place } } };
-    return { apiVersion: "batch/v1", kind: "Job", metadata: named("errand"), spec };
+    return { apiVersion: "batch/v1", kind: "Job", metadata: metadataOf("errand"), spec };
 }
 
 /** No CSI driver attaches this volume: its objects only declare it attached to these nodes. */
@@ -79,7 +79,7 @@ function scribe(nodes: readonly string[]): readonly object[] {
     const source = { hostPath: { path: "/var/lib/scribe", type: "DirectoryOrCreate" } };
     return [
         ...volume("scribe", "ReadWriteMany", source),
-        { apiVersion: "apps/v1", kind: "DaemonSet", metadata: named("scribe"), spec: running("scribe", "scribe") },
+        { apiVersion: "apps/v1", kind: "DaemonSet", metadata: metadataOf("scribe"), spec: running("scribe", "scribe") },
         ...nodes.map((nodeName) => ({
             apiVersion: "storage.k8s.io/v1",
             kind: "VolumeAttachment",
@@ -104,7 +104,7 @@ function volume(name: string, mode: string, source: object): readonly object[] {
         {
             apiVersion: "v1",
             kind: "PersistentVolumeClaim",
-            metadata: named(name),
+            metadata: metadataOf(name),
             spec: { ...common, volumeName: name, resources: { requests: size } },
         },
     ];
@@ -121,6 +121,6 @@ function running(app: string, claim?: string) {
     };
 }
 
-function named(name: string) {
+function metadataOf(name: string) {
     return { name, namespace: "default" };
 }

@@ -60,8 +60,8 @@ export class HeldRun extends BackgroundProcess {
     static async start(lab: ClusterLab, host: string): Promise<HeldRun> {
         const sign = path.join(lab.state, `go-on-${randomUUID()}`);
         const hook = `until [ -e ${sign} ]; do sleep 0.1; done`;
-        const words = ["reboot", "--host", host, "--no-probe", "--hook-before", hook];
-        const run = new HeldRun(lab.startQuorate(...words), sign);
+        const args = ["reboot", "--host", host, "--no-probe", "--hook-before", hook];
+        const run = new HeldRun(lab.startQuorate(...args), sign);
         await run.untilOutput(new RegExp(`hook-before of ${host}`));
         return run;
     }

@@ -32,7 +32,7 @@ const rootOnly = (section: string, first: number, pattern: string) => ({
 });
 
 function flagsOf(process: string) {
-    const holds =
+    const flagCheck =
         (name: string, test: (value?: string) => boolean): Check =>
         (host) =>
             test(host.flag(process, name));
@@ -42,10 +42,10 @@ function flagsOf(process: string) {
             (...names): Check =>
             (host) =>
                 names.every((name) => host.flag(process, name) !== undefined),
-        is: (name, ...values) => holds(name, (value) => values.includes(value)),
-        has: (name, item) => holds(name, (value) => items(value).includes(item)),
-        lacks: (name, item) => holds(name, (value) => !items(value).includes(item)),
-        atLeast: (name, least) => holds(name, (value) => Number(value) >= least),
+        is: (name, ...values) => flagCheck(name, (value) => values.includes(value)),
+        has: (name, item) => flagCheck(name, (value) => items(value).includes(item)),
+        lacks: (name, item) => flagCheck(name, (value) => !items(value).includes(item)),
+        atLeast: (name, least) => flagCheck(name, (value) => Number(value) >= least),
     };
 }
 const [api, manager, scheduler, etcd] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd"].map(
@@ -144,14 +144,13 @@ export function cisBenchmark(lab: ClusterLab): void {
     it("passes the automated checks of CIS 1.12, except 1.1.12", async () => {
         const all = { ...CONTROL_PLANE, ...NODE };
         assert.equal(Object.keys(all).length, 65);
-        const failed = async (host, checks: Record<string, Check>) => {
+        const failedChecks = async (host, checks: Record<string, Check>) => {
             const observed = await observe(lab, host);
             return Object.keys(checks).filter((id) => !checks[id](observed));
         };
-        assert.deepEqual(await Promise.all([failed("cp1", all), failed("cp2", all), failed("w1", NODE)]), [
-            ["1.1.12"],
-            ["1.1.12"],
-            [],
-        ]);
+        assert.deepEqual(
+            await Promise.all([failedChecks("cp1", all), failedChecks("cp2", all), failedChecks("w1", NODE)]),
+            [["1.1.12"], ["1.1.12"], []],
+        );
     });
 }

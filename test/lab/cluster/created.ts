@@ -46,7 +46,7 @@ export function newClusterCases(lab: ClusterLab): void {
 
     it("serves anonymous requests on the health paths only", async () => {
         const status = async (path: string) => {
-            const words = [
+            const args = [
                 "curl",
                 "-sk",
                 "--max-time",
@@ -57,7 +57,7 @@ export function newClusterCases(lab: ClusterLab): void {
                 "%{http_code}",
                 `https://10.89.0.10:6443${path}`,
             ];
-            return (await lab.inNamespace(words)).stdout;
+            return (await lab.inNamespace(args)).stdout;
         };
         assert.equal(await status("/readyz"), "200");
         assert.equal(await status("/livez"), "200");
@@ -137,9 +137,9 @@ async function runtimeOf(lab: ClusterLab, host: string): Promise<string> {
     return urn;
 }
 
-function etcdctl(words: string): string {
+function etcdctl(args: string): string {
     const pki = "/etc/kubernetes/pki/etcd";
-    return `etcdctl --cacert ${pki}/ca.crt --cert ${pki}/healthcheck-client.crt --key ${pki}/healthcheck-client.key ${words}`;
+    return `etcdctl --cacert ${pki}/ca.crt --cert ${pki}/healthcheck-client.crt --key ${pki}/healthcheck-client.key ${args}`;
 }
 
 function allFiles(directory: string): string[] {

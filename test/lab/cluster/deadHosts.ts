@@ -88,8 +88,8 @@ export class Hardware {
         return hostProcesses(machineCgroups(), host, this.lab.state);
     }
 
-    private async ip(...words: string[]): Promise<void> {
-        const { status, stderr } = await this.lab.inNamespace(["ip", ...words]);
+    private async ip(...args: string[]): Promise<void> {
+        const { status, stderr } = await this.lab.inNamespace(["ip", ...args]);
         assert.equal(status, 0, stderr);
     }
 

@@ -73,8 +73,8 @@ export function driftCases(lab: ClusterLab): void {
         for (const [host, command] of CHANGES) await lab.on(host, command);
         // The approver restarts with its API server.
         const ready = "curl -sk https://127.0.0.1:6443/readyz && systemctl is-active quorate-approver";
-        const edited = () => lab.login("root", "cp3", `pgrep -f '^kube-apiserver --v=1' && ${ready}`);
-        await untilPrinted("the edited API server to be ready", 120_000, edited, /^okactive$/m);
+        const checkEditedApiServer = () => lab.login("root", "cp3", `pgrep -f '^kube-apiserver --v=1' && ${ready}`);
+        await untilPrinted("the edited API server to be ready", 120_000, checkEditedApiServer, /^okactive$/m);
         const { status, stdout, stderr } = await lab.quorate("diff", "-o", "json");
         assert.equal(status, 3, stderr);
         const lines = JSON.parse(stdout).drift.map((d) => [d.host, d.kind, d.name, d.summary, ...d.changes].join(" "));

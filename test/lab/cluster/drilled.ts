@@ -8,10 +8,10 @@ import { healthy } from "./healthy";
 import { assertNoDrift } from "./traces";
 
 /** Runs `quorate drill`, which must exit with this status, and returns its results. */
-export async function runDrill(lab: Pick<ClusterLab, "quorate">, expected: number, ...words: readonly string[]) {
+export async function runDrill(lab: Pick<ClusterLab, "quorate">, expected: number, ...args: readonly string[]) {
     const { status, stdout, stderr } = await lab.quorate(
         "drill",
-        ...words,
+        ...args,
         ...probeOptions(RATE.light),
         "--yes",
         "-o",

@@ -10,7 +10,7 @@ const OTHERS = ["cp2", "cp3"];
 
 /** For a cluster whose only control plane is cp1. Adds cp2 and cp3, which must be running. */
 export function expiredCertificateCases(lab: ClusterLab): void {
-    async function revived(controlPlanes: string[]): Promise<void> {
+    async function expireAndRecover(controlPlanes: string[]): Promise<void> {
         const boots = await bootIds(lab, controlPlanes);
         await Promise.all(controlPlanes.map((host) => lab.on(host, EXPIRE_SOON)));
         await untilExpired(lab);
@@ -29,11 +29,11 @@ export function expiredCertificateCases(lab: ClusterLab): void {
         await healthy(lab);
     });
 
-    it("recovers with one command, with a single control plane", async () => revived(["cp1"]));
+    it("recovers with one command, with a single control plane", async () => expireAndRecover(["cp1"]));
 
     it("recovers with one command, with three control planes", async () => {
         addHosts(lab, OTHERS);
         await applied(lab);
-        await revived(["cp1", ...OTHERS]);
+        await expireAndRecover(["cp1", ...OTHERS]);
     });
 }

@@ -10,8 +10,8 @@ const RESERVE = 100;
 const LABELS = { app: "filler" };
 
 /** The items of a `kubectl get`. */
-export async function listed(lab: ClusterLab, ...words: readonly string[]) {
-    return JSON.parse(await kubectlOk(lab, "get", ...words, "-o", "json")).items;
+export async function listed(lab: ClusterLab, ...args: readonly string[]) {
+    return JSON.parse(await kubectlOk(lab, "get", ...args, "-o", "json")).items;
 }
 
 const millicores = (cpu = "0") => (cpu.endsWith("m") ? parseInt(cpu) : Number(cpu) * 1000);

@@ -76,7 +76,7 @@ export async function assertNetworkPolicyEnforced(
         metadata: { name, namespace },
         spec: { podSelector: {}, policyTypes: ["Ingress"], ingress },
     });
-    const kubectl = (...words) => lab.kubectl("--request-timeout=2m", "--namespace", namespace, ...words);
+    const kubectl = (...args) => lab.kubectl("--request-timeout=2m", "--namespace", namespace, ...args);
     await succeeds(kubectl("create", "namespace", namespace));
     await untilPrinted("the default ServiceAccount", deadlineMs, () => kubectl("get", "serviceaccounts"), /default/);
     await applyObjects(lab, [pod("server", ["netexec", "--http-port=8080"]), pod("client", ["pause"])]);

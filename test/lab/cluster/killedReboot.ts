@@ -18,10 +18,10 @@ export function killedRebootCases(lab: ClusterLab): void {
         const before = await bootIds(lab);
         let kills = 0;
         await whileProbing(lab, "killed-driver", async () => {
-            for (let ended = false; !ended;) {
-                const words = kills === 0 ? ["reboot", ...ROUTE] : ["resume"];
-                ended = await runOrKill(lab, words, ENTRIES[kills % ENTRIES.length] ?? 0);
-                if (!ended) kills++;
+            for (let finished = false; !finished;) {
+                const args = kills === 0 ? ["reboot", ...ROUTE] : ["resume"];
+                finished = await runOrKill(lab, args, ENTRIES[kills % ENTRIES.length] ?? 0);
+                if (!finished) kills++;
             }
         });
         console.log(`      the driver was killed ${kills} times`);
@@ -33,17 +33,18 @@ export function killedRebootCases(lab: ClusterLab): void {
 }
 
 /** Runs `quorate` until it succeeds, or kills it after this many journal entries. @returns whether it finished */
-async function runOrKill(lab: ClusterLab, words: readonly string[], entries: number): Promise<boolean> {
-    const entriesBefore = words[0] === "reboot" ? 0 : journal(lab).length;
+async function runOrKill(lab: ClusterLab, args: readonly string[], entries: number): Promise<boolean> {
+    const entriesBefore = args[0] === "reboot" ? 0 : journal(lab).length;
     const runsBefore = runs(lab).length;
-    const driver = lab.startQuorate(...words, "--no-probe");
+    const quorate = lab.startQuorate(...args, "--no-probe");
     let output = "";
-    for (const stream of [driver.stdout, driver.stderr]) stream?.on("data", (data: Buffer) => (output += String(data)));
+    for (const stream of [quorate.stdout, quorate.stderr])
+        stream?.on("data", (data: Buffer) => (output += String(data)));
     let code: number | null | undefined;
-    driver.once("close", (status) => (code = status));
-    const isOwnRun = () => words[0] !== "reboot" || runs(lab).length > runsBefore;
+    quorate.once("close", (status) => (code = status));
+    const isOwnRun = () => args[0] !== "reboot" || runs(lab).length > runsBefore;
     await until({
-        what: `${words.join(" ")} to end or to write ${entries} entries`,
+        what: `${args.join(" ")} to end or to write ${entries} entries`,
         deadlineMs: RUN_MS,
         intervalMs: 20,
         observe: () => ({ code, written: isOwnRun() ? journal(lab).length - entriesBefore : 0 }),
@@ -54,9 +55,9 @@ async function runOrKill(lab: ClusterLab, words: readonly string[], entries: num
         assert.equal(code, 0, output);
         return true;
     }
-    driver.kill("SIGKILL");
+    quorate.kill("SIGKILL");
     await until({
-        what: "the driver to be gone",
+        what: "the quorate process to exit",
         deadlineMs: 10_000,
         intervalMs: 20,
         observe: () => code,

@@ -12,9 +12,9 @@ const PHASES = ["stage-data", "save-nodes", "stop-etcd", "swap-data", "start-etc
 /** For a default cluster with snapshots. Deletes all its snapshots and run directories, and leaves it healthy. */
 export function killedRestoreCases(lab: ClusterLab): void {
     let snapshot: string;
-    const restoring = () => ["restore", snapshot, "--key", snapshotKey(lab), "--yes"];
-    const kubectl = (words: string) => lab.on("cp1", `kubectl --kubeconfig /etc/kubernetes/admin.conf ${words}`);
-    const later = () => kubectl("get configmap later --ignore-not-found -o name");
+    const restoreArgs = () => ["restore", snapshot, "--key", snapshotKey(lab), "--yes"];
+    const kubectl = (args: string) => lab.on("cp1", `kubectl --kubeconfig /etc/kubernetes/admin.conf ${args}`);
+    const getLaterConfigMap = () => kubectl("get configmap later --ignore-not-found -o name");
 
     before(async () => (snapshot = await newSnapshot(lab)));
 
@@ -22,9 +22,9 @@ export function killedRestoreCases(lab: ClusterLab): void {
      * Kills a restore in a phase, and deletes the run's local state, so that the next command acts like one on another
      * machine.
      */
-    async function killIn(phase: string, words = restoring()): Promise<void> {
-        if ((await later()) === "") await kubectl("create configmap later");
-        const child = lab.startQuorate(...words);
+    async function killIn(phase: string, args = restoreArgs()): Promise<void> {
+        if ((await getLaterConfigMap()) === "") await kubectl("create configmap later");
+        const child = lab.startQuorate(...args);
         let output = "";
         child.stderr?.on("data", (data: Buffer) => {
             output += data.toString();
@@ -35,8 +35,8 @@ export function killedRestoreCases(lab: ClusterLab): void {
         rmSync(lab.runs, { recursive: true });
     }
 
-    async function succeeds(...words: readonly string[]): Promise<void> {
-        const { status, stdout, stderr } = await lab.quorate(...words);
+    async function succeeds(...args: readonly string[]): Promise<void> {
+        const { status, stdout, stderr } = await lab.quorate(...args);
         assert.equal(status, 0, stderr + stdout);
     }
 
@@ -48,20 +48,20 @@ export function killedRestoreCases(lab: ClusterLab): void {
         for (const output of [reboot.stderr, status.stdout])
             assert.match(output, /quorate restore lab-[^]*quorate resume/);
         await succeeds("abort");
-        assert.equal(await later(), "configmap/later");
+        assert.equal(await getLaterConfigMap(), "configmap/later");
         await assertClusterWorks(lab, NODES);
     });
 
     for (const phase of PHASES)
-        for (const [how, words] of Object.entries({
+        for (const [how, args] of Object.entries({
             // Once the data is staged, no key is needed.
             resume: () => ["resume", ...(phase === "stage-data" ? ["--key", snapshotKey(lab)] : [])],
-            "the same command": restoring,
+            "the same command": restoreArgs,
         }))
             it(`in ${phase} is finished by ${how}, from another machine`, async () => {
                 await killIn(phase);
-                await succeeds(...words());
-                assert.equal(await later(), "");
+                await succeeds(...args());
+                assert.equal(await getLaterConfigMap(), "");
                 assert.equal(await lab.on("cp2", "cat /var/lib/quorate/restore 2>/dev/null; true"), "");
             });
 
@@ -71,7 +71,7 @@ export function killedRestoreCases(lab: ClusterLab): void {
         const file = ["restore", "--file", `${lab.state}/${snapshot}.tar.zst.age`, "--key", snapshotKey(lab), "--yes"];
         await killIn("swap-data", file);
         await succeeds(...file);
-        assert.equal(await later(), "");
+        assert.equal(await getLaterConfigMap(), "");
     });
 
     it("leaves the cluster healthy", () => assertClusterWorks(lab, NODES));

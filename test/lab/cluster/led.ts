@@ -16,7 +16,7 @@ export function leadershipTransferCases(lab: ClusterLab): void {
         const writing = lab.inNamespace([...WRITER, lab.kubeconfig, "written", flagFile]);
         try {
             await until({
-                what: "the writers to begin",
+                what: "the writers to start",
                 deadlineMs: 120_000,
                 observe: () => existsSync(`${flagFile}.begun`),
                 satisfied: (begun) => begun,

@@ -62,9 +62,9 @@ export function blockingBudget(lab: ClusterLab, minAvailable: number): string {
 }
 
 /** Runs `kubectl` and returns its output. There is no request timeout, because `kubectl wait` may take long. */
-export async function kubectlOk(lab: ClusterLab, ...words: readonly string[]): Promise<string> {
-    const { status, stdout, stderr } = await lab.program("kubectl", ...words);
-    assert.equal(status, 0, `kubectl ${words.join(" ")}: ${stderr}`);
+export async function kubectlOk(lab: ClusterLab, ...args: readonly string[]): Promise<string> {
+    const { status, stdout, stderr } = await lab.program("kubectl", ...args);
+    assert.equal(status, 0, `kubectl ${args.join(" ")}: ${stderr}`);
     return stdout;
 }
 

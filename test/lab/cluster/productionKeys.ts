@@ -71,9 +71,9 @@ const withKeys =
  * other, and leave the keys set.
  */
 export function productionKeyCases(lab: ClusterLab): void {
-    const kubectl = (...words) => succeeds(lab.kubectl("--namespace", NAMESPACE, ...words));
+    const kubectl = (...args) => succeeds(lab.kubectl("--namespace", NAMESPACE, ...args));
     const newToken = async () => (await kubectl("create", "token", "robot", "--duration=2h")).trim();
-    const curl = (...words) => lab.program("curl", "--silent", "--show-error", "--max-time", "10", ...words);
+    const curl = (...args) => lab.program("curl", "--silent", "--show-error", "--max-time", "10", ...args);
 
     async function refusedPreview(keys): Promise<string> {
         let before;

@@ -84,10 +84,10 @@ export function refusedRunCases(lab: ClusterLab): void {
 }
 
 /** Asserts that a run is refused: reachable hosts are unchanged, and no run or lock is left. @returns its output */
-async function refusal(lab: ClusterLab, words: readonly string[], hosts = HOSTS): Promise<string> {
+async function refusal(lab: ClusterLab, args: readonly string[], hosts = HOSTS): Promise<string> {
     const [before, runsBefore] = [await captureState(lab, hosts), runs(lab)];
     const started = Date.now();
-    const { status, stdout, stderr } = await lab.quorate("reboot", ...words, "--no-probe");
+    const { status, stdout, stderr } = await lab.quorate("reboot", ...args, "--no-probe");
     console.log(`      refused after ${((Date.now() - started) / 1000).toFixed(1)} s`);
     assert.equal(status, 4, stderr + stdout);
     assert.match(stderr, /reboot refused:[^]*nothing was changed; fix this and run again/);

@@ -15,7 +15,7 @@ export function snapshotCases(lab: ClusterLab): void {
     before(() => store.start());
     after(() => store.stop());
 
-    async function listed(): Promise<SnapshotList["snapshots"]> {
+    async function listSnapshots(): Promise<SnapshotList["snapshots"]> {
         const { status, stdout, stderr } = await lab.quorate("snapshot", "list", "--json");
         assert.equal(status, 0, stderr);
         return (JSON.parse(stdout) as SnapshotList).snapshots;
@@ -23,14 +23,14 @@ export function snapshotCases(lab: ClusterLab): void {
     const runSnapshotCheck = (host: string) => lab.on(host, "systemctl start quorate-snapshot.service; true");
 
     it("starts with the next pulumi up, and restarts nothing", async () => {
-        const started = () =>
+        const runningProcesses = () =>
             lab.on("cp1", "ctr -n k8s.io tasks ls -q | sort; systemctl show -p MainPID kubelet containerd");
-        const before = await started();
+        const before = await runningProcesses();
         await store.configure();
         await applied(lab);
         await healthy(lab);
-        assert.equal(await started(), before);
-        assert.equal((await listed()).length, 1);
+        assert.equal(await runningProcesses(), before);
+        assert.equal((await listSnapshots()).length, 1);
         const again = await lab.pulumi("preview", "--expect-no-changes");
         assert.equal(again.status, 0, again.stdout);
     });
@@ -38,7 +38,7 @@ export function snapshotCases(lab: ClusterLab): void {
     it("takes a snapshot on demand, which a restore would choose", async () => {
         const { status, stdout, stderr } = await lab.quorate("snapshot", "create", "--host", "cp2");
         assert.equal(status, 0, stderr);
-        assert.equal((await listed())[0]?.name, stdout.trim());
+        assert.equal((await listSnapshots())[0]?.name, stdout.trim());
         const proof = await lab.quorate("snapshot", "verify", "--key", store.keyFile, "--deep");
         assert.equal(proof.status, 0, proof.stderr + proof.stdout);
         assert.match(proof.stdout, /contents: the database and the cluster's keys are intact\n[^]* pods\n/);
@@ -59,7 +59,7 @@ export function snapshotCases(lab: ClusterLab): void {
     });
 
     it("stops when the policy is removed, and keeps its snapshots", async () => {
-        const { length } = await listed();
+        const { length } = await listSnapshots();
         lab.configure((cluster) => ({ ...cluster, snapshots: {} }));
         await applied(lab);
         await healthy(lab);

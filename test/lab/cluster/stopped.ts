@@ -32,8 +32,8 @@ export function stoppedRunCases(lab: ClusterLab): void {
                 { name: "ended", node: "cp3", finalizer: "quorate.test/kept" },
             ]);
             const before = await captureState(lab);
-            const words = ["--host", "cp3", "--no-probe", "--drain-timeout", "15s"];
-            const run = new BackgroundProcess(lab.startQuorate("reboot", ...words));
+            const args = ["--host", "cp3", "--no-probe", "--drain-timeout", "15s"];
+            const run = new BackgroundProcess(lab.startQuorate("reboot", ...args));
             const phase = ["get", "pod", "ended", "-o", "jsonpath={.status.phase}"];
             await untilPrinted("the pod to end", 120_000, () => lab.kubectl(...phase), /Succeeded|Failed/);
             // kubelet is what terminates pods. Its node stays Ready for longer than the drain waits.
@@ -103,8 +103,8 @@ export function stoppedRunCases(lab: ClusterLab): void {
     it("stops at a host that does not return, and resumes once an operator has started it (F52)", async () => {
         const before = await bootIds(lab);
         await lab.on("w1", POWER_OFF_INSTEAD);
-        const words = ["--host", "w1", "w2", "--no-probe", "--boot-timeout", "45s"];
-        const { status, stderr } = await lab.quorate("reboot", ...words);
+        const args = ["--host", "w1", "w2", "--no-probe", "--boot-timeout", "45s"];
+        const { status, stderr } = await lab.quorate("reboot", ...args);
         assert.equal(status, 1, stderr);
         assert.match(stderr, /w1 did not come back: no response with a new boot ID within 45s .*; check its console/);
         assert.match(stderr, /the run has stopped and keeps its lock: fix w1, then run `quorate resume`/);

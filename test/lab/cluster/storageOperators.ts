@@ -42,7 +42,7 @@ export function storageOperatorCases(lab: ClusterLab): void {
         initial = await captureState(lab);
     });
 
-    const start = (...words: readonly string[]) => new BackgroundProcess(lab.startQuorate(...words));
+    const start = (...args: readonly string[]) => new BackgroundProcess(lab.startQuorate(...args));
 
     /** Asserts a run's exit code and output, which hosts the test has rebooted, and that every host is in service. */
     async function expect(

@@ -32,9 +32,9 @@ export function stormCases(lab: ClusterLab): void {
     };
 
     /** What `kubectl` prints for each object. */
-    const each = async (format: string, ...words: readonly string[]): Promise<string[]> => {
+    const each = async (format: string, ...args: readonly string[]): Promise<string[]> => {
         const { status, stdout, stderr } = await lab.kubectl(
-            ...[...words, "-o"],
+            ...[...args, "-o"],
             `jsonpath={range .items[*]}${format}{"\\n"}{end}`,
         );
         assert.equal(status, 0, stderr);

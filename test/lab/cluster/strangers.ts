@@ -27,8 +27,11 @@ export function untrustedInputCases(lab: ClusterLab): void {
 
     const strangers: Readonly<Record<string, () => VrrpSender>> = {
         "a pod": () => ({ enter: podOn(lab, "w1") }),
-        "a pod with a balancer's address": () => ({ enter: podOn(lab, "w1"), forged: findHost("lb1").address }),
-        "a pod with the other balancer's address": () => ({ enter: podOn(lab, "w1"), forged: findHost("lb2").address }),
+        "a pod with a load balancer's address": () => ({ enter: podOn(lab, "w1"), forged: findHost("lb1").address }),
+        "a pod with the other load balancer's address": () => ({
+            enter: podOn(lab, "w1"),
+            forged: findHost("lb2").address,
+        }),
         "another host of the same network": () => ({ enter: [] }),
     };
     for (const [from, stranger] of Object.entries(strangers)) {
@@ -60,7 +63,7 @@ export function untrustedInputCases(lab: ClusterLab): void {
     it("admits Ingresses without such settings", async () => {
         const { status, stderr } = await apply(lab, "plain", {});
         assert.equal(status, 0, stderr);
-        await served("plain");
+        await untilServed("plain");
     });
 
     // The bindings that are deleted from here on are not recreated.
@@ -77,7 +80,7 @@ export function untrustedInputCases(lab: ClusterLab): void {
         assert.equal((await apply(lab, "code", MALICIOUS_ANNOTATIONS["run code in the proxy"]!)).status, 0);
         assert.equal((await apply(lab, "routes", MALICIOUS_ANNOTATIONS["bring routes of its own"]!)).status, 0);
         assert.equal((await apply(lab, "later", {})).status, 0);
-        await served("later");
+        await untilServed("later");
         await pause(ROUTES_MS);
         for (const name of ["files", "routes"]) {
             for (const file of ["/hosts", "/passwd", "/resolv.conf"]) {
@@ -86,14 +89,14 @@ export function untrustedInputCases(lab: ClusterLab): void {
             }
         }
         assert.doesNotMatch(await request(lab, "code", "/hostname"), /taken over/);
-        await served("later");
+        await untilServed("later");
         await healthy(lab);
     });
 
     it("does not redirect any requests either", async () => {
         const tries = {
             copied: MALICIOUS_ANNOTATIONS["copy requests to somebody else"]!,
-            leave: MALICIOUS_ANNOTATIONS["ask somebody else for leave"]!,
+            leave: MALICIOUS_ANNOTATIONS["authorize requests through an outside webhook"]!,
             inside: MALICIOUS_ANNOTATIONS["send requests to an address inside"]!,
             elsewhere: { "zalando.org/skipper-filter": `setDynamicBackendUrl("${outside}")` },
         };
@@ -103,7 +106,7 @@ export function untrustedInputCases(lab: ClusterLab): void {
                 assert.equal(status, 0, stderr);
             }
             assert.equal((await apply(lab, "latest", {})).status, 0);
-            await served("latest");
+            await untilServed("latest");
             await pause(ROUTES_MS);
             for (const name of Object.keys(tries)) {
                 for (const file of ["/hostname", "/metrics"]) {
@@ -114,10 +117,10 @@ export function untrustedInputCases(lab: ClusterLab): void {
             }
         });
         assert.deepEqual(requested, []);
-        await served("latest");
+        await untilServed("latest");
     });
 
-    async function served(name: string): Promise<void> {
+    async function untilServed(name: string): Promise<void> {
         await until({
             what: `${name} to be served`,
             deadlineMs: 30_000,

@@ -63,16 +63,16 @@ export function veleroCases(lab: ClusterLab): void {
         return stdout;
     };
     // Without the short timeout of the lab's `kubectl`, because these commands wait.
-    const kubectl = (...words: readonly string[]) => succeeded(lab.program("kubectl", ...words));
-    const inShop = (...words: readonly string[]) => kubectl("-n", "shop", ...words);
-    const velero = (...words: readonly string[]) => succeeded(lab.program(built.program, ...VELERO, ...words));
+    const kubectl = (...args: readonly string[]) => succeeded(lab.program("kubectl", ...args));
+    const inShop = (...args: readonly string[]) => kubectl("-n", "shop", ...args);
+    const velero = (...args: readonly string[]) => succeeded(lab.program(built.program, ...VELERO, ...args));
 
     async function up(backups: WorkloadsConfigInput["backups"]): Promise<void> {
         lab.configureWorkloads(({ backups: _, ...others }) => ({ ...others, ...(backups && { backups }) }));
         await succeeded(lab.pulumiWorkloads("up", "--yes", "--skip-preview"));
     }
 
-    async function backedUp(name: string): Promise<void> {
+    async function createBackup(name: string): Promise<void> {
         const output = await velero("backup", "create", name, "--from-schedule", "velero", "--wait");
         if (output.includes("status: Completed")) return;
         assert.fail(output + (await velero("backup", "describe", name, "--details")));
@@ -101,7 +101,7 @@ export function veleroCases(lab: ClusterLab): void {
         await inShop("create", "secret", "generic", "key", "--from-literal=word=sesame");
         await kubectl("apply", "-f", manifest);
         await inShop("rollout", "status", "deployment/web", "--timeout=120s");
-        await backedUp("first");
+        await createBackup("first");
         await deleteAndRestore("first");
         const word = await inShop("get", "secret", "key", "-o", "jsonpath={.data.word}");
         assert.equal(Buffer.from(word, "base64").toString(), "sesame");
@@ -110,7 +110,7 @@ export function veleroCases(lab: ClusterLab): void {
     it("restore the files in its volumes, if configured to", async () => {
         await up({ ...BACKUPS, volumes: true });
         await inShop("exec", "deployment/web", "--", "sh", "-c", "echo sesame > /data/word");
-        await backedUp("volumes");
+        await createBackup("volumes");
         await deleteAndRestore("volumes");
         assert.equal(await inShop("exec", "deployment/web", "--", "cat", "/data/word"), "sesame\n");
     });
@@ -119,7 +119,7 @@ export function veleroCases(lab: ClusterLab): void {
         await healthy(lab);
         assert.match((await lab.quorate("status")).stdout, /^ +kube-system\/velero +Completed +\d{4}-/m);
         store.stop();
-        await assert.rejects(backedUp("lost"));
+        await assert.rejects(createBackup("lost"));
         const { status, stdout } = await lab.quorate("status");
         assert.equal(status, 4);
         assert.match(stdout, /PROBLEM Velero's schedule kube-system\/velero: its last backup lost is Failed/);

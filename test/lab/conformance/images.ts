@@ -140,20 +140,20 @@ function ownLayer(substitute: Substitute, locate: Locate): Promise<string> {
         ([file, program]) => [file, locate(program)] as const,
     );
     return ensureLayer("conformance", [substitute, programs], async (stage) => {
-        const at = async (file: string) => {
+        const pathOf = async (file: string) => {
             await mkdir(path.dirname(path.join(stage, file)), { recursive: true });
             return path.join(stage, file);
         };
         await mkdir(path.join(stage, "root"));
         for (const [file, source] of programs) {
-            await copyFile(source, await at(file));
-            await chmod(await at(file), substitute.setuid ? 0o4755 : 0o755);
+            await copyFile(source, await pathOf(file));
+            await chmod(await pathOf(file), substitute.setuid ? 0o4755 : 0o755);
         }
         for (const [file, text] of Object.entries(substitute.files ?? {}))
-            await writeFile(await at(file), text, { mode: 0o755 });
-        for (const [file, target] of Object.entries(substitute.links ?? {})) await symlink(target, await at(file));
+            await writeFile(await pathOf(file), text, { mode: 0o755 });
+        for (const [file, target] of Object.entries(substitute.links ?? {})) await symlink(target, await pathOf(file));
         if (!substitute.certificate) return;
-        const [key, certificate] = [await at("localhost.key"), await at("localhost.crt")];
+        const [key, certificate] = [await pathOf("localhost.key"), await pathOf("localhost.crt")];
         const request = ["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "3650", "-subj", "/CN=localhost"];
         await run("openssl", [...request, "-keyout", key, "-out", certificate]);
         await chmod(key, 0o644);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { putFile } from "../../../lab/kubeadm/hostShell";
 import { profiles } from "../../../lab/profiles";
 import { untilSucceeds } from "../../../lab/wait";
-import { edited, printedGaps } from "../../fakes/printedGaps";
+import { applyEdit, printedGaps } from "../../fakes/printedGaps";
 import { kubectlOk } from "../cluster/pods";
 import type { ClusterLab } from "../clusterLab";
 import type { Operator } from "./operator";
@@ -60,7 +60,7 @@ export async function closeGaps(operator: Operator, inherent: readonly string[] 
         for (const file of new Set(edits.map((edit) => edit.file))) {
             const content = edits
                 .filter((edit) => edit.file === file)
-                .reduce(edited, await lab.on(host, `cat ${file}`));
+                .reduce(applyEdit, await lab.on(host, `cat ${file}`));
             // kubelet ignores a manifest whose name starts with a dot.
             const staged = file.replace(/[^/]+$/, ".new");
             await lab.on(

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { parse, parseDocument, stringify } from "yaml";
 import { putFile } from "../../../lab/kubeadm/hostShell";
 import { untilSucceeds } from "../../../lab/wait";
-import { edited, printedGaps } from "../../fakes/printedGaps";
+import { applyEdit, printedGaps } from "../../fakes/printedGaps";
 import { kubectlOk } from "../cluster/pods";
 import type { ClusterLab } from "../clusterLab";
 import { CONTROL_PLANES, NODES, onEach } from "./hosts";
@@ -39,7 +39,7 @@ export async function editByHand(operator: Operator): Promise<void> {
         if (manifest.includes(AUDIT)) return;
         // The same restart closes the API server's availability gaps.
         const edits = gaps.flatMap((gap) => (gap.hosts.includes(`${host}.lab.test`) ? gap.edits : []));
-        const content = withAudit(edits.filter(({ file }) => file === MANIFEST).reduce(edited, manifest));
+        const content = withAudit(edits.filter(({ file }) => file === MANIFEST).reduce(applyEdit, manifest));
         const files = [putFile(`${AUDIT}/policy.yaml`, POLICY), putFile("/etc/kubernetes/new", content, "0600")];
         await lab.on(host, ["set -e", ...files, `mv /etc/kubernetes/new ${MANIFEST}`].join("\n"));
         const isRestarted = "pgrep -f '^kube-apiserver.*--audit-policy' && curl -fsk https://127.0.0.1:6443/readyz";

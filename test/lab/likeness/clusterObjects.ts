@@ -35,27 +35,27 @@ export async function clusterObjects(lab: ClusterLab): Promise<string[]> {
     const { items } = JSON.parse(json) as { items: readonly KubernetesObject[] };
     return items
         .filter(({ kind, metadata }) => !(kind === "Secret" && TOKEN.test(metadata.name)))
-        .map(declared)
+        .map(declaredFields)
         .sort();
 }
 
-function declared(object: KubernetesObject): string {
+function declaredFields(object: KubernetesObject): string {
     const { kind, metadata } = object;
     const named = `${kind} ${metadata.namespace === undefined ? "" : `${metadata.namespace}/`}${metadata.name}`;
-    const content: Record<string, unknown> = { ...object, metadata: without(metadata, SET_BY_SERVER) };
+    const content: Record<string, unknown> = { ...object, metadata: omitKeys(metadata, SET_BY_SERVER) };
     delete content["status"];
-    content["annotations"] = without(metadata.annotations ?? {}, [COUNTED]);
+    content["annotations"] = omitKeys(metadata.annotations ?? {}, [COUNTED]);
     delete (content["metadata"] as Record<string, unknown>)["annotations"];
     if (kind === "Secret") content["data"] = Object.keys(object.data ?? {});
     if (kind === "ConfigMap" && object.data) content["data"] = withoutSignatures(object.data);
-    if (kind === "Node") content["spec"] = without(object.spec ?? {}, ["podCIDR", "podCIDRs"]);
+    if (kind === "Node") content["spec"] = omitKeys(object.spec ?? {}, ["podCIDR", "podCIDRs"]);
     // The API server picks its address at random.
     if (named === "Service kube-system/metrics-server")
-        content["spec"] = without(object.spec ?? {}, ["clusterIP", "clusterIPs"]);
+        content["spec"] = omitKeys(object.spec ?? {}, ["clusterIP", "clusterIPs"]);
     return `${named} ${withoutNew(canonicalJson(content))}`;
 }
 
-function without(value: object, keys: readonly string[]): Record<string, unknown> {
+function omitKeys(value: object, keys: readonly string[]): Record<string, unknown> {
     return Object.fromEntries(Object.entries(value).filter(([key]) => !keys.includes(key)));
 }
 

@@ -152,9 +152,9 @@ describe("changes of a cluster whose workers are full", function () {
 
     it(`stages a release next to ${EDITS.length} edits by hand, and changes no process, live file or add-on`, async () => {
         for (const { hosts, make } of EDITS) await lab.on(hosts[0], make);
-        const edited = () =>
+        const checkEditedApiServer = () =>
             lab.login("root", "cp3", "pgrep -f '^kube-apiserver --v=1' && curl -sk https://127.0.0.1:6443/readyz");
-        await untilPrinted("the edited API server to be ready", 120_000, edited, /ok$/);
+        await untilPrinted("the edited API server to be ready", 120_000, checkEditedApiServer, /ok$/);
         for (const name of ["deployment/coredns", "daemonset/flannel"])
             await kubectlOk(lab, "-n", "kube-system", "rollout", "status", name, "--timeout=240s");
         await healthy(lab);

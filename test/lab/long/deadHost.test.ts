@@ -272,9 +272,9 @@ function suiteHardware(lab: ClusterLab): Hardware {
 const machineOf = (node: string): string => node.split(".")[0];
 
 /** Returns the command's output. */
-async function exits(client: Client, wanted: number, ...words: string[]): Promise<string> {
-    const { status, stdout, stderr } = await client.quorate(...words);
-    assert.equal(status, wanted, `quorate ${words.join(" ")}: ${status}\n${stderr}${stdout}`);
+async function exits(client: Client, wanted: number, ...args: string[]): Promise<string> {
+    const { status, stdout, stderr } = await client.quorate(...args);
+    assert.equal(status, wanted, `quorate ${args.join(" ")}: ${status}\n${stderr}${stdout}`);
     return stderr + stdout;
 }
 

@@ -59,7 +59,7 @@ describe("each recovery command in each state of a cluster", function () {
     after(async () => lab.stop());
 
     const onAll = (script: string) => Promise.all(CONTROL_PLANES.map((host) => lab.on(host, script)));
-    const words = (command: Command) =>
+    const argsOf = (command: Command) =>
         ({
             recover: ["recover"],
             repair: ["etcd", "repair"],
@@ -210,7 +210,7 @@ curl -sk --max-time 10 https://${findHost("cp1").address}:6443/readyz; true`;
                             "ls -A /var/lib/etcd /etc/kubernetes/manifests; pgrep -x etcd; cat /var/lib/quorate/restore; true",
                         );
                     const before = await data();
-                    const { status, output } = await quorate(...words(command as Command), "--yes");
+                    const { status, output } = await quorate(...argsOf(command as Command), "--yes");
                     assert.deepEqual([status, output.includes(`\`${instead}`)], [4, true], output);
                     assert.equal(await data(), before);
                 });
@@ -219,7 +219,7 @@ curl -sk --max-time 10 https://${findHost("cp1").address}:6443/readyz; true`;
                 it(`${unaffected.join(", ")} succeed, and the cluster is healthy once the cause is removed`, async () => {
                     isBroken = false;
                     try {
-                        for (const command of unaffected) await succeeds(...words(command), "--yes");
+                        for (const command of unaffected) await succeeds(...argsOf(command), "--yes");
                     } finally {
                         await end?.();
                     }
@@ -229,7 +229,7 @@ curl -sk --max-time 10 https://${findHost("cp1").address}:6443/readyz; true`;
             for (const command of cures)
                 it(`${command} leaves the cluster healthy`, async () => {
                     isBroken = false;
-                    await succeeds(...words(command), "--yes");
+                    await succeeds(...argsOf(command), "--yes");
                     await assertClusterWorks(lab, nodes);
                 });
         });

@@ -100,8 +100,8 @@ async function repair(lab: ClusterLab, client: Client, host: string, whileOff?: 
     assert.doesNotMatch(await kubectlOk(lab, "get", "nodes"), /SchedulingDisabled/);
 }
 
-async function succeeds(client: Client, ...words: string[]): Promise<void> {
-    const result = await client.quorate(...words);
+async function succeeds(client: Client, ...args: string[]): Promise<void> {
+    const result = await client.quorate(...args);
     assert.equal(result.status, 0, result.stderr + result.stdout);
 }
 

@@ -28,9 +28,9 @@ describe("the quorate process during a reboot", function () {
 
     it("finishes when its output is closed after three lines, as by `| head -3`", async () => {
         const before = await bootIds(lab, ["w1"]);
-        const driver = lab.startQuorate("reboot", "--host", "w1", ...PATIENT_RUN);
-        const exited = once(driver, "exit");
-        const outputs = [driver.stdout!, driver.stderr!];
+        const quorate = lab.startQuorate("reboot", "--host", "w1", ...PATIENT_RUN);
+        const exited = once(quorate, "exit");
+        const outputs = [quorate.stdout!, quorate.stderr!];
         let lines = 0;
         for (const output of outputs) {
             createInterface(output).on("line", () => {
@@ -47,7 +47,7 @@ describe("the quorate process during a reboot", function () {
         throughAllPhases({
             once: true,
             phaseKey: (role, phase) => `${phase} of a ${role}`,
-            disturb: (driver) => Promise.resolve(driver.signal("SIGHUP")),
+            disturb: (quorate) => Promise.resolve(quorate.signal("SIGHUP")),
             async afterwards({ code, output }) {
                 assert.ok(code === 0 || code === INTERRUPTED, `exit status ${code}: ${output}`);
                 assert.equal(await lockHolder(lab), "");
@@ -58,10 +58,10 @@ describe("the quorate process during a reboot", function () {
         throughAllPhases({
             once: false,
             phaseKey: (_role, phase) => phase,
-            async disturb(driver) {
-                driver.signal("SIGSTOP");
+            async disturb(quorate) {
+                quorate.signal("SIGSTOP");
                 await pause(STOPPED_MS);
-                driver.signal("SIGCONT");
+                quorate.signal("SIGCONT");
             },
             afterwards({ code, output, met }) {
                 // An undisturbed process must succeed.
@@ -81,11 +81,11 @@ describe("the quorate process during a reboot", function () {
         const before = await settings();
         for (let isWhole = false; !isWhole;) {
             const left = pending.size;
-            let words = ["reboot", "--surge", "--take-address-back", ...ROUTE];
-            for (let code: number | null = null; code !== 0; words = ["resume"]) {
-                const driven = await disturbed(lab, words, { ...way, pending });
+            let args = ["reboot", "--surge", "--take-address-back", ...ROUTE];
+            for (let code: number | null = null; code !== 0; args = ["resume"]) {
+                const driven = await disturbed(lab, args, { ...way, pending });
                 ({ code } = driven);
-                console.log(`      ${words[0]} ended with ${code}; met: ${driven.met.join(", ") || "nothing"}`);
+                console.log(`      ${args[0]} ended with ${code}; met: ${driven.met.join(", ") || "nothing"}`);
                 await way.afterwards(driven);
                 if (code === 0 || code === INTERRUPTED) assert.deepEqual(await settings(), before);
             }

@@ -56,8 +56,8 @@ function unhealthyMemberCases(lab: ClusterLab): void {
         );
     }
 
-    async function healsUnwatched(from: RegExp, ...words: readonly string[]): Promise<void> {
-        const { status, output } = await runWithHangup(lab, from, ...words);
+    async function healsUnwatched(from: RegExp, ...args: readonly string[]): Promise<void> {
+        const { status, output } = await runWithHangup(lab, from, ...args);
         assert.equal(status, 0, output);
         assert.match(output, /stopping: /);
     }
@@ -80,7 +80,7 @@ function unhealthyMemberCases(lab: ClusterLab): void {
             const [, successor = ""] = found.exec((await lab.quorate("status")).stdout) ?? [];
             await runRepair(lab, "etcd", "move-leader", successor);
             await untilPrinted(
-                "writes to go on",
+                "writes to continue",
                 30_000,
                 () => lab.kubectl("create", "configmap", "written"),
                 /created/,

@@ -46,13 +46,13 @@ describe("lab hosts", function () {
     });
 
     it("lack the packages that quorate installs, and can install them without a network", async () => {
-        const installed = async () => {
+        const installedPackages = async () => {
             const all = await hosts.on("w1", "dpkg --get-selections | cut -f1");
             return quoratePackages.filter((name) => all.split("\n").includes(name));
         };
-        assert.deepEqual(await installed(), ["tar"]);
+        assert.deepEqual(await installedPackages(), ["tar"]);
         await hosts.install("w1", ...quoratePackages);
-        assert.deepEqual(await installed(), quoratePackages);
+        assert.deepEqual(await installedPackages(), quoratePackages);
     });
 
     it("allow their programs timer slack", async () => {
@@ -99,7 +99,7 @@ describe("lab hosts", function () {
 
     it("lose power without closing their connections", async () => {
         const connection = hosts.watchConnection("10.89.0.31");
-        await seen(connection, /open/);
+        await waitForState(connection, /open/);
         assert.equal((await hosts.lab("power", "w1", "off")).status, 0);
         const { status, stdout } = await hosts.lab("status");
         assert.equal(status, 4);
@@ -112,9 +112,9 @@ describe("lab hosts", function () {
         assert.equal((await hosts.lab("power", "w1", "on")).status, 0);
         assert.equal(await hosts.on("w1", "cat /root/note"), "kept");
         const connection = hosts.watchConnection("10.89.0.31");
-        await seen(connection, /open/);
+        await waitForState(connection, /open/);
         await hosts.lab("ssh", "w1", "systemctl poweroff");
-        await seen(connection, /closed/);
+        await waitForState(connection, /closed/);
         connection.stop();
         await until({
             what: "w1 to be off",
@@ -199,7 +199,7 @@ describe("lab hosts", function () {
     });
 });
 
-function seen(connection: { seen: string }, expected: RegExp): Promise<string> {
+function waitForState(connection: { seen: string }, expected: RegExp): Promise<string> {
     return until({
         what: `the connection to be ${expected.source}`,
         deadlineMs: 20_000,

@@ -127,9 +127,14 @@ function suiteSoftware() {
 function rebootCases(lab: ClusterLab, software, { workers, port, owner, options = [] }): void {
     describe("a reboot of all hosts over HTTPS", () => {
         let run, targets, vegeta, inside;
-        const probed = (prefix) => targets.filter(({ name }) => name.startsWith(`${prefix}/`));
+        const targetsWithPrefix = (prefix) => targets.filter(({ name }) => name.startsWith(`${prefix}/`));
         const assertNoFailure = (prefix) => {
-            const found = probed(prefix).map(({ name, protocol, sent, failed }) => ({ name, protocol, sent, failed }));
+            const found = targetsWithPrefix(prefix).map(({ name, protocol, sent, failed }) => ({
+                name,
+                protocol,
+                sent,
+                failed,
+            }));
             assert.deepEqual([...new Set(found.map(({ protocol }) => protocol))].sort(), ["HTTP/1.1", "HTTP/2"]);
             assert.deepEqual(
                 found.filter(({ sent, failed }) => failed > 0 || sent < 100),
@@ -200,7 +205,7 @@ function rebootCases(lab: ClusterLab, software, { workers, port, owner, options 
             );
         });
         it("lets 20 WebSockets reconnect at the first attempt", () => {
-            const [{ sent, failed, sessions }] = probed("ingress-4");
+            const [{ sent, failed, sessions }] = targetsWithPrefix("ingress-4");
             assert.deepEqual([sessions.held, failed], [20, 0]);
             assert.ok(sent >= 40, `only ${sent} connections, so not every session has reconnected`);
         });

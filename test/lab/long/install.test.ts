@@ -83,15 +83,15 @@ describe("a new user who follows the manual in an empty directory", function () 
         const directory = path.join(base, name, "engine");
         const engine = await installEngine({ pulumiBinary, directory });
         const env = { ...NEW_SHELL, ...engine, PATH: `${directory}/bin:${NEW_SHELL.PATH}`, HOME: home };
-        const isolated = (commands: string) => {
+        const runIsolated = (commands: string) => {
             const args = ["--net", process.execPath, ...AMONG_HOSTS, ADDRESSES.join(), "bash", "-ec", commands];
             return run("unshare", args, { cwd, env });
         };
 
-        const printed = await isolated(fenced(GUIDE, "path") + INIT);
+        const printed = await runIsolated(fenced(GUIDE, "path") + INIT);
         const [, commands] = /^( +mkdir [^]*?^ +pulumi preview .*)$/m.exec(printed) ?? [];
         assert.ok(commands, printed);
-        const preview = await isolated(commands);
+        const preview = await runIsolated(commands);
         for (const created of [
             /quorate:index:HaCluster\s+prod\s+create/,
             /command:local:Command\s+cp3-accept\s+create/,

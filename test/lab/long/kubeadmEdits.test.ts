@@ -219,12 +219,12 @@ describe("the upgrade of a control plane that the real kubeadm has created", fun
 
     it("rolls every file but etcd's manifest back, and can prepare the upgrade again", async () => {
         const etcd = manifestPath("etcd");
-        const others = async () => (await files()).replace(/^.*etcd\.yaml\n/m, "");
-        const before = await others();
+        const otherFiles = async () => (await files()).replace(/^.*etcd\.yaml\n/m, "");
+        const before = await otherFiles();
         await host.sh(`cp -p ${etcd} ~`);
         for (const step of ["prepare", "activate"]) await releases[step](CP, changeOf("kept"), reporter);
         for (const services of [RESTARTS, []]) await releases.rollBack(CP, "kept", services, reporter, true);
-        assert.equal(await others(), before);
+        assert.equal(await otherFiles(), before);
         assert.deepEqual(await kubeadm.manifestVersions(CP), {
             kubernetes: [FROM, FROM, FROM],
             etcdTag: TARGET.etcdTag,

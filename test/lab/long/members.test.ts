@@ -20,7 +20,7 @@ describe("a cluster whose hosts change", function () {
     const lab = new ClusterLab();
 
     before(async function () {
-        await preparedCluster(this, lab, plain([...SMALLEST, ...OTHERS]), SMALLEST);
+        await preparedCluster(this, lab, withoutTraits([...SMALLEST, ...OTHERS]), SMALLEST);
     });
     after(async () => lab.stop());
 
@@ -135,6 +135,6 @@ function membershipCases(lab: ClusterLab): void {
     }
 }
 
-function plain(names: readonly string[]): Readonly<Record<string, string>> {
+function withoutTraits(names: readonly string[]): Readonly<Record<string, string>> {
     return Object.fromEntries(names.map((name) => [name, ""]));
 }

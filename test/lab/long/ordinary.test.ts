@@ -110,7 +110,7 @@ async function inPause(lab: ClusterLab, disturb): Promise<void> {
     const read = (field: string, ...object: string[]) => lab.kubectl("get", ...object, `--output=jsonpath={${field}}`);
     const { stdout: node } = await read(".items[0].spec.nodeName", "pods", ...IN_NAMESPACE);
     const readySince = () => read('.status.conditions[?(@.type=="Ready")].lastTransitionTime', "node", node);
-    const renewed = () => read(".spec.renewTime", "lease", node, "--namespace=kube-node-lease");
+    const leaseRenewTime = () => read(".spec.renewTime", "lease", node, "--namespace=kube-node-lease");
     const before = await readySince();
     assert.match(before.stdout, /Z$/);
     const quorate = new BackgroundProcess(lab.startQuorate("reboot", node, "--no-probe", ...ROUTE));
@@ -121,7 +121,12 @@ async function inPause(lab: ClusterLab, disturb): Promise<void> {
         quorate.signal("SIGKILL");
         await quorate.ended;
     }
-    await untilPrinted("a renewed Lease", 20_000, renewed, new RegExp(`^(?!${(await renewed()).stdout})`));
+    await untilPrinted(
+        "a renewed Lease",
+        20_000,
+        leaseRenewTime,
+        new RegExp(`^(?!${(await leaseRenewTime()).stdout})`),
+    );
     assert.deepEqual(await readySince(), before);
     const { status, stderr } = await lab.quorate("abort", "--no-probe");
     assert.equal(status, 0, stderr);

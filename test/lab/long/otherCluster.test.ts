@@ -39,7 +39,7 @@ function recreatedCluster(topology): void {
     let snapshot: string;
     let uids: string;
     let keys: readonly string[];
-    const restored = (...more: readonly string[]) =>
+    const runRestore = (...more: readonly string[]) =>
         lab.quorate("restore", snapshot, "--key", store.keyFile, "--yes", ...more);
     const readUids = () => kubectlOk(lab, "get", "namespace,secret,deployment", "-n", "team", "-o", UIDS);
     const encryption = () =>
@@ -58,11 +58,11 @@ function recreatedCluster(topology): void {
         snapshot = created.stdout.trim();
 
         for (const host of Object.keys(HOSTS)) assert.equal((await lab.lab("power", host, "off")).status, 0);
-        for (const words of [
+        for (const args of [
             ["state", "unprotect", "--all", "--yes"],
             ["destroy", "--yes", "--skip-preview"],
         ]) {
-            const { status, stdout, stderr } = await lab.pulumi(...words);
+            const { status, stdout, stderr } = await lab.pulumi(...args);
             assert.equal(status, 0, stderr + stdout);
         }
         await startHosts(lab, HOSTS);
@@ -78,13 +78,13 @@ function recreatedCluster(topology): void {
     });
 
     it("does not restore the lost cluster's snapshot by mistake", async () => {
-        const { status, stderr } = await restored();
+        const { status, stderr } = await runRestore();
         assert.equal(status, 4, stderr);
         assert.match(stderr, /it is of an earlier cluster named lab.* add --from-cluster lab/);
     });
 
     it("restores it when explicitly asked to, and runs its pods on the remaining workers", async () => {
-        const { status, stdout, stderr } = await restored("--from-cluster", "lab");
+        const { status, stdout, stderr } = await runRestore("--from-cluster", "lab");
         assert.equal(status, 0, stderr + stdout);
         assert.equal(await readUids(), uids);
         await untilPrinted(

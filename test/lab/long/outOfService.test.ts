@@ -20,8 +20,8 @@ describe("a cluster with a worker that is powered off", function () {
             ...cluster,
             hosts: cluster.hosts.map((host) => (host.name === "w3" ? { ...host, outOfService } : host)),
         }));
-    const succeeded = async (...words: string[]) => {
-        const result = await lab.quorate(...words);
+    const succeeded = async (...args: string[]) => {
+        const result = await lab.quorate(...args);
         assert.equal(result.status, 0, result.stderr + result.stdout);
         return result;
     };
@@ -59,8 +59,8 @@ describe("a cluster with a worker that is powered off", function () {
         // Kubernetes evicts the worker's pods after five minutes. Until then they use up their PDBs.
         const followAdvice = async () => {
             const plan = await lab.quorate("upgrade", "--no-snapshot", "--dry-run");
-            for (const words of new Set(plan.stderr.match(/(?<=`kubectl )delete pod [^`]+/g)))
-                await kubectlOk(lab, ...words.split(" "));
+            for (const args of new Set(plan.stderr.match(/(?<=`kubectl )delete pod [^`]+/g)))
+                await kubectlOk(lab, ...args.split(" "));
             return plan;
         };
         await untilPrinted("the plan to be accepted", 180_000, followAdvice, /Would upgrade/);

@@ -47,7 +47,7 @@ describe("a cluster behind Pound", function () {
 
         it("forwards all kubectl operations, with a certificate and with a token", async () => {
             for (const who of [[], await byToken()]) {
-                const kubectl = (...words: readonly string[]) => kubectlOk(lab, ...who, ...words);
+                const kubectl = (...args: readonly string[]) => kubectlOk(lab, ...who, ...args);
                 const watch = startKubectl(...who, "get", "configmaps", "--watch", "--output=name");
                 await watch.untilOutput(/kube-root-ca/);
                 await kubectl("apply", "--filename", manifest());
@@ -78,8 +78,8 @@ describe("a cluster behind Pound", function () {
         after(() => running.forEach((program) => program.signal("SIGTERM")));
 
         /** Starts a long-running `kubectl` command, which is stopped after the tests. */
-        function startKubectl(...words: readonly string[]): BackgroundProcess {
-            const program = new BackgroundProcess(lab.startProgram("kubectl", ...words));
+        function startKubectl(...args: readonly string[]): BackgroundProcess {
+            const program = new BackgroundProcess(lab.startProgram("kubectl", ...args));
             running.push(program);
             return program;
         }

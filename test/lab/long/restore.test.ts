@@ -37,14 +37,14 @@ describe("a cluster that is restored from a snapshot", function () {
         });
 
         it("is unchanged after a signal before the data swap, and is restored after a later signal", async () => {
-            const words = ["restore", snapshot, "--key", snapshotKey(lab)];
+            const args = ["restore", snapshot, "--key", snapshotKey(lab)];
             const kept = () => lab.on("cp1", `${KUBECTL} get configmap kept --ignore-not-found -o name`);
             await lab.on("cp1", `${KUBECTL} create configmap kept`);
-            const early = await runWithHangup(lab, /stage-data/, ...words);
+            const early = await runWithHangup(lab, /stage-data/, ...args);
             assert.equal(early.status, 130, early.output);
             assert.deepEqual([await kept(), await lockHolder(lab)], ["configmap/kept", ""]);
             await healthy(lab);
-            const late = await runWithHangup(lab, /stop-etcd/, ...words);
+            const late = await runWithHangup(lab, /stop-etcd/, ...args);
             assert.equal(late.status, 0, late.output);
             assert.equal(await kept(), "");
             await assertControllersWork(lab);

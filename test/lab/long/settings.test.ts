@@ -37,7 +37,7 @@ describe("a cluster with extra settings", function () {
     after(() => issuer?.stop());
 
     const commandOf = (host, program) => lab.on(host, `pgrep -af '^${program} '`);
-    const curl = (...words) => lab.program("curl", "--silent", "--show-error", "--max-time", "10", ...words);
+    const curl = (...args) => lab.program("curl", "--silent", "--show-error", "--max-time", "10", ...args);
     /** A `pulumi up` that must fail, under load; the configuration is then reverted. */
     async function refused(name, edit): Promise<string> {
         let before, output;
@@ -116,8 +116,8 @@ describe("a cluster with extra settings", function () {
     });
 
     it("rolls back a flag that stops the first API server, and fails no request", async () => {
-        const others = () => Promise.all(["cp2", "cp3"].map((host) => commandOf(host, "kube-apiserver")));
-        const before = await others();
+        const otherHostsProcesses = () => Promise.all(["cp2", "cp3"].map((host) => commandOf(host, "kube-apiserver")));
+        const before = await otherHostsProcesses();
         const output = await refused("wrong flag", (cluster) => ({
             ...cluster,
             apiServer: { extraArgs: { "no-such-flag": 1 } },
@@ -127,7 +127,7 @@ describe("a cluster with extra settings", function () {
             /cp1: kube-apiserver did not become healthy .* rolled back[^]*unknown flag: --no-such-flag/,
         );
         assert.match(await commandOf("cp1", "kube-apiserver"), /DenyServiceExternalIPs/);
-        assert.deepEqual(await others(), before);
+        assert.deepEqual(await otherHostsProcesses(), before);
     });
 
     it("rolls back a flag that stops the controller manager only as the leader", async () => {
@@ -178,15 +178,15 @@ describe("a cluster with extra settings", function () {
         lab.configure((cluster) => ({ ...cluster, containerd }));
         await whileProbing(lab, "new runtime", async () => void (await applied(lab)), LOAD);
         assert.match(await lab.on("cp3", "containerd config dump"), /default_runtime_name = 'second'/);
-        const others = () => Promise.all(["w2", "cp1"].map((host) => lab.on(host, "pgrep -x containerd")));
-        const before = await others();
+        const otherHostsProcesses = () => Promise.all(["w2", "cp1"].map((host) => lab.on(host, "pgrep -x containerd")));
+        const before = await otherHostsProcesses();
         const wrong = "[plugins.'io.containerd.cri.v1.runtime'.cni]\nconf_dir = '/etc/cni/none'\n";
         const output = await refused("wrong drop-in", (cluster) => ({
             ...cluster,
             containerd: { ...containerd, dropIns: { wrong } },
         }));
         assert.match(output, /w1: containerd.service did not work .* rolled back.*not Ready/);
-        assert.deepEqual(await others(), before);
+        assert.deepEqual(await otherHostsProcesses(), before);
         await applied(lab);
         await healthy(lab);
     });

@@ -25,8 +25,8 @@ describe("a site with a mirror and a private registry", function () {
     const lab = new ClusterLab();
     const mirror = new SiteMirror(lab);
     const onAll = (command) => Promise.all(HOSTS.map((host) => lab.on(host, command)));
-    const quorate = (...words) =>
-        lab.program(...mirror.registry.environment, "node", "dist/maintenance/cli/main.js", ...words);
+    const quorate = (...args) =>
+        lab.program(...mirror.registry.environment, "node", "dist/maintenance/cli/main.js", ...args);
     /** The binaries report their real versions, not those under which the mirror has them. */
     const healthy = () =>
         until({
@@ -37,7 +37,7 @@ describe("a site with a mirror and a private registry", function () {
             describe: (text) => text,
         });
     const passwordKey = `quorate:registryPasswords["${REGISTRY}"]`;
-    const runs = async (name, image) => {
+    const assertPodRuns = async (name, image) => {
         const overrides = JSON.stringify({ spec: { nodeName: "cp2" } });
         await succeeds(lab.kubectl("run", name, "--image", image, "--overrides", overrides));
         await untilPrinted(`${name} to run`, 120_000, () => lab.kubectl("describe", "pod", name), /^Status: +Running/m);
@@ -105,7 +105,7 @@ describe("a site with a mirror and a private registry", function () {
         await mirror.registry.push(`docker://${REGISTRY}/k8s/pause:3.10.2`, "team/private:1");
         // Without the header, only kubelet's response to the registry's challenge can succeed.
         await onAll(`sed -i '/^header/d' /etc/containerd/certs.d/${REGISTRY}/hosts.toml`);
-        await runs("private", `${REGISTRY}/team/private:1`);
+        await assertPodRuns("private", `${REGISTRY}/team/private:1`);
         await succeeds(lab.kubectl("delete", "pod", "private", "--wait=false"));
     });
 
@@ -157,7 +157,7 @@ describe("a site with a mirror and a private registry", function () {
             "quay.example",
             "registry.k8s.io",
         ]);
-        await runs("mirrored", "quay.example/private:1");
+        await assertPodRuns("mirrored", "quay.example/private:1");
         await succeeds(lab.kubectl("delete", "pod", "mirrored", "--now", "--wait=false"));
     });
 

@@ -55,7 +55,7 @@ describe("the executable and the example units, on a machine outside a kubeadm c
             QUORATE_NOTIFY: webhook.url,
             PATCH_OPTIONS: `--packages security ${options}`,
         });
-    const cordoned = async () =>
+    const cordonedNodes = async () =>
         (await kubectlOk(lab, "get", "nodes", "--field-selector=spec.unschedulable=true", "-o", "name")).trim();
 
     /** Offers version 2 of the package `patched`, with this postinst. */
@@ -118,7 +118,7 @@ cp /var/tmp/quorate .
             await host.root(`systemctl reset-failed; systemctl start --no-block ${PATCH}`);
             // The stopped process stays in its drain while the test checks that and sets the pause.
             await host.until(`grep -qs '"phase":"evict-rest"' ${RUNS}/journal.ndjson && ${signal("STOP")}`);
-            assert.equal(await cordoned(), `node/${node}`);
+            assert.equal(await cordonedNodes(), `node/${node}`);
             await host.user("quorate pause --for 1h --reason freeze");
             await host.root(signal("KILL"));
             await host.until(`grep -qs '"outcome":"aborted"' ${RUNS}/journal.ndjson`);
@@ -150,7 +150,7 @@ mkdir snapshots; touch -d '8 days ago' snapshots/old.tar.zst.age`);
         for (let count = 0; count < 10; count++) await host.invoke(PATCH, 4);
         assert.equal(webhook.notices.length, 1);
         assert.match(webhook.notices[0].text, /w1\.lab\.test failed in phase install-packages/);
-        assert.deepEqual([await cordoned(), await lab.on("w2", VERSION)], ["node/w1.lab.test", "1"]);
+        assert.deepEqual([await cordonedNodes(), await lab.on("w2", VERSION)], ["node/w1.lab.test", "1"]);
 
         await onEach(
             lab,

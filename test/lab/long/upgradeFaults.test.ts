@@ -139,9 +139,9 @@ describe("an upgrade with faults", function () {
     });
 
     /** Runs a command, and kills it when a phase of that host has reached that state. */
-    async function killedAt(point: string, ...words: string[]): Promise<void> {
+    async function killedAt(point: string, ...args: string[]): Promise<void> {
         const [directory, known] = [newestRun(lab), journal(lab).length];
-        const run = new BackgroundProcess(lab.startQuorate(...words));
+        const run = new BackgroundProcess(lab.startQuorate(...args));
         try {
             await until({
                 what: point,
@@ -212,7 +212,7 @@ describe("an upgrade with faults", function () {
     });
 
     it("stops a kube-proxy that runs but programs nothing at the first node, and restores that node", async () => {
-        const system = (words) => lab.on("cp1", `${KUBECTL} -n kube-system ${words}`);
+        const system = (args) => lab.on("cp1", `${KUBECTL} -n kube-system ${args}`);
         const OLDER = "registry.k8s.io/kube-proxy:v1.35.4";
         const pods = async () =>
             (

@@ -37,15 +37,15 @@ export class MachinesLab extends ClusterLab {
         await super.stop();
     }
 
-    override pulumi(...words: readonly string[]): Promise<Finished> {
-        return super.pulumi(...words, "--cwd", __dirname);
+    override pulumi(...args: readonly string[]): Promise<Finished> {
+        return super.pulumi(...args, "--cwd", __dirname);
     }
 
     /** Reads the stack instead of a file of outputs. */
-    protected override quorateArguments(words: readonly string[]): string[] {
+    protected override quorateArguments(args: readonly string[]): string[] {
         const stack = ["--stack", this.stack, "--cwd", __dirname];
         const identity = ["--identity", path.join(this.state, "keys/id_ed25519")];
-        return ["node", "dist/maintenance/cli/main.js", ...words, ...stack, ...identity];
+        return ["node", "dist/maintenance/cli/main.js", ...args, ...stack, ...identity];
     }
 
     /** Edits the program's hosts. */

@@ -15,14 +15,14 @@ export const MALICIOUS_ANNOTATIONS: Readonly<Record<string, Readonly<Record<stri
         "zalando.org/skipper-filter":
             "lua(\"function request(ctx, params) ctx.serve({status_code=200, body='taken over'}) end\")",
     },
-    "copy requests to somebody else": { "zalando.org/skipper-filter": `tee("${outside}")` },
+    "copy requests to an outside server": { "zalando.org/skipper-filter": `tee("${outside}")` },
     "send requests to an address inside": {
         "zalando.org/skipper-filter": 'setDynamicBackendUrl("http://127.0.0.1:9911")',
     },
-    "ask somebody else for leave": {
+    "authorize requests through an outside webhook": {
         "zalando.org/skipper-filter": `webhook("${outside}")`,
     },
-    "bring routes of its own": {
+    "define its own routes": {
         "zalando.org/skipper-routes": 'all: * -> static("/", "/etc") -> <shunt>',
     },
 };

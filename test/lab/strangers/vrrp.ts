@@ -60,9 +60,11 @@ export interface VrrpSender {
 export function podOn(lab: ClusterLab, host: string): readonly string[] {
     const processes = hostProcesses(machineCgroups(), host, lab.state);
     const network = (pid: number) => readlinkSync(`/proc/${pid}/ns/net`);
-    const words = (pid: number) => readFileSync(`/proc/${pid}/cmdline`, "utf8");
-    const init = processes.find((pid) => words(pid).startsWith("/usr/lib/systemd/systemd\0"));
-    const pod = processes.find((pid) => words(pid).startsWith("/agnhost") && init && network(pid) !== network(init));
+    const commandLineOf = (pid: number) => readFileSync(`/proc/${pid}/cmdline`, "utf8");
+    const init = processes.find((pid) => commandLineOf(pid).startsWith("/usr/lib/systemd/systemd\0"));
+    const pod = processes.find(
+        (pid) => commandLineOf(pid).startsWith("/agnhost") && init && network(pid) !== network(init),
+    );
     assert.ok(pod !== undefined, `no pod with a network of its own on ${host}`);
     return ["nsenter", `--net=/proc/${pod}/ns/net`];
 }

@@ -39,7 +39,7 @@ describe("the reboot benchmark's pod counter", () => {
 });
 
 describe("quorate in the reboot bench", () => {
-    const scripted = (statuses: Readonly<Record<string, number>>) => {
+    const fakeQuorate = (statuses: Readonly<Record<string, number>>) => {
         const calls: string[][] = [];
         const run: Quorate = (command, args, options) => {
             calls.push([command, ...args]);
@@ -53,7 +53,7 @@ describe("quorate in the reboot bench", () => {
     };
 
     it("reboots without its own prober, and forwards its events", async () => {
-        const { calls, copied, reboot } = scripted({ reboot: 0 });
+        const { calls, copied, reboot } = fakeQuorate({ reboot: 0 });
         await reboot();
         assert.equal(calls.length, 1);
         assert.ok(calls[0]!.includes("--no-probe") && calls[0]!.includes("--json"));
@@ -61,18 +61,18 @@ describe("quorate in the reboot bench", () => {
     });
 
     it("is aborted when it leaves a host unfinished", async () => {
-        const { calls, reboot } = scripted({ reboot: 1, abort: 0 });
+        const { calls, reboot } = fakeQuorate({ reboot: 1, abort: 0 });
         await assert.rejects(reboot(), /status 1; expected 0:\nthe end of it\nit was aborted/);
         assert.deepEqual(calls[1], ["abort", "--no-probe"]);
     });
 
     it("reports that it cannot be aborted", async () => {
-        await assert.rejects(scripted({ reboot: 1, abort: 1 }).reboot(), /quorate abort: the end of it/);
+        await assert.rejects(fakeQuorate({ reboot: 1, abort: 1 }).reboot(), /quorate abort: the end of it/);
     });
 
     for (const status of [4, 75, 130]) {
         it(`is not aborted after exit status ${status}, which leaves nothing behind`, async () => {
-            const { calls, reboot } = scripted({ reboot: status });
+            const { calls, reboot } = fakeQuorate({ reboot: status });
             await assert.rejects(reboot(), new RegExp(`status ${status}`));
             assert.equal(calls.length, 1);
         });

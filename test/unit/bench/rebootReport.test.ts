@@ -72,11 +72,11 @@ describe("the figures of a method", () => {
 
 describe("the results of the reboot bench", () => {
     const base = figures(measured([3000]));
-    const failed = (count: number): Figures => ({ ...base, ingress: { failed: count, sent: 100 } });
+    const figuresWithFailures = (count: number): Figures => ({ ...base, ingress: { failed: count, sent: 100 } });
     const metric = METRICS[0]!;
 
     it("have a spread over the rounds", () => {
-        const rounds = [{ a: failed(7) }, { a: failed(9) }, { a: failed(20) }];
+        const rounds = [{ a: figuresWithFailures(7) }, { a: figuresWithFailures(9) }, { a: figuresWithFailures(20) }];
         assert.deepEqual(spreadOf(metric, runsOf(rounds, "a")), { median: 9, min: 7, max: 20 });
         assert.equal(spreadOf(metric, []), undefined);
     });

@@ -8,15 +8,15 @@ describe("bench stopwatch", () => {
         clock = 5_000;
         watch = new Stopwatch(() => clock);
     });
-    const takes = (milliseconds: number) => async () => {
+    const phaseTaking = (milliseconds: number) => async () => {
         clock += milliseconds;
         return milliseconds;
     };
 
     it("records the start and end of each phase, in seconds since its creation", async () => {
-        assert.equal(await watch.phase("init", takes(11_000)), 11_000);
+        assert.equal(await watch.phase("init", phaseTaking(11_000)), 11_000);
         clock += 500;
-        await watch.phase("network", takes(1_500));
+        await watch.phase("network", phaseTaking(1_500));
         assert.deepEqual(watch.creation(), {
             seconds: 13,
             phases: [

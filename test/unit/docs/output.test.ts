@@ -23,39 +23,39 @@ function errorOf(work: () => unknown): Error {
     return assert.fail("nothing was refused");
 }
 
-const shown = (page: string, marker: string) => fenced(`docs/${page}.md`, marker).trimEnd();
+const documentedOutput = (page: string, marker: string) => fenced(`docs/${page}.md`, marker).trimEnd();
 
 describe("the guides show the real output", () => {
     it("of a policy violation", () => {
         const { level, severity, name, wants } = budgetPresent;
         const [finding] = findingsOf(budgetPresent, [deployment("shop")]);
-        assert.deepEqual(shown("guide/policies", "violation").split("\n  "), [
+        assert.deepEqual(documentedOutput("guide/policies", "violation").split("\n  "), [
             `- [${level}] [severity: ${severity}]  ${name}  (kubernetes:apps/v1:Deployment: shop)`,
             wants,
             finding?.message.replace("shop/shop", "default/shop"),
         ]);
         const [command, , line] = fenced("README.md", "violation").split("\n");
         assert.ok(read("docs/guide/policies.md").includes(command.replace("$ pulumi preview", "")), command);
-        assert.ok(shown("guide/policies", "violation").endsWith(`\n${line}`), line);
+        assert.ok(documentedOutput("guide/policies", "violation").endsWith(`\n${line}`), line);
     });
 
     it("of a workload with one replica", () => {
         const { message } = errorOf(() => parseWorkload("shop", { ...workloadArgs(), replicas: 1 }));
-        assert.equal(shown("guide/workloads", "refused"), message);
+        assert.equal(documentedOutput("guide/workloads", "refused"), message);
     });
 
     it("of Pound on the control planes", () => {
         const example = read("examples/Pulumi.compact.yaml").replace(/^( +)placement:/m, "$1kind: pound\n$&");
         const { config } = parse(example) as { config: Record<string, unknown> };
         const { message } = errorOf(() => parseClusterConfig(config["quorate:cluster"]));
-        assert.ok(message.split("\n  ").includes(shown("concepts/topologies", "refused")), message);
+        assert.ok(message.split("\n  ").includes(documentedOutput("concepts/topologies", "refused")), message);
     });
 
     it("of a missing load balancer hook", () => {
         const program = "/nonexistent/own-balancer";
         const error = errorOf(() => refuseMissingHook("quorate reboot", { balancerHook: { program, backends: [] } }));
         assert.equal(
-            shown("reference/balancer-hook", "missing"),
+            documentedOutput("reference/balancer-hook", "missing"),
             messageOf(error)?.replace("/nonexistent", "/usr/local/bin"),
         );
     });
@@ -65,11 +65,11 @@ describe("the guides show the real output", () => {
         const { findings } = statusReport(
             observation(kubernetes(() => ({ backupSchedules: [sampleBackups({ last })] }))),
         );
-        assert.equal(shown("guide/backups", "failed"), `PROBLEM ${findings[0]?.message}`);
+        assert.equal(documentedOutput("guide/backups", "failed"), `PROBLEM ${findings[0]?.message}`);
     });
 
     it("of an inventory in a newer format", () => {
         const error = errorOf(() => refuseNewerFormat("inventory", { schemaVersion: 2 }, "--outputs outputs.json"));
-        assert.equal(shown("guide/install", "newer"), messageOf(error));
+        assert.equal(documentedOutput("guide/install", "newer"), messageOf(error));
     });
 });

@@ -52,6 +52,6 @@ export function withoutStacks<T>(judge: () => T): T {
 
 /** A text's special characters, each with its position. */
 function marksOf(text: string): readonly string[] {
-    const place = (index: number) => (index === 0 ? "first" : index === text.length - 1 ? "last" : "within");
-    return [...text].flatMap((mark, index) => (/[a-z0-9]/i.test(mark) ? [] : [`${mark} ${place(index)}`]));
+    const positionOf = (index: number) => (index === 0 ? "first" : index === text.length - 1 ? "last" : "within");
+    return [...text].flatMap((mark, index) => (/[a-z0-9]/i.test(mark) ? [] : [`${mark} ${positionOf(index)}`]));
 }

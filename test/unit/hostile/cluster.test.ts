@@ -21,7 +21,7 @@ const keys = stringKeys(clusterSchema);
 const SERIALIZED =
     /\.(ca|expression)$|\.(extraArgs|featureGates|files|oidc|extraConfig|dropIns|runtimes|power\.options)\.|^pools\.\[\]\.kubelet\./;
 const fitsBash = (text: string) => !text.includes("\0") && !/\p{Surrogate}/u.test(text);
-const written = (valid: unknown, texts: Texts) =>
+const withTexts = (valid: unknown, texts: Texts) =>
     texts.reduce<unknown>((input, [{ key }, text]) => withText(input, key.path, text), valid);
 
 /** By top-level key, a schema that ignores all others. */
@@ -70,7 +70,7 @@ class Previews {
 
     /** Parses the configuration with these strings; undefined if it is refused. */
     private preview(texts: Texts): ClusterConfig | undefined {
-        return unlessRefused(() => previewCluster(written(this.input, texts)));
+        return unlessRefused(() => previewCluster(withTexts(this.input, texts)));
     }
 
     /**
@@ -78,7 +78,7 @@ class Previews {
      */
     private fitsSection(text: Texts[number]): boolean {
         const section = SECTIONS[text[0].key.path[0]!]!;
-        return unlessRefused(() => parseConfig(section, written(this.input, [text]), "section")) !== undefined;
+        return unlessRefused(() => parseConfig(section, withTexts(this.input, [text]), "section")) !== undefined;
     }
 
     /**

@@ -50,7 +50,7 @@ export function previewCluster(input: unknown): ClusterConfig {
 
 type Render = (config: ClusterConfig) => HostScript;
 
-const one = (config: ClusterConfig, role: Role) => hostsWithRole(config, role)[0]!;
+const firstHost = (config: ClusterConfig, role: Role) => hostsWithRole(config, role)[0]!;
 /** Renders nothing if no host has the role. */
 const onRole = (config: ClusterConfig, role: Role, render: (host: HostConfig) => HostScript): HostScript =>
     hostsWithRole(config, role).slice(0, 1).map(render)[0] ?? { step: "none", body: "" };
@@ -97,21 +97,22 @@ export const CLUSTER_STEPS: Readonly<Record<string, Render>> = {
     "membership of external etcd": firstAs("etcd", (host, config) =>
         renderEtcdRollingUpdate({ ...config, etcd: { ...config.etcd, topology: "external" } }, host),
     ),
-    pki: (config) => renderPki(config, one(config, "control-plane")),
-    founding: (config) => renderBootstrap(config, one(config, "control-plane")),
-    membership: (config) => renderMember(config, one(config, "control-plane")),
-    initialisation: (config) => renderInitialise(config, one(config, "control-plane")),
-    join: (config) => renderWorkerJoin(config, one(config, "worker"), poolOf(config, one(config, "worker"))),
+    pki: (config) => renderPki(config, firstHost(config, "control-plane")),
+    founding: (config) => renderBootstrap(config, firstHost(config, "control-plane")),
+    membership: (config) => renderMember(config, firstHost(config, "control-plane")),
+    initialisation: (config) => renderInitialise(config, firstHost(config, "control-plane")),
+    join: (config) =>
+        renderWorkerJoin(config, firstHost(config, "worker"), poolOf(config, firstHost(config, "worker"))),
     addons: renderAddons,
     nodes: renderNodes,
     verification: renderVerify,
-    kubelet: (config) => renderKubelet(config, one(config, "worker")),
+    kubelet: (config) => renderKubelet(config, firstHost(config, "worker")),
     ...onEachRole("kernel", (host, config) => renderKernel(config, host)),
-    "kubelet of a control plane": (config) => renderKubelet(config, one(config, "control-plane")),
-    approver: (config) => renderApprover(config, one(config, "control-plane")),
+    "kubelet of a control plane": (config) => renderKubelet(config, firstHost(config, "control-plane")),
+    approver: (config) => renderApprover(config, firstHost(config, "control-plane")),
     snapshots: (config) => {
         const surroundings = { inventory: clusterInventory(config, "sha256:0a", "0a"), hasCredentials: true };
-        return renderSnapshots(config, one(config, "control-plane"), surroundings);
+        return renderSnapshots(config, firstHost(config, "control-plane"), surroundings);
     },
     stores: (config) => {
         const secrets = Object.fromEntries(config.snapshots.stores.map(({ name }) => [name, "secret"]));

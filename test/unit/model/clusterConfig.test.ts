@@ -97,7 +97,7 @@ describe("a field of a cluster's configuration", () => {
             /mirror URL; write/,
         ],
         [
-            "a bundle folder that is relative",
+            "a relative bundle directory",
             ["artifacts"],
             { source: "bundle", directory: "bundle", sha256sums: "a".repeat(64) },
             /start it with "\/"/,
@@ -110,7 +110,7 @@ describe("a field of a cluster's configuration", () => {
         ],
         ["a proxy without host key", ["ssh"], { proxy: { host: "bastion" } }, /is missing/],
         ["no hosts", ["hosts"], [], /no hosts; list at least three control planes/],
-        ["a key nobody reads", ["endpoint", "adress"], "10.89.0.10", /unknown "adress"/],
+        ["an unknown key", ["endpoint", "adress"], "10.89.0.10", /unknown "adress"/],
     ];
     for (const [what, path, value, message] of cases) {
         it(`cannot be ${what}`, () => {
@@ -128,7 +128,7 @@ describe("a field of a cluster's configuration", () => {
     });
 
     it("that is invalid is named by its key path, with all errors reported together", () => {
-        const wrong: Change = (input) => {
+        const withErrors: Change = (input) => {
             set(input, ["hosts", 0, "address"], "lb1");
             set(input, ["hosts", 2, "role"], "master");
             set(input, ["endpoint", "apiCheck"], { interval: "soon" });
@@ -136,7 +136,7 @@ describe("a field of a cluster's configuration", () => {
             set(input, ["versions", "etcd"], "three");
         };
         assert.deepEqual(
-            problemsOf(inputWith(wrong)).map(({ path }) => path),
+            problemsOf(inputWith(withErrors)).map(({ path }) => path),
             ["versions.etcd", "hosts[0].address", "hosts[2].role", "endpoint.apiCheck.interval", "network.pods"],
         );
     });

@@ -5,12 +5,12 @@ import { configWith, hostInput, inputWith, withExternalEtcd } from "./sampleConf
 
 type Change = (input: ClusterConfigInput) => void;
 
-const named = (input: ClusterConfigInput, name: string) => {
+const hostNamed = (input: ClusterConfigInput, name: string) => {
     const found = input.hosts.find((host) => host.name === name);
     assert.ok(found);
     return found;
 };
-const without =
+const withoutHosts =
     (...names: readonly string[]): Change =>
     (input) =>
         (input.hosts = input.hosts.filter((host) => !names.includes(host.name)));
@@ -42,7 +42,7 @@ describe("external etcd", () => {
     it("needs at least three hosts", () => {
         const change: Change = (input) => {
             withExternalEtcd(input);
-            without("e2", "e3")(input);
+            withoutHosts("e2", "e3")(input);
         };
         refuses(change, ["hosts"], /1 hosts with role etcd cannot tolerate a failure; write 3, 5 or 7/);
     });
@@ -50,34 +50,34 @@ describe("external etcd", () => {
 
 describe("hosts", () => {
     it("cannot share a name", () => {
-        const change: Change = (input) => (named(input, "w2").name = "w1");
+        const change: Change = (input) => (hostNamed(input, "w2").name = "w1");
         refuses(change, ["hosts[6].name"], /^w1 is already hosts\[5\]; each host needs its own$/);
     });
 
     it("cannot share an address", () => {
-        const change: Change = (input) => (named(input, "cp2").address = "10.89.0.21");
+        const change: Change = (input) => (hostNamed(input, "cp2").address = "10.89.0.21");
         refuses(change, ["hosts[3].address"], /10\.89\.0\.21 is already hosts\[2\]; each host needs its own/);
     });
 
     it("must be in the hosts' network", () => {
-        const change: Change = (input) => (named(input, "w3").address = "10.90.0.33");
+        const change: Change = (input) => (hostNamed(input, "w3").address = "10.90.0.33");
         refuses(change, ["hosts[7].address"], /10\.90\.0\.33 is outside network\.hosts 10\.89\.0\.0\/24/);
     });
 
     it("belong to pools that exist", () => {
         const change: Change = (input) => {
             input.pools = [{ name: "gpu" }];
-            named(input, "w1").pool = "gpus";
+            hostNamed(input, "w1").pool = "gpus";
         };
         refuses(change, ["hosts[5].pool"], /no pool "gpus"; write one of default, gpu or add it to pools/);
     });
 
     it("may belong to the pool default, which need not be declared", () => {
-        configWith((input) => (named(input, "w1").pool = "default"));
+        configWith((input) => (hostNamed(input, "w1").pool = "default"));
     });
 
     it("belong to a pool only as workers", () => {
-        const change: Change = (input) => (named(input, "cp1").pool = "default");
+        const change: Change = (input) => (hostNamed(input, "cp1").pool = "default");
         refuses(change, ["hosts[2].pool"], /only workers belong to pools; cp1 has role control-plane/);
     });
 
@@ -90,19 +90,19 @@ describe("hosts", () => {
 describe("load balancers", () => {
     it("come in pairs", () => {
         const advice = /one load balancer is a single point of failure; add a second one, or set endpoint\.allowSingle/;
-        refuses(without("lb2"), ["hosts"], advice);
+        refuses(withoutHosts("lb2"), ["hosts"], advice);
     });
 
     it("may be a single one if that is allowed explicitly", () => {
         configWith((input) => {
-            without("lb2")(input);
+            withoutHosts("lb2")(input);
             input.endpoint.allowSingleLoadBalancer = true;
         });
     });
 
     it("cannot be none, even then", () => {
         const change: Change = (input) => {
-            without("lb1", "lb2")(input);
+            withoutHosts("lb1", "lb2")(input);
             input.endpoint.allowSingleLoadBalancer = true;
         };
         refuses(change, ["hosts"], /no host has role load-balancer; add two/);
@@ -113,14 +113,14 @@ describe("load balancers", () => {
         refuses(external, ["endpoint.kind"], /external, but 2 hosts have role load-balancer; write haproxy/);
         configWith((input) => {
             external(input);
-            without("lb1", "lb2")(input);
+            withoutHosts("lb1", "lb2")(input);
             input.endpoint.address = "192.0.2.7";
         });
     });
 
     it("run on no control planes when the endpoint is external", () => {
         const change: Change = (input) => {
-            without("lb1", "lb2")(input);
+            withoutHosts("lb1", "lb2")(input);
             input.endpoint = { ...input.endpoint, kind: "external", placement: "control-planes" };
         };
         refuses(change, ["endpoint.placement"], /control-planes, but endpoint\.kind is external; write haproxy there/);
@@ -227,9 +227,9 @@ describe("rules between fields", () => {
     it("report all errors together", () => {
         const paths = problemsOf(
             inputWith((input) => {
-                without("cp3", "lb2")(input);
-                named(input, "w2").name = "w1";
-                named(input, "w3").pool = "gpu";
+                withoutHosts("cp3", "lb2")(input);
+                hostNamed(input, "w2").name = "w1";
+                hostNamed(input, "w3").pool = "gpu";
                 input.endpoint.address = "10.90.0.10";
                 input.endpoint.ingressHosts = ["nobody"];
                 input.network.pods = "10.96.0.0/16";

@@ -62,19 +62,19 @@ describe("ports", () => {
         };
     refusals([
         [
-            "the API on the API servers' own port, where the balancers run on their hosts",
+            "the API on the API servers' port, if the load balancers run on the control planes",
             compact(apiPort(6443)),
             "endpoint.port",
             /6443 is in use on the load balancers, .*Kubernetes; write another port, for example 8443/,
         ],
         [
-            "an ingress proxy on the balancers' port, where they run on its hosts",
+            "an ingress controller on the load balancers' port, if they share hosts",
             compact(ingress({ port: 80 })),
             target,
             /80 is a port of the load balancers, which run on the same hosts; write another port/,
         ],
         [
-            "an ingress proxy on the port of the API, where the balancers run on its hosts",
+            "an ingress controller on the API's port, if the load balancers run on its hosts",
             compact(ingress({ port: 80, targetPort: 8443 })),
             target,
             /8443 is a port of the load balancers/,
@@ -135,24 +135,29 @@ describe("addresses", () => {
     const path = "endpoint.address";
     refusals([
         [
-            "a balancer of one's own on loopback",
+            "an external load balancer on loopback",
             ownBalancer("127.0.0.1"),
             path,
             /127\.0\.0\.1 is a loopback or unspecified address/,
         ],
         [
-            "a balancer of one's own everywhere",
+            "an external load balancer at the wildcard address",
             ownBalancer("0.0.0.0"),
             path,
             /0\.0\.0\.0 is a loopback or unspecified address/,
         ],
         [
-            "a balancer of one's own among pods",
+            "an external load balancer in the pod network",
             ownBalancer("10.244.0.5"),
             path,
             /inside network\.pods 10\.244\.0\.0\/16/,
         ],
-        ["a balancer of one's own among services", ownBalancer("10.96.0.1"), path, /inside network\.services/],
+        [
+            "an external load balancer in the Service network",
+            ownBalancer("10.96.0.1"),
+            path,
+            /inside network\.services/,
+        ],
     ]);
 
     it("may be in any network with an external load balancer", () => {
@@ -161,7 +166,7 @@ describe("addresses", () => {
 });
 
 describe("the endpoint's name", () => {
-    const named =
+    const withName =
         (name: string): Change =>
         (input) =>
             (input.endpoint.name = name);
@@ -169,25 +174,25 @@ describe("the endpoint's name", () => {
     refusals([
         [
             "an address in its place",
-            named("10.89.0.10"),
+            withName("10.89.0.10"),
             path,
             /"10\.89\.0\.10" is an IP address; set it as endpoint\.ad/,
         ],
-        ["a URL", named("https://k8s.example.org:6443"), path, /is not a domain; write/],
-        ["one with a wildcard", named("*.example.org"), path, /is not a domain; write/],
-        ["that of a host", named("cp2"), path, /cp2 is also hosts\[3\]; write a name that resolves to the endpoint/],
+        ["a URL", withName("https://k8s.example.org:6443"), path, /is not a domain; write/],
+        ["one with a wildcard", withName("*.example.org"), path, /is not a domain; write/],
+        ["a host's name", withName("cp2"), path, /cp2 is also hosts\[3\]; write a name that resolves to the endpoint/],
         [
-            "one that the cluster's own DNS answers for",
-            named("api.cluster.local"),
+            "a name in the cluster's DNS domain",
+            withName("api.cluster.local"),
             path,
             /api\.cluster\.local is inside network\.domain cluster\.local, .*; use a name outside that domain/,
         ],
     ]);
 
     it("may be any other name, also with an external load balancer", () => {
-        assert.equal(configWith(named("k8s.example.org")).endpoint.name, "k8s.example.org");
+        assert.equal(configWith(withName("k8s.example.org")).endpoint.name, "k8s.example.org");
         configWith((input) => {
-            named("k8s")(input);
+            withName("k8s")(input);
             input.endpoint.kind = "external";
             input.hosts = input.hosts.filter(({ role }) => role !== "load-balancer");
         });
@@ -209,7 +214,7 @@ describe("HAProxy's check path", () => {
         ["a check path with half an escape", check("/up%2"), path, /is not a URL path; start it with/],
         ["a check path without a slash", check("up"), path, /"up" is not a URL path; start it with/],
         [
-            "streams that end before client-go has asked whether they live",
+            "a stream timeout that is shorter than client-go's health check",
             (input) => (input.endpoint.streamTimeout = "44s"),
             "endpoint.streamTimeout",
             /44s is shorter than the 45s .*; write 45s or more/,

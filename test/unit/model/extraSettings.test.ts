@@ -145,7 +145,7 @@ describe("extra settings", () => {
 });
 
 describe("the security preset", () => {
-    const enabled = (config) =>
+    const enabledAddons = (config) =>
         optionalAddons(config)
             .filter(({ isEnabled }) => isEnabled)
             .map(({ name }) => name);
@@ -169,7 +169,7 @@ describe("the security preset", () => {
             Object.keys(flags(args.apiServerArgs(config))).filter((name) => /kubelet|admission|token/.test(name)),
             [],
         );
-        assert.deepEqual(enabled(config), []);
+        assert.deepEqual(enabledAddons(config), []);
         assert.doesNotMatch(renderHaproxyConfig(config), /del-header X-Forwarded-For/);
     });
 
@@ -179,6 +179,6 @@ describe("the security preset", () => {
     });
 
     it("runs no optional add-on with another CNI plugin", () => {
-        assert.deepEqual(enabled(configWith((input) => (input.network.mode = "none"))), []);
+        assert.deepEqual(enabledAddons(configWith((input) => (input.network.mode = "none"))), []);
     });
 });

@@ -56,7 +56,7 @@ describe("failure detection", () => {
             /^20s is not longer than nodeLeaseDuration, 20s; increase it, or reduce that setting$/,
         ],
         [
-            "one in which it has not waited four times for an answer",
+            "a grace period that covers fewer than four status reports",
             detection({ preset: "fast", nodeStatusInterval: "5s" }),
             grace,
             /^20s is not longer than 4 x nodeStatusInterval, 20s; increase it/,
@@ -68,7 +68,7 @@ describe("failure detection", () => {
             /^45s is not longer than connectionTimeout, 45s; increase it/,
         ],
         [
-            "one that outlasts what hosts wait for that are installed anew",
+            "a grace period that is longer than reinstalled hosts wait",
             detection({ nodeGracePeriod: "121s" }),
             grace,
             /^121s is longer than reinstalled hosts wait; write 120s or less/,
@@ -86,7 +86,7 @@ describe("failure detection", () => {
             /is too short; write 3s or more/,
         ],
         [
-            "parts of seconds where a program counts whole ones",
+            "fractions of a second where only whole seconds are supported",
             detection({ nodeLeaseDuration: "12500ms" }),
             "failureDetection.nodeLeaseDuration",
             /is not a whole number of seconds; round it/,

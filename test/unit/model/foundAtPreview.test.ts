@@ -81,7 +81,7 @@ describe("images", () => {
             /is not a proxy URL/,
         ],
         [
-            "a folder with a line end",
+            "a directory with a newline",
             bundle({ directory: "/opt\n/b" }),
             "artifacts.directory",
             /is not the absolute path of a directory; start it/,
@@ -193,8 +193,13 @@ describe("a host's key", () => {
         ["one that is cut short", hostKey(`ssh-ed25519 ${KEY.slice(0, -8)}`), path, /is truncated.*ssh-keyscan/],
         ["one that is cut anywhere", hostKey(`ssh-ed25519 ${KEY.slice(0, -1)}`), path, /is truncated.*ssh-keyscan/],
         ["one with something behind it", hostKey(`ssh-ed25519 ${KEY}AAAA`), path, /is truncated/],
-        ["another type than it says", hostKey(`ssh-rsa ${KEY}`), path, /is labelled ssh-rsa, but is ssh-ed25519/],
-        ["one of which only the type is there", hostKey(`ecdsa-sha2-nistp256 ${ecdsa}`), path, /is truncated/],
+        [
+            "a key whose label does not match its type",
+            hostKey(`ssh-rsa ${KEY}`),
+            path,
+            /is labelled ssh-rsa, but is ssh-ed25519/,
+        ],
+        ["a key that is truncated after its type", hostKey(`ecdsa-sha2-nistp256 ${ecdsa}`), path, /is truncated/],
     ]);
 
     it("may have a comment", () => {

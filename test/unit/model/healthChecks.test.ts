@@ -43,8 +43,8 @@ describe("health checks", () => {
     it("refuse a name twice", () => assert.throws(() => checksOf([OWN, OWN]), /already healthChecks\[0\]/));
 
     it("are added, changed and disabled as the guide shows", () => {
-        const shown = (page) => parse(/```yaml\n(healthChecks:[^`]*)/.exec(read(page))[1]).healthChecks;
-        const checks = checksOf(["docs/reference/add-ons.md", "docs/guide/stateful.md"].flatMap(shown));
+        const documentedChecks = (page) => parse(/```yaml\n(healthChecks:[^`]*)/.exec(read(page))[1]).healthChecks;
+        const checks = checksOf(["docs/reference/add-ons.md", "docs/guide/stateful.md"].flatMap(documentedChecks));
         assert.deepEqual(Object.keys(checks), ["rook-ceph", "cloudnative-pg", "kafka"]);
         assert.deepEqual([checks["rook-ceph"].kind, checks["rook-ceph"].timeout.wholeSeconds], ["CephCluster", 7200]);
         const failure = (status) =>
@@ -106,11 +106,11 @@ describe("health checks", () => {
 
     it("accept Ceph's noout flag, but none that prevents recovery", () => {
         const failure = compileCondition(checksOf(undefined)["rook-ceph"].expression);
-        const flagged = (flags) => ({
+        const cephWithFlags = (flags) => ({
             status: { ceph: { health: "HEALTH_WARN", details: { OSDMAP_FLAGS: { message: `${flags} flag(s) set` } } } },
         });
-        assert.equal(failure(flagged("noout")), undefined);
-        assert.match(failure(flagged("noout,norecover")), /OSDMAP_FLAGS/);
+        assert.equal(failure(cephWithFlags("noout")), undefined);
+        assert.match(failure(cephWithFlags("noout,norecover")), /OSDMAP_FLAGS/);
     });
 
     it("calculate with integers, name a missing field, and print no values of a map", () => {

@@ -100,17 +100,17 @@ describe("an inventory", () => {
         const proxy = { host: "bastion.example", port: 22, user: "jump", hostKey };
         return structuredClone({ ...sample(), proxy });
     }
-    const at = (inventory: object, path: string) =>
+    const valueAt = (inventory: object, path: string) =>
         path.split(/[.[\]]+/).reduce<unknown>((value, key) => (value as Record<string, unknown>)[key], inventory);
 
     for (const [path, write] of Object.entries(reaches)) {
         it(`is refused with shell syntax appended to ${path}`, () => {
             const right = full();
-            write(right, String(at(right, path) ?? "a"));
+            write(right, String(valueAt(right, path) ?? "a"));
             assert.doesNotThrow(() => parseInventory(right));
             for (const behind of ["; touch /tmp/owned", "$(touch /tmp/owned)", "\ntouch /tmp/owned", "' `id` '"]) {
                 const inventory = full();
-                write(inventory, `${String(at(inventory, path) ?? "a")}${behind}`);
+                write(inventory, `${String(valueAt(inventory, path) ?? "a")}${behind}`);
                 // A key's comment may be any printable text, because it is never used.
                 if (path.endsWith("hostKey") && !behind.startsWith("\n")) continue;
                 assert.deepEqual(

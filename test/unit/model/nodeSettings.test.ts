@@ -46,9 +46,14 @@ describe("the settings of a pool and of control planes", () => {
             input.controlPlanes = { packages: ["of-control-planes"] };
             input.hosts.at(-1)!.pool = "gpu";
         });
-        const own = (name) =>
+        const poolPackages = (name) =>
             (prepare(config, name).settings!["packages"] as string[]).filter((one) => /^of-/.test(one));
-        assert.deepEqual(["lb1", "cp1", "w1", "w3"].map(own), [[], ["of-control-planes"], ["of-default"], ["of-gpu"]]);
+        assert.deepEqual(["lb1", "cp1", "w1", "w3"].map(poolPackages), [
+            [],
+            ["of-control-planes"],
+            ["of-default"],
+            ["of-gpu"],
+        ]);
     });
 
     it("replace quorate's limits, and may repeat its fixed values", () => {

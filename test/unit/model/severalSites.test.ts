@@ -6,11 +6,11 @@ import { proxyEnvironment } from "../../../steps/proxy";
 import { configWith } from "./sampleConfig";
 
 const RACK = "192.168.7.0/24";
-const named = (input, name) => input.hosts.find((host) => host.name === name);
+const hostNamed = (input, name) => input.hosts.find((host) => host.name === name);
 const withRack = (name, change = (_input) => {}) =>
     configWith((input) => {
         Object.assign(input.network, { additionalHosts: [RACK], mode: "vxlan" });
-        named(input, name).address = "192.168.7.5";
+        hostNamed(input, name).address = "192.168.7.5";
         change(input);
     });
 
@@ -38,20 +38,22 @@ describe("hosts in several networks", () => {
 
 describe("a host with its own SSH address", () => {
     const withHosts = (hosts: Record<string, object>) =>
-        configWith((input) => Object.entries(hosts).forEach(([name, keys]) => Object.assign(named(input, name), keys)));
+        configWith((input) =>
+            Object.entries(hosts).forEach(([name, keys]) => Object.assign(hostNamed(input, name), keys)),
+        );
     const recorded = (config) => parseInventory(clusterInventory(config, "sha256:0a"));
 
     it("has it in the inventory, next to the node's address", () => {
         const inventory = recorded(withHosts({ w1: { sshAddress: "w1.mgmt.example" } }));
-        const { address, ssh } = named(inventory, "w1");
+        const { address, ssh } = hostNamed(inventory, "w1");
         assert.deepEqual([address, ssh.address], ["10.89.0.31", "w1.mgmt.example"]);
-        assert.equal("address" in named(inventory, "w2").ssh, false);
+        assert.equal("address" in hostNamed(inventory, "w2").ssh, false);
     });
 
     it("keeps the recorded one while its new machine is not verified", () => {
         const before = recorded(withHosts({ w1: { sshAddress: "192.0.2.1" } }));
         const config = withHosts({ w1: { address: "10.89.0.99", sshAddress: "192.0.2.2" } });
-        assert.equal(named(verifiedConfig(config, "verified other", before), "w1").sshAddress, "192.0.2.1");
+        assert.equal(hostNamed(verifiedConfig(config, "verified other", before), "w1").sshAddress, "192.0.2.1");
     });
 
     it("may share it only with another port", () => {
@@ -67,14 +69,16 @@ describe("a host with its own SSH address", () => {
 
 describe("a host with its own SSH user and port", () => {
     it("has them in the inventory", () => {
-        const config = configWith((input) => Object.assign(named(input, "w1"), { sshUser: "ubuntu", sshPort: 2222 }));
-        const login = (name) => named(clusterInventory(config, "sha256:0a"), name).ssh;
+        const config = configWith((input) =>
+            Object.assign(hostNamed(input, "w1"), { sshUser: "ubuntu", sshPort: 2222 }),
+        );
+        const login = (name) => hostNamed(clusterInventory(config, "sha256:0a"), name).ssh;
         assert.deepEqual([login("w1").user, login("w1").port, login("w2").port], ["ubuntu", 2222, 22]);
     });
 
     it("cannot use a port of Kubernetes", () =>
         assert.throws(
-            () => configWith((input) => (named(input, "w1").sshPort = 10250)),
+            () => configWith((input) => (hostNamed(input, "w1").sshPort = 10250)),
             /sshPort: 10250 is in use on w1/,
         ));
 });

@@ -68,7 +68,7 @@ describe("policy rules on a stack without faults", () => {
     }
 });
 
-const selecting = (operator: string, ...values: string[]) => ({
+const pdbSelecting = (operator: string, ...values: string[]) => ({
     maxUnavailable: 1,
     selector: { matchExpressions: [{ key: "app", operator, values }] },
 });
@@ -97,8 +97,8 @@ const BARELY_GOOD: Record<string, readonly GraphResource[]> = {
     "selectors with expressions": [
         deployment("web"),
         deployment("cart"),
-        budget("web", selecting("In", "web")),
-        budget("others", selecting("NotIn", "web")),
+        budget("web", pdbSelecting("In", "web")),
+        budget("others", pdbSelecting("NotIn", "web")),
     ],
     "an autoscaler of another kind of workload": [
         deployment("web"),

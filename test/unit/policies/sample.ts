@@ -14,18 +14,18 @@ export function resource(type: string, name: string, properties: Value, options:
 
 /** A remote Command resource with a pinned host key. */
 export function command(name: string, properties: Fields, options?: Options): GraphResource {
-    return resource("command:remote:Command", name, { connection: pinned(name), ...properties }, options);
+    return resource("command:remote:Command", name, { connection: pinnedConnection(name), ...properties }, options);
 }
 
 export function file(name: string, text: Value): GraphResource {
     return resource("command:remote:CopyToRemote", name, {
-        connection: pinned(name),
+        connection: pinnedConnection(name),
         source: { text },
         remotePath: "/etc/haproxy/haproxy.cfg",
     });
 }
 
-export function pinned(host: string): Fields {
+export function pinnedConnection(host: string): Fields {
     return { host, hostKey: HOST_KEY };
 }
 
@@ -51,7 +51,7 @@ export function podSpec(changes: Fields = {}, more: Fields = {}): Fields {
 
 /** A Deployment, of three replicas, with the label `app` like its name. */
 export function deployment(name: string, spec: Fields = {}, pod: Value = podSpec()): GraphResource {
-    return replicated("apps/v1:Deployment", name, spec, pod);
+    return replicatedWorkload("apps/v1:Deployment", name, spec, pod);
 }
 
 /** A Deployment whose pods have the label `app` of another one. */
@@ -61,10 +61,10 @@ export function canary(app: string, replicas: Value = 1): GraphResource {
 }
 
 export function statefulSet(name: string, spec: Fields = {}, pod: Value = podSpec()): GraphResource {
-    return replicated("apps/v1:StatefulSet", name, spec, pod);
+    return replicatedWorkload("apps/v1:StatefulSet", name, spec, pod);
 }
 
-function replicated(type: string, name: string, spec: Fields, pod: Value): GraphResource {
+function replicatedWorkload(type: string, name: string, spec: Fields, pod: Value): GraphResource {
     const labels = { app: name };
     return object(type, name, {
         replicas: 3,

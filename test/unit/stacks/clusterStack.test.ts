@@ -55,7 +55,7 @@ async function up(
 }
 
 const cluster = (input: unknown) => ({ "quorate:cluster": JSON.stringify(input) });
-const changed = (change: (input: ClusterConfigInput) => void) => cluster(inputWith(change));
+const changedCluster = (change: (input: ClusterConfigInput) => void) => cluster(inputWith(change));
 const known = <T>(output: pulumi.Output<T>) => (output as unknown as { promise(): Promise<T> }).promise();
 
 /** An SSH string: its length, then its content. */
@@ -92,20 +92,23 @@ describe("the cluster stack", () => {
 
     describe("with an RSA host key", () => {
         const hostKey = utils.generateKeyPairSync("rsa", { bits: 1024 }).public;
-        const pinned = (input: ClusterConfigInput) => {
+        const pinRsaKey = (input: ClusterConfigInput) => {
             input.hosts[2]!.hostKey = hostKey;
             input.ssh = { proxy: { host: "bastion.example.org", hostKey } };
         };
         const refusal = /2 problems\n {2}hosts\[2\]\.hostKey: is an RSA key.*ssh-keyscan.*\n {2}ssh\.proxy\.hostKey: /;
 
         it("refuses a new cluster, and names the keys to pin instead", () =>
-            assert.rejects(up(changed(pinned)), refusal));
+            assert.rejects(up(changedCluster(pinRsaKey)), refusal));
 
         it("refuses the first one in an existing cluster", () =>
-            assert.rejects(up(changed(pinned), clusterInventory(configWith(), "sha256:0a")), refusal));
+            assert.rejects(up(changedCluster(pinRsaKey), clusterInventory(configWith(), "sha256:0a")), refusal));
 
         it("runs for a cluster that was created with one", async () => {
-            const { inventory } = await up(changed(pinned), clusterInventory(configWith(pinned), "sha256:0a"));
+            const { inventory } = await up(
+                changedCluster(pinRsaKey),
+                clusterInventory(configWith(pinRsaKey), "sha256:0a"),
+            );
             assert.equal(parseInventory(await known(inventory!)).hosts[2]?.ssh.hostKey, hostKey);
         });
     });
@@ -123,7 +126,7 @@ describe("the cluster stack", () => {
             await once(agent.listen(join(directory, "socket")), "listening");
             bastion = await startSshServer({ clientKey: testKey(), trouble: "silent target" });
             const proxy = { host: "127.0.0.1", port: bastion.port, hostKey: bastion.hostKey };
-            settings = changed((input) => (input.ssh = { proxy }));
+            settings = changedCluster((input) => (input.ssh = { proxy }));
         });
         beforeEach(() => (process.env["SSH_AUTH_SOCK"] = join(directory, "socket")));
         after(async () => {
@@ -150,7 +153,7 @@ describe("the cluster stack", () => {
     });
 
     it("exports the credentials of its S3 snapshot stores as a secret", async () => {
-        const withStore = changed((input) => {
+        const withStore = changedCluster((input) => {
             const store = { kind: "s3", name: "offsite", endpoint: "https://s3.example.org" } as const;
             const stores = [{ ...store, bucket: "etcd", accessKeyId: "AK1" }];
             input.snapshots = { recipients: [RECIPIENTS[0]], stores };
@@ -168,7 +171,7 @@ describe("the cluster stack", () => {
     it("keeps the cluster's recorded versions if the configuration names none", async () => {
         const before = configWith((input) => (input.versions.etcd = "3.6.8"));
         const recorded = clusterInventory(before, "sha256:0a");
-        const unnamed = changed((input) => delete (input.versions as { etcd?: string }).etcd);
+        const unnamed = changedCluster((input) => delete (input.versions as { etcd?: string }).etcd);
         const { inventory } = await up(unnamed, recorded);
         assert.ok(inventory);
         assert.equal(parseInventory(await known(inventory)).versions.etcd, "3.6.8");
@@ -202,7 +205,7 @@ describe("the cluster stack", () => {
         const { release: _release, ...recorded } = clusterInventory(configWith(), "sha256:0a");
         await assert.rejects(
             up(
-                changed((input) => (input.versions.kubernetes = "v1.36.2")),
+                changedCluster((input) => (input.versions.kubernetes = "v1.36.2")),
                 recorded,
             ),
             (error) => {
@@ -225,7 +228,7 @@ describe("the cluster stack", () => {
     });
 
     it("refuses a wrong configuration with every problem and no stack trace", async () => {
-        const wrong = changed((input) => {
+        const wrong = changedCluster((input) => {
             input.hosts.splice(2, 1);
             input.network.pods = "10.96.0.0/16";
         });
@@ -237,7 +240,7 @@ describe("the cluster stack", () => {
     });
 
     it("refuses versions that no release site is known for, by key path", async () => {
-        const unknown = changed((input) => {
+        const unknown = changedCluster((input) => {
             input.versions.kubernetes = "v1.36.99";
             input.versions.etcd = "3.6.99";
         });

@@ -59,7 +59,7 @@ describe("Skipper behind the load balancers", () => {
     describe("with the PROXY protocol", () => {
         const HTTP = { name: "web", port: 80, protocol: "http" };
         const HTTPS = { name: "tls", port: 443, proxyProtocol: true };
-        const trusting = (proxyProtocolFrom, ingress = [HTTP, HTTPS], isExternal = false) => {
+        const withTrustedBalancers = (proxyProtocolFrom, ingress = [HTTP, HTTPS], isExternal = false) => {
             const config = configWith((input) => {
                 input.endpoint.ingress = ingress;
                 if (!isExternal) return;
@@ -74,32 +74,35 @@ describe("Skipper behind the load balancers", () => {
         };
 
         it("may trust the load balancers before and after they send it", () => {
-            assert.deepEqual(trusting(["10.89.0.8/29"], [HTTP, { ...HTTPS, proxyProtocol: false }]), []);
-            assert.deepEqual(trusting(["10.89.0.8/29"]), []);
+            assert.deepEqual(withTrustedBalancers(["10.89.0.8/29"], [HTTP, { ...HTTPS, proxyProtocol: false }]), []);
+            assert.deepEqual(withTrustedBalancers(["10.89.0.8/29"]), []);
         });
 
         it("must trust every load balancer that sends it", () => {
             assert.throws(
-                () => trusting(undefined),
+                () => withTrustedBalancers(undefined),
                 /ingress\.proxyProtocolFrom: .*add 10.89.0.11\/32, 10.89.0.12\/32/,
             );
-            assert.throws(() => trusting(["10.89.0.11/32"]), /add 10.89.0.12\/32/);
+            assert.throws(() => withTrustedBalancers(["10.89.0.11/32"]), /add 10.89.0.12\/32/);
         });
 
         it("warns about a list that misses a load balancer before any sends it", () => {
-            assert.match(trusting(["10.89.0.10/32"], [HTTP]).join(), /not the VIP.*add 10.89.0.11\/32, 10.89.0.12\/32/);
-            assert.deepEqual(trusting([], [HTTP]), []);
+            assert.match(
+                withTrustedBalancers(["10.89.0.10/32"], [HTTP]).join(),
+                /not the VIP.*add 10.89.0.11\/32, 10.89.0.12\/32/,
+            );
+            assert.deepEqual(withTrustedBalancers([], [HTTP]), []);
         });
 
         it("warns about an empty list behind an external load balancer that sends it", () => {
             const sending = [{ ...HTTP, proxyProtocol: true }];
-            assert.match(trusting(undefined, sending, true).join(), /proxyProtocolFrom is empty.* web /);
-            assert.deepEqual(trusting(["10.89.0.0/24"], sending, true), []);
-            assert.deepEqual(trusting(undefined, [HTTP], true), []);
+            assert.match(withTrustedBalancers(undefined, sending, true).join(), /proxyProtocolFrom is empty.* web /);
+            assert.deepEqual(withTrustedBalancers(["10.89.0.0/24"], sending, true), []);
+            assert.deepEqual(withTrustedBalancers(undefined, [HTTP], true), []);
         });
 
         it("gets a hint on how to write one address", () => {
-            assert.throws(() => trusting(["10.89.0.11"]), /proxyProtocolFrom\[0]: .*write 10.89.0.11\/32/);
+            assert.throws(() => withTrustedBalancers(["10.89.0.11"]), /proxyProtocolFrom\[0]: .*write 10.89.0.11\/32/);
         });
 
         it("is named in the cluster's preview when a running cluster turns it on", () => {
@@ -113,7 +116,10 @@ describe("Skipper behind the load balancers", () => {
 
         it("does not take it on the HTTP port while it terminates TLS", () => {
             const both = [{ ...HTTP, proxyProtocol: true }, HTTPS];
-            assert.throws(() => trusting(["10.89.0.8/29"], both), /ingress\.port: .*remove proxyProtocol from web/);
+            assert.throws(
+                () => withTrustedBalancers(["10.89.0.8/29"], both),
+                /ingress\.port: .*remove proxyProtocol from web/,
+            );
         });
     });
 

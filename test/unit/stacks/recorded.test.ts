@@ -19,7 +19,7 @@ import {
 } from "../model/sampleConfig";
 
 const recorded = () => clusterInventory(configWith(), "sha256:00");
-const without =
+const withoutHosts =
     (...names: readonly string[]) =>
     (input: ClusterConfigInput) =>
         (input.hosts = input.hosts.filter((host) => !names.includes(host.name)));
@@ -210,12 +210,12 @@ describe("a changed configuration", () => {
     });
 
     it("is refused if it removes the ingress controller from all its current hosts", () => {
-        const on = (...names: readonly string[]) =>
+        const refusalForIngressOn = (...names: readonly string[]) =>
             refused((input) => Object.assign(input.endpoint, { ingressHosts: names }));
-        const [problem, ...others] = on("w1", "w2");
+        const [problem, ...others] = refusalForIngressOn("w1", "w2");
         assert.deepEqual([problem?.path, others], ["endpoint.ingressHosts", []]);
         assert.match(problem?.message ?? "", /Set cp1, cp2, cp3, w1, w2, run `pulumi up`, then remove cp1, cp2, cp3$/);
-        assert.deepEqual(on("cp1", "w1"), []);
+        assert.deepEqual(refusalForIngressOn("cp1", "w1"), []);
     });
 
     it("is refused with all reasons together", () => {
@@ -230,7 +230,7 @@ describe("a changed configuration", () => {
     it("may add hosts, remove hosts and write the same version in another way", () => {
         assert.deepEqual(
             refused((input) => {
-                without("w3")(input);
+                withoutHosts("w3")(input);
                 input.hosts.push(hostInput("worker", "w4", 34));
                 input.versions.kubernetes = "1.36.3";
             }),
@@ -260,7 +260,7 @@ describe("the control plane that holds the cluster's CA and keys", () => {
 
     it("passes to another member when the first one leaves", () => {
         const config = configWith((input) => {
-            without("cp1")(input);
+            withoutHosts("cp1")(input);
             input.hosts.push(hostInput("control-plane", "cp4", 24));
         });
         assert.equal(identityHolder(config, recorded()).name, "cp2");
@@ -268,7 +268,7 @@ describe("the control plane that holds the cluster's CA and keys", () => {
 
     it("is never a host that was no member, which would create a new identity", () => {
         const config = configWith((input) => {
-            without("cp1", "cp2", "cp3")(input);
+            withoutHosts("cp1", "cp2", "cp3")(input);
             for (const byte of [24, 25, 26]) input.hosts.push(hostInput("control-plane", `cp${byte}`, byte));
         });
         assert.deepEqual(
@@ -328,8 +328,8 @@ describe("the hosts that have not joined yet", () => {
 
 describe("the holder of the identity of a cluster that does not exist yet", () => {
     it("is any control plane, though an up --target has recorded others", () => {
-        const none = clusterInventory(configWith(without("cp1", "cp3")), "");
-        const config = configWith(without("cp2", "cp3"));
+        const none = clusterInventory(configWith(withoutHosts("cp1", "cp3")), "");
+        const config = configWith(withoutHosts("cp2", "cp3"));
         assert.equal(identityHolder(config, none).name, "cp1");
     });
 });

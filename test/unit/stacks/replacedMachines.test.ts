@@ -10,7 +10,7 @@ import { OTHER_HOST_KEY, configWith, hostInput, withExternalEtcd } from "../mode
 type Change = (input: ClusterConfigInput) => unknown;
 type HostChange = (host: ClusterConfigInput["hosts"][number]) => unknown;
 
-const on =
+const changeHosts =
     (names: string, change: HostChange): Change =>
     (input) =>
         input.hosts.filter(({ name }) => names.split(" ").includes(name)).forEach(change);
@@ -36,20 +36,20 @@ describe("new machines for several hosts", () => {
 
     for (const [what, change] of Object.entries({ newKey, newAddress, newInstance, newName })) {
         it(`are refused if etcd would lose quorum, or no control plane would stay: ${what}`, () => {
-            assert.throws(() => preview(on("cp1 cp2", change)), LOST);
-            assert.throws(() => preview(on("e1 e3", change), withExternalEtcd), LOST);
-            assert.throws(() => preview(on("cp1 cp2 cp3", change), withExternalEtcd), LOST);
+            assert.throws(() => preview(changeHosts("cp1 cp2", change)), LOST);
+            assert.throws(() => preview(changeHosts("e1 e3", change), withExternalEtcd), LOST);
+            assert.throws(() => preview(changeHosts("cp1 cp2 cp3", change), withExternalEtcd), LOST);
         });
 
         it(`are accepted for one host of each role: ${what}`, () => {
-            preview(on("cp1 w1 lb1", change));
-            preview(on("e1 cp1", change), withExternalEtcd);
+            preview(changeHosts("cp1 w1 lb1", change));
+            preview(changeHosts("e1 cp1", change), withExternalEtcd);
         });
     }
 
     it("are refused without their new addresses and keys, which may be placeholders", () => {
         assert.throws(
-            () => preview(on("cp1 cp2 cp3 w1 w2 w3 lb1 lb2", (host) => [newKey(host), newAddress(host)])),
+            () => preview(changeHosts("cp1 cp2 cp3 w1 w2 w3 lb1 lb2", (host) => [newKey(host), newAddress(host)])),
             ({ message }: Error) => LOST.test(message) && !/10\.89\.|ssh-ed25519/.test(message),
         );
     });
@@ -57,32 +57,32 @@ describe("new machines for several hosts", () => {
     it("are accepted for a minority of five members", () => {
         const five: Change = (input) =>
             input.hosts.push(hostInput("control-plane", "cp4", 24), hostInput("control-plane", "cp5", 25));
-        preview(on("cp1 cp2", newKey), five);
-        assert.throws(() => preview(on("cp1 cp2 cp3", newKey), five), LOST);
+        preview(changeHosts("cp1 cp2", newKey), five);
+        assert.throws(() => preview(changeHosts("cp1 cp2 cp3", newKey), five), LOST);
     });
 
     it("are accepted with new names and addresses, because the previous machines stay until the update finishes", () => {
-        preview(on("cp2 cp3", (host) => [newName(host), newAddress(host)]));
+        preview(changeHosts("cp2 cp3", (host) => [newName(host), newAddress(host)]));
     });
 
     it("are accepted for the hosts that the operator names after a recovery, and for no others", () => {
-        assert.throws(() => preview(on("cp2 cp3", newKey)), /QUORATE_ALLOW_REPLACE=cp2,cp3/);
+        assert.throws(() => preview(changeHosts("cp2 cp3", newKey)), /QUORATE_ALLOW_REPLACE=cp2,cp3/);
         process.env["QUORATE_ALLOW_REPLACE"] = "cp2,cp3";
-        preview(on("cp2 cp3", newKey));
+        preview(changeHosts("cp2 cp3", newKey));
         process.env["QUORATE_ALLOW_REPLACE"] = "w1";
-        assert.throws(() => preview(on("cp2 cp3", newKey)), LOST);
+        assert.throws(() => preview(changeHosts("cp2 cp3", newKey)), LOST);
     });
 
     it("are refused if all load balancers or all workers would be removed before their successors serve", () => {
-        assert.throws(() => preview(on("lb1 lb2", newAddress)), /no load balancer would/);
-        assert.throws(() => preview(on("w1 w2 w3", newAddress)), /no worker would/);
-        preview(on("lb1 lb2 w1 w2 w3", newKey));
+        assert.throws(() => preview(changeHosts("lb1 lb2", newAddress)), /no load balancer would/);
+        assert.throws(() => preview(changeHosts("w1 w2 w3", newAddress)), /no worker would/);
+        preview(changeHosts("lb1 lb2 w1 w2 w3", newKey));
     });
 });
 
 describe("a machine that is replaced under its name", () => {
     for (const [what, change] of Object.entries({ newAddress, newInstance })) {
-        const config = cluster(on("cp1 w1", change));
+        const config = cluster(changeHosts("cp1 w1", change));
 
         it(`joins, and does not hold the cluster's identity: ${what}`, () => {
             assert.deepEqual([...joiningHosts(config, recorded())], ["cp1", "w1"]);
@@ -90,7 +90,7 @@ describe("a machine that is replaced under its name", () => {
         });
 
         it(`gets its labels and is verified: ${what}`, () => {
-            const worker = cluster(on("w1", change));
+            const worker = cluster(changeHosts("w1", change));
             for (const render of [renderNodes, renderVerify]) assert.notDeepEqual(render(worker), render(cluster()));
         });
 

@@ -46,7 +46,7 @@ describe("the description of another installer's host", () => {
         return child.pid!;
     }
 
-    function described() {
+    function describeTestHost() {
         const exec = async (_: unknown, command: string) => {
             const { code, ...output } = host().run(command);
             return { code: code ?? -1, ...output };
@@ -87,7 +87,7 @@ describe("the description of another installer's host", () => {
     }
 
     it("has only the identity of a worker", async () => {
-        const found = await described();
+        const found = await describeTestHost();
         assert.deepEqual(Object.keys(found), ["boot-id", "hostname", "addresses", "source"]);
         assert.deepEqual([found["addresses"], found["source"]], ["192.0.2.21 ", "192.0.2.21"]);
     });
@@ -102,7 +102,7 @@ describe("the description of another installer's host", () => {
             ...etcd,
             "--listen-client-urls=https://192.0.2.21:2379,https://127.0.0.1:2379",
         ]);
-        const found = await described();
+        const found = await describeTestHost();
         assert.deepEqual(observedLayout(found), {
             apiPort: 8443,
             pkiDirectory: "/etc/kubernetes/pki",
@@ -122,9 +122,9 @@ describe("the description of another installer's host", () => {
         const env = { ETCD_DATA_DIR: "/data/etcd", ETCDCTL_CERT: "/ssl/admin.pem", ETCDCTL_KEY: "/ssl/admin-key.pem" };
         const pid = await start("etcd", "0::/system.slice/etcd.service", [], env);
         host().fake("systemctl", "echo 1");
-        assert.equal((await described())["etcd"], undefined);
+        assert.equal((await describeTestHost())["etcd"], undefined);
         host().fake("systemctl", `echo ${pid}`);
-        const { etcdUnit, etcdDataDirectory, etcdKeyFile } = observedLayout(await described());
+        const { etcdUnit, etcdDataDirectory, etcdKeyFile } = observedLayout(await describeTestHost());
         assert.deepEqual([etcdUnit, etcdDataDirectory, etcdKeyFile], ["etcd", "/data/etcd", "/ssl/admin-key.pem"]);
     });
 
@@ -136,12 +136,12 @@ describe("the description of another installer's host", () => {
             "/etc/kubernetes/manifests/kube-controller-manager.yaml",
             host().moved("    - --root-ca-file=/etc/kubernetes/pki/ca.crt\n"),
         );
-        const found = await described();
+        const found = await describeTestHost();
         assert.deepEqual([found["manifest.advertise-address"], found["root-ca"]], ["192.0.2.21", btoa(certificate)]);
     });
 
     it("recognizes quorate's own host", async () => {
         host().write("/var/lib/quorate/owner", "");
-        assert.equal((await described())["own"], "yes");
+        assert.equal((await describeTestHost())["own"], "yes");
     });
 });

@@ -36,10 +36,11 @@ describe("the etcd watchdog", () => {
             wait() { ${eachRound}; ((++round < ${rounds.length})); }`;
         const text = program.content.replace(/^ejected=/m, (loop) => `${fakes}\n${loop}`);
         assert.equal(host().run(`set -- 1\n${text}`).stderr, "");
-        const ejected = (rules) => [...rules.matchAll(/0\.(\d) tcp dport 2379 .* reject/g)].map(([, member]) => member);
+        const ejectedMembers = (rules) =>
+            [...rules.matchAll(/0\.(\d) tcp dport 2379 .* reject/g)].map(([, member]) => member);
         return rounds
             .map((_, round) => `/run/rules-${round}`)
-            .map((file) => (host().exists(file) ? ejected(host().read(file)).join() || "none" : "-"))
+            .map((file) => (host().exists(file) ? ejectedMembers(host().read(file)).join() || "none" : "-"))
             .join(" ");
     }
 

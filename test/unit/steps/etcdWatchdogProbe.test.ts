@@ -54,8 +54,8 @@ describe("the etcd watchdog's probe", () => {
             show() { local member shown=(); probe "$@"; for member; do shown+=("\${results[$member]}"); done; echo "\${shown[*]}"; }
             ${commands}
             for member in "\${!clients[@]}"; do disconnect "$member"; done`;
-        const words = ["--norc", "-c", host().moved(text), "watchdog", String(seconds)];
-        const { stdout, stderr } = await promisify(execFile)("bash", words);
+        const args = ["--norc", "-c", host().moved(text), "watchdog", String(seconds)];
+        const { stdout, stderr } = await promisify(execFile)("bash", args);
         assert.equal(stderr, "");
         return stdout.trimEnd().split("\n");
     }
@@ -67,8 +67,8 @@ describe("the etcd watchdog's probe", () => {
     });
 
     it("distinguishes slow from hung members concurrently, and reconnects after a timeout", async () => {
-        const late: RequestListener = (...exchange) => void setTimeout(ready, 1150, ...exchange);
-        const members = `${await member([ready, hung, ready])} ${await member([ready, late, ready])} ${await member([ready])}`;
+        const respondLate: RequestListener = (...exchange) => void setTimeout(ready, 1150, ...exchange);
+        const members = `${await member([ready, hung, ready])} ${await member([ready, respondLate, ready])} ${await member([ready])}`;
         const shown = await run(20, `show ${members}; seconds=2; show ${members}; seconds=20; show ${members}`);
         assert.deepEqual(shown.slice(1), ["timeout slow prompt", "prompt prompt prompt"]);
         assert.equal(handshakes, 4);

@@ -14,11 +14,11 @@ import { type Replicas, type SimNode, SmallScheduler } from "./smallScheduler";
 /** The sample cluster with the given numbers of workers and control planes. */
 function cluster(workers: number, controlPlanes = 3, change: (input: ClusterConfigInput) => void = () => undefined) {
     return configWith((input) => {
-        const of = (role: string) => input.hosts.filter((host) => host.role === role);
+        const hostsOf = (role: string) => input.hosts.filter((host) => host.role === role);
         input.hosts = [
-            ...of("load-balancer"),
-            ...of("control-plane").slice(0, controlPlanes),
-            ...of("worker").slice(0, workers),
+            ...hostsOf("load-balancer"),
+            ...hostsOf("control-plane").slice(0, controlPlanes),
+            ...hostsOf("worker").slice(0, workers),
         ];
         change(input);
     });

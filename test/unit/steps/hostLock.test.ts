@@ -12,7 +12,7 @@ const CHANGES = {
     "a kubelet's new certificate": certificates.installKubeletScript("w1"),
     "a control plane's new certificates": certificates.renewControlPlaneScript(inventory),
     "a member's new certificates": certificates.renewMemberScript(inventory),
-    "a balancer's new certificates": installBalancerScript(inventory.endpoint),
+    "a load balancer's new certificates": installBalancerScript(inventory.endpoint),
     "a renewal in place": certificates.renewInPlaceScript("cp1", inventory),
 };
 
@@ -23,12 +23,12 @@ describe("the lock of a host", function () {
         host().fake("systemctl", "exit 3");
         host().write("/var/log/quorate/kubelet.log", "");
     });
-    const holding = (how: string, script: string) =>
+    const runWhileLocked = (how: string, script: string) =>
         host().runWith(["flock", "ls", "head", "true"], `exec 7>>/run/quorate.lock; flock ${how} 7\n${script}`);
 
     for (const [change, script] of Object.entries(CHANGES)) {
         it(`keeps ${change} out of a step of pulumi up`, () => {
-            const { code, stderr } = holding("--exclusive", script.replace(/--wait \d+/, "--wait 0"));
+            const { code, stderr } = runWhileLocked("--exclusive", script.replace(/--wait \d+/, "--wait 0"));
             assert.match(stderr, /^a step of `pulumi up` is in progress on this host/);
             assert.deepEqual([code, host().calls()], [1, []]);
         });
@@ -41,7 +41,7 @@ describe("the lock of a host", function () {
     });
 
     it("reports a step of pulumi up, but not a change that a killed run left running", () => {
-        assert.equal(holding("--exclusive", STEP_UNDER_WAY).stdout, "kubelet\n");
-        assert.equal(holding("--shared", STEP_UNDER_WAY).stdout, "");
+        assert.equal(runWhileLocked("--exclusive", STEP_UNDER_WAY).stdout, "kubelet\n");
+        assert.equal(runWhileLocked("--shared", STEP_UNDER_WAY).stdout, "");
     });
 });

@@ -127,7 +127,7 @@ function run(host: BashHost, script: Partial<HostScript> | string, { stdin }: Ki
     return host.run(`${prelude.join("\n")}\n${step}`, stdin);
 }
 
-function endState(host: BashHost, { ignore, normalise = same }: Killing): Record<string, string> {
+function endState(host: BashHost, { ignore, normalise = unchanged }: Killing): Record<string, string> {
     const kept = [...host.tree()].filter(([path]) => !IGNORED_FILES.test(path) && !ignore?.test(path));
     return Object.fromEntries(kept.sort().map(([path, content]) => [path, normalise(content)]));
 }
@@ -138,7 +138,7 @@ function endState(host: BashHost, { ignore, normalise = same }: Killing): Record
 function assertReportsAllChanges(
     again: Finished,
     uninterrupted: Finished,
-    { normalise = same }: Killing,
+    { normalise = unchanged }: Killing,
     where: string,
 ): void {
     const [reported, expected] = [changes(again), changes(uninterrupted)];
@@ -156,6 +156,6 @@ function changes({ stdout }: Finished): readonly string[] | undefined {
     return (JSON.parse(stdout) as { changed: string[] }).changed;
 }
 
-function same(content: string): string {
+function unchanged(content: string): string {
     return content;
 }

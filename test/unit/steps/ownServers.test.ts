@@ -36,7 +36,7 @@ describe("a host whose pods run their own control planes", () => {
         // Makes timeouts expire quickly.
         host().fake("date", `echo $(($(grep -c "^date" "${host().at("/calls")}") * 20))`);
     });
-    const ended = () =>
+    const killCalls = () =>
         host()
             .calls()
             .filter((call) => call.startsWith("kill"));
@@ -50,7 +50,7 @@ describe("a host whose pods run their own control planes", () => {
             host().write("/calls", "");
             const { code, stderr } = host().run(script);
             assert.equal(code, 0, stderr);
-            assert.deepEqual(new Set(ended()), new Set(["kill -TERM 11"]));
+            assert.deepEqual(new Set(killCalls()), new Set(["kill -TERM 11"]));
         }
     });
 
@@ -74,9 +74,9 @@ describe("a host whose pods run their own control planes", () => {
             host().calls().at(-1)!,
             /sh -c kill -TERM 11; sleep 2; kill -KILL 11; +timeout 60 systemctl reboot .* start kubelet$/,
         );
-        assert.deepEqual(ended(), []);
+        assert.deepEqual(killCalls(), []);
         assert.equal(host().run(restartScript(["kubelet", "control-plane"], true)).code, 0);
-        assert.deepEqual([ended(), host().calls().at(-1)], [["kill -TERM 11"], "systemctl restart kubelet"]);
+        assert.deepEqual([killCalls(), host().calls().at(-1)], [["kill -TERM 11"], "systemctl restart kubelet"]);
     });
 
     it("stops kubelet before its etcd pod, which that kubelet would start again", () => {
@@ -91,7 +91,7 @@ describe("a host whose pods run their own control planes", () => {
             host().write("/calls", "");
             assert.equal(host().run(stopApiServerScript([])).code, 0);
             const calls = host().calls();
-            assert.deepEqual(ended(), ["kill -TERM 11", "kill -TERM 11", "kill -KILL 11"]);
+            assert.deepEqual(killCalls(), ["kill -TERM 11", "kill -TERM 11", "kill -KILL 11"]);
             return calls.slice(0, calls.indexOf("kill -KILL 11")).filter((call) => call.startsWith("date")).length * 20;
         };
         host().fake("curl", "echo ok");

@@ -10,7 +10,7 @@ import { bashHost } from "./bashHost";
 
 const LAST_ENTRY = 1_700_000_000;
 const DUMP = "/var/lib/systemd/pstore/1700000001/dmesg.txt";
-const numbered = (count) => Array.from({ length: count }, (_, index) => `line ${index}`);
+const numberedLines = (count) => Array.from({ length: count }, (_, index) => `line ${index}`);
 
 describe("the previous boot", () => {
     const host = bashHost();
@@ -20,7 +20,7 @@ describe("the previous boot", () => {
             `case "$*" in *short-unix*) echo "${LAST_ENTRY}.5 w1 x";; *--dmesg*) seq -f 'kernel: %g' 40;; *) echo "${last}";; esac`,
         );
     const dump = (time) => {
-        host().write(DUMP, ["<0>Kernel panic - not syncing: Fatal exception", ...numbered(30)].join("\n"));
+        host().write(DUMP, ["<0>Kernel panic - not syncing: Fatal exception", ...numberedLines(30)].join("\n"));
         utimesSync(host().at(DUMP), time, time);
     };
     const log = () => host().run(SHOW_PREVIOUS_KERNEL_LOG).stdout.trim().split("\n");
@@ -37,7 +37,7 @@ describe("the previous boot", () => {
         journal("Started cron.service");
         dump(LAST_ENTRY + 60);
         const panic = "<0>Kernel panic - not syncing: Fatal exception";
-        assert.deepEqual(log(), [`from ${DUMP}:`, panic, ...numbered(30).slice(15)]);
+        assert.deepEqual(log(), [`from ${DUMP}:`, panic, ...numberedLines(30).slice(15)]);
     });
 
     it("is not reported as a crash after a shutdown, or with a volatile journal", () => {

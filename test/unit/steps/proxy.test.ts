@@ -13,7 +13,7 @@ import { withoutPacketFilter } from "./packetFilter/withoutPacketFilter";
 import { stepFiles } from "./stepFiles";
 
 const URL = "http://proxy.example:3128";
-const proxied = (input: ClusterConfigInput) => (input.proxy = { https: URL, none: [".plant.example"] });
+const withProxy = (input: ClusterConfigInput) => (input.proxy = { https: URL, none: [".plant.example"] });
 const ENVIRONMENT = [
     `https_proxy=${URL}`,
     "no_proxy=localhost,127.0.0.1,10.89.0.0/24,10.244.0.0/16,10.96.0.0/12,.svc,.cluster.local,10.89.0.10,.plant.example",
@@ -22,7 +22,7 @@ const SHOW = '{ env | sort | sed -n "/_proxy=/Ip"; echo "-"; } >>/var/seen';
 
 describe("the site's proxy", () => {
     it("comes with a list of everything that bypasses it", () => {
-        assert.deepEqual(proxyEnvironment(configWith(proxied)), ENVIRONMENT);
+        assert.deepEqual(proxyEnvironment(configWith(withProxy)), ENVIRONMENT);
         const both = configWith((input) => (input.proxy = { http: "http://p", https: URL }));
         assert.deepEqual(
             proxyEnvironment(both).map((variable) => variable.split("=")[0]),
@@ -32,47 +32,47 @@ describe("the site's proxy", () => {
     });
 
     it("does not change when a host is added, which would restart API servers", () => {
-        const [before, after] = [configWith(proxied), configWith((input) => (proxied(input), input.hosts.pop()))];
+        const [before, after] = [configWith(withProxy), configWith((input) => (withProxy(input), input.hosts.pop()))];
         assert.deepEqual(proxyEnvironment(after), proxyEnvironment(before));
     });
 
     it("restarts API servers when it changes, and not when there is none", () => {
         const [cp1] = configWith().hosts.filter(({ role }) => role === "control-plane");
         assert.ok(cp1);
-        const configured = (change?: (input: ClusterConfigInput) => void) =>
+        const settingsHashes = (change?: (input: ClusterConfigInput) => void) =>
             [renderBootstrap, renderMember].map(
                 (render) => render(configWith(change), cp1).settings?.["configuration"],
             );
-        assert.notDeepEqual(configured(proxied), configured());
+        assert.notDeepEqual(settingsHashes(withProxy), settingsHashes());
         assert.deepEqual(
-            configured((input) => (input.proxy = {})),
-            configured(),
+            settingsHashes((input) => (input.proxy = {})),
+            settingsHashes(),
         );
     });
 });
 
 describe("with_proxy", () => {
     const host = bashHost();
-    const seen = () => host().read("/var/seen").trim().split("\n");
+    const seenVariables = () => host().read("/var/seen").trim().split("\n");
     beforeEach(() => host().write("/var/empty", ""));
 
     it("gives the proxy to one command, a function as well, and to nothing else", () => {
         const body = `show() { ${SHOW}; }\nwith_proxy show\nshow\nwith_proxy bash -c '${SHOW}'`;
         host().changes({ body, settings: { proxy: ENVIRONMENT } });
-        assert.deepEqual(seen(), [...ENVIRONMENT, "-", "-", ...ENVIRONMENT, "-"]);
+        assert.deepEqual(seenVariables(), [...ENVIRONMENT, "-", "-", ...ENVIRONMENT, "-"]);
     });
 
     it("runs a command unchanged without a proxy, and keeps its exit status", () => {
         host().changes({ body: `with_proxy bash -c '${SHOW}'`, settings: { proxy: [] } });
         host().changes({ body: `with_proxy bash -c '${SHOW}'` });
-        assert.deepEqual(seen(), ["-", "-"]);
+        assert.deepEqual(seenVariables(), ["-", "-"]);
         assert.equal(host().step({ body: "with_proxy bash -c 'exit 7'" }).code, 7);
     });
 
     it("is used to download binaries", () => {
         host().fake("curl", `${SHOW.replace("/var/seen", host().at("/var/seen"))}; exit 22`);
-        host().step({ ...renderInstall("control-plane", configWith(proxied)) });
-        assert.deepEqual(seen(), [...ENVIRONMENT, "-"]);
+        host().step({ ...renderInstall("control-plane", configWith(withProxy)) });
+        assert.deepEqual(seenVariables(), [...ENVIRONMENT, "-"]);
     });
 
     it("is used to install packages and for kubeadm's static pods, and for nothing else in any step", () => {
@@ -95,7 +95,7 @@ describe("with_proxy", () => {
     });
 
     it("has its proxy in every step that uses it", () => {
-        const config = configWith(proxied);
+        const config = configWith(withProxy);
         const [cp1] = config.hosts.filter(({ role }) => role === "control-plane");
         assert.ok(cp1);
         for (const script of [
@@ -114,7 +114,7 @@ describe("containerd's proxy", () => {
     const unit = proxyDropInPath("containerd.service");
     const runtime = (change?: (input: ClusterConfigInput) => void) =>
         host().changes(withoutPacketFilter(renderRuntime("worker", configWith(change))));
-    const restarted = () =>
+    const restartCount = () =>
         host()
             .calls()
             .filter((call) => call === "systemctl restart containerd.service").length;
@@ -127,19 +127,19 @@ describe("containerd's proxy", () => {
     });
 
     it("is added to and removed from its unit, with a restart each time", () => {
-        const before = restarted();
+        const before = restartCount();
         assert.ok(!host().exists(unit));
-        assert.ok(runtime(proxied).includes(unit));
+        assert.ok(runtime(withProxy).includes(unit));
         assert.equal(
             host().read(unit),
             `[Service]\n${ENVIRONMENT.map((entry) => `Environment="${entry}"\n`).join("")}`,
         );
-        assert.equal(restarted(), before + 1);
-        runtime(proxied);
-        assert.equal(restarted(), before + 1);
+        assert.equal(restartCount(), before + 1);
+        runtime(withProxy);
+        assert.equal(restartCount(), before + 1);
         assert.ok(runtime().includes(unit));
         assert.ok(!host().exists(unit));
-        assert.equal(restarted(), before + 2);
+        assert.equal(restartCount(), before + 2);
     });
 });
 
@@ -153,7 +153,7 @@ describe("a proxy in the configuration", () => {
         ["no scheme", { http: "proxy:3128" }, /^proxy\.http is not a proxy URL; write for example http:/],
         ["a path", { http: "http://proxy/x" }, /^proxy\.http is not a proxy URL/],
         ["words for a shell", { http: "http://proxy;id" }, /^proxy\.http is not a proxy URL/],
-        ["a line of its own", { http: URL, none: ["a\nb"] }, /^proxy\.none\[0\] "a\\nb" is not a name/],
+        ["a newline", { http: URL, none: ["a\nb"] }, /^proxy\.none\[0\] "a\\nb" is not a name/],
         ["every host", { http: URL, none: ["*"] }, /^proxy\.none\[0\] "\*" is not a name/],
         ["exceptions without a proxy", { none: [".plant.example"] }, /^proxy\.none no proxy/],
     ] as const) {

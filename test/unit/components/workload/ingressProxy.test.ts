@@ -17,13 +17,13 @@ const pod = (change?: (args: Changeable) => void) => objects(change).daemonSet.s
 describe("HaIngress refuses", () => {
     refuses(ingressArgs, parse, [
         [
-            "a drain that ends when balancers notice",
+            "a drain that finishes just as the load balancers detect it",
             (a) => Object.assign(a, { drain: "4s", balancerNotices: "4s" }),
             "drain",
             /4s is over before the load balancers detect the shutdown, which takes 4s/,
         ],
         [
-            "to replace the next proxy before balancers use this one",
+            "replacing the next pod before the load balancers use this one",
             (a) => Object.assign(a, { minReady: "3s", balancerNotices: "4s" }),
             "minReady",
             /return this one to rotation only after 4s/,
@@ -51,7 +51,7 @@ describe("HaIngress refuses", () => {
             /"metrics" is the name of a built-in port of the controller/,
         ],
         ["no rights", (a) => delete a.rules, "rules", /is missing; list the controller's RBAC permissions/],
-        ["an empty list of rights", (a) => (a.rules = []), "rules", /could not read any Ingress/],
+        ["an empty list of RBAC rules", (a) => (a.rules = []), "rules", /could not read any Ingress/],
         ["no class", (a) => delete a.ingressClass, "ingressClass", /is missing; write \{ name, controller \}/],
         [
             "a controller without a domain",
@@ -116,8 +116,8 @@ describe("the admission rules of HaIngress", () => {
 
 describe("HaIngress accepts", () => {
     accepts(ingressArgs, parse, {
-        "only what it must say": () => undefined,
-        "a drain longer than balancers take": (a) => (a.balancerNotices = "9s"),
+        "only the required arguments": () => undefined,
+        "a drain longer than the load balancers' detection time": (a) => (a.balancerNotices = "9s"),
         durations: (a) => (a.drain = Duration.seconds(30)),
     });
 });

@@ -90,7 +90,7 @@ describe("for any arguments, a workload", () => {
 });
 
 describe("for any accepted arguments, a workload", () => {
-    const holds = (invariant: (objects: Changeable) => void) =>
+    const assertInvariant = (invariant: (objects: Changeable) => void) =>
         fc.assert(
             fc.property(drawn.filter(isValid), (given) => invariant(render(argsOf(given)))),
             { numRuns: 200 },
@@ -98,7 +98,7 @@ describe("for any accepted arguments, a workload", () => {
     const podOf = (objects: Changeable) => objects.deployment.spec.template.spec;
 
     it("lets drains evict at least one pod, and keeps at least one", () => {
-        holds(({ deployment, autoscaler, budget }) => {
+        assertInvariant(({ deployment, autoscaler, budget }) => {
             const fewest: number = deployment.spec.replicas ?? autoscaler.spec.minReplicas;
             assert.ok(budget.spec.maxUnavailable >= 1);
             assert.ok(fewest - budget.spec.maxUnavailable >= 1);
@@ -106,14 +106,14 @@ describe("for any accepted arguments, a workload", () => {
     });
 
     it("gets SIGTERM before it is killed", () => {
-        holds((objects) => {
+        assertInvariant((objects) => {
             const { terminationGracePeriodSeconds, containers } = podOf(objects);
             assert.ok(containers[0].lifecycle.preStop.sleep.seconds < terminationGracePeriodSeconds);
         });
     });
 
     it("leaves the Service before it is restarted", () => {
-        holds((objects) => {
+        assertInvariant((objects) => {
             const [{ readinessProbe, livenessProbe }] = podOf(objects).containers;
             const limit = (probe: Changeable) => probe.periodSeconds * probe.failureThreshold;
             assert.ok(limit(livenessProbe) > limit(readinessProbe));
@@ -122,13 +122,13 @@ describe("for any accepted arguments, a workload", () => {
     });
 
     it("sets its number of replicas in one place", () => {
-        holds(({ deployment, autoscaler }) => {
+        assertInvariant(({ deployment, autoscaler }) => {
             assert.equal("replicas" in deployment.spec, autoscaler === undefined);
         });
     });
 
     it("selects exactly its own pods", () => {
-        holds(({ deployment, service, budget }) => {
+        assertInvariant(({ deployment, service, budget }) => {
             const { labels } = deployment.spec.template.metadata;
             for (const selector of [
                 deployment.spec.selector.matchLabels,

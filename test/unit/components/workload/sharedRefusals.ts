@@ -2,22 +2,22 @@ import type { Refusal } from "./sampleArgs";
 
 /** The refusals that stateless and stateful workloads share. */
 export const REPLICATED_REFUSALS: readonly Refusal[] = [
-    ["a single replica with a budget", (a) => (a.replicas = 1), "replicas", /blocks every drain.*write 2 or more/],
+    ["a single replica with a PDB", (a) => (a.replicas = 1), "replicas", /blocks every drain.*write 2 or more/],
     ["no replicas", (a) => (a.replicas = 0), "replicas", /0 is out of range/],
     ["half a replica", (a) => (a.replicas = 2.5), "replicas", /2.5 is out of range/],
     [
-        "a budget that equals the replicas",
+        "a PDB that equals the replicas",
         (a) => Object.assign(a, { replicas: 2, maxUnavailable: 2 }),
         "maxUnavailable",
         /all 2 replicas; write at most 1/,
     ],
-    ["a budget that takes all default replicas", (a) => (a.maxUnavailable = 3), "maxUnavailable", /all 3 replicas/],
     [
-        "a budget that blocks every drain",
-        (a) => (a.maxUnavailable = 0),
+        "a PDB that allows evicting all default replicas",
+        (a) => (a.maxUnavailable = 3),
         "maxUnavailable",
-        /0 is out of range.*at least 1/,
+        /all 3 replicas/,
     ],
+    ["a PDB that blocks every drain", (a) => (a.maxUnavailable = 0), "maxUnavailable", /0 is out of range.*at least 1/],
     [
         "a preStop that fills the grace period",
         (a) => (a.drain = { preStop: "30s", grace: "30s" }),
@@ -186,7 +186,7 @@ export const REPLICATED_REFUSALS: readonly Refusal[] = [
     ["no namespace", (a) => delete a.namespace, "namespace", /is missing; set the namespace/],
     ["a namespace that is no label", (a) => (a.namespace = "Shop"), "namespace", /"Shop" is not a name/],
     [
-        "a name that begins with a digit",
+        "a name that starts with a digit",
         (a) => (a.name = "1st"),
         "name",
         /"1st" is not a DNS label.*starting with a letter/,

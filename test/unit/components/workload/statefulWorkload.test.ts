@@ -40,7 +40,7 @@ describe("a stateful workload refuses", () => {
 
 describe("a stateful workload accepts", () => {
     accepts(statefulArgs, parse, {
-        "only what it must say": () => undefined,
+        "only the required arguments": () => undefined,
         "the longest name": (a) => (a.name = "a".repeat(52)),
         "another class of storage": (a) => (a.volumes[0].storageClass = "fast"),
     });

@@ -14,9 +14,24 @@ function objects(change: (args: Changeable) => void = () => undefined): Changeab
 describe("backups refuse", () => {
     refuses(backupsArgs, parse, [
         ["no store", (a) => delete a.store, "store", /is missing; write the S3 store that backups go to/],
-        ["a bucket that is shared as a whole", (a) => delete a.store.folder, "store.folder", /for this cluster alone/],
-        ["a folder from the root", (a) => (a.store.folder = "/prod"), "store.folder", /"\/prod" is no folder/],
-        ["nothing said of Secrets", (a) => delete a.secrets, "secrets", /is required, because Velero encrypts nothing/],
+        [
+            "a bucket without a prefix for this cluster",
+            (a) => delete a.store.folder,
+            "store.folder",
+            /for this cluster alone/,
+        ],
+        [
+            "a prefix that starts with a slash",
+            (a) => (a.store.folder = "/prod"),
+            "store.folder",
+            /"\/prod" is no folder/,
+        ],
+        [
+            "a missing setting for Secrets",
+            (a) => delete a.secrets,
+            "secrets",
+            /is required, because Velero encrypts nothing/,
+        ],
         [
             "a time that is none",
             (a) => (a.schedule = "daily"),
@@ -41,7 +56,7 @@ describe("backups refuse", () => {
 
 describe("backups accept", () => {
     accepts(backupsArgs, parse, {
-        "only what they must say": () => undefined,
+        "only the required arguments": () => undefined,
         "a digest": (a) => (a.image = `registry.example/velero@sha256:${"0".repeat(64)}`),
         "another time": (a) => (a.schedule = "@every 6h"),
     });

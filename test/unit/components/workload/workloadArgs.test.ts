@@ -23,13 +23,13 @@ describe("a workload refuses", () => {
             /3 is less than the minimum 4/,
         ],
         [
-            "a budget that takes the autoscaler's minimum",
+            "a PDB that allows evicting the autoscaler's minimum",
             (a) => Object.assign(a, { autoscaling: { min: 2, max: 9 }, maxUnavailable: 2 }),
             "maxUnavailable",
             /all 2 replicas that the autoscaler can scale down to/,
         ],
         [
-            "replicas beside an autoscaler",
+            "replicas together with an autoscaler",
             (a) => Object.assign(a, { autoscaling: { min: 2, max: 9 }, replicas: 4 }),
             "replicas",
             /4 conflicts with autoscaling/,
@@ -108,7 +108,7 @@ describe("a workload refuses", () => {
 
 describe("a workload accepts", () => {
     accepts(workloadArgs, parse, {
-        "only what it must say": () => undefined,
+        "only the required arguments": () => undefined,
         "an image by its digest": (a) => (a.image = `shop@sha256:${"0".repeat(64)}`),
         "an image by tag and digest": (a) => (a.image = `shop:latest@sha256:${"0".repeat(64)}`),
         "an image of a registry with a port": (a) => (a.image = "registry.example:5000/shop:1"),
@@ -127,7 +127,7 @@ describe("a workload accepts", () => {
                 resources: { qos: "bestEffort" },
             }),
         "an autoscaler that keeps its number": (a) => (a.autoscaling = { min: 2, max: 2 }),
-        "a liveness path and port of its own": (a) => (a.probes.liveness = { path: "/alive", port: "http" }),
+        "a separate liveness path and port": (a) => (a.probes.liveness = { path: "/alive", port: "http" }),
     });
 
     it("times as text or as durations", () => {

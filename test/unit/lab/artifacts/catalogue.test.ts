@@ -56,12 +56,14 @@ describe("lab artifacts: catalogue", () => {
     }
 
     it("builds Skipper with the same dependencies as the other programs, so that they share Go's build cache", () => {
-        const required = (module: string) => {
+        const requiredModules = (module: string) => {
             const lines = moduleFile({ module, packages: [] }, "go.mod").matchAll(/^\t(\S+) (v\S+)/gm);
             return new Map([...lines].map(([, name, version]) => [name, version]));
         };
-        const lab = required("lab");
-        const different = [...required("skipper")].filter(([name, version]) => (lab.get(name) ?? version) !== version);
+        const lab = requiredModules("lab");
+        const different = [...requiredModules("skipper")].filter(
+            ([name, version]) => (lab.get(name) ?? version) !== version,
+        );
         assert.deepEqual(
             different.map(([name]) => name),
             ["github.com/olekukonko/tablewriter"],

@@ -3,22 +3,19 @@ import { binaryName, goArguments } from "../../../../lab/artifacts/goBuild";
 
 describe("lab artifacts: Go builds", () => {
     it("never change the pinned modules and leave no path of this machine in the program", () => {
-        const words = goArguments({ module: "etcd", packages: ["go.etcd.io/etcd/server/v3"] }, "/out");
-        assert.ok(words.includes("-mod=readonly") && words.includes("-trimpath"));
-        assert.deepEqual(words.slice(-3), ["-o", "/out/", "go.etcd.io/etcd/server/v3"]);
+        const args = goArguments({ module: "etcd", packages: ["go.etcd.io/etcd/server/v3"] }, "/out");
+        assert.ok(args.includes("-mod=readonly") && args.includes("-trimpath"));
+        assert.deepEqual(args.slice(-3), ["-o", "/out/", "go.etcd.io/etcd/server/v3"]);
     });
 
     it("set the binaries' version", () => {
-        const words = goArguments(
-            { module: "m", packages: ["p"], variables: { "a/version.Version": "1.2.3" } },
-            "/out",
-        );
-        assert.equal(words[words.indexOf("-ldflags") + 1], "-s -w -X a/version.Version=1.2.3");
+        const args = goArguments({ module: "m", packages: ["p"], variables: { "a/version.Version": "1.2.3" } }, "/out");
+        assert.equal(args[args.indexOf("-ldflags") + 1], "-s -w -X a/version.Version=1.2.3");
     });
 
     it("link C code statically where there is any", () => {
-        const words = goArguments({ module: "m", packages: ["p"], staticC: true }, "/out");
-        assert.match(words[words.indexOf("-ldflags") + 1]!, /-linkmode external -extldflags -static/);
+        const args = goArguments({ module: "m", packages: ["p"], staticC: true }, "/out");
+        assert.match(args[args.indexOf("-ldflags") + 1]!, /-linkmode external -extldflags -static/);
     });
 
     const names: [string, string][] = [

@@ -13,35 +13,35 @@ describe("lab hosts: container arguments", () => {
     const settings: BootSettings = { cgroupVersion: 2, cgroups: ["/sys/fs/cgroup/lab/w1"] };
 
     it("boot the host's own root, name and network", () => {
-        const words = nspawnArguments(w1, hostFolders("w1"), settings);
+        const args = nspawnArguments(w1, hostFolders("w1"), settings);
         for (const word of [
             "--boot",
             "--machine=w1",
             "--network-bridge=lab0",
             `--directory=${hostFolders("w1").root}`,
         ]) {
-            assert.ok(words.includes(word), word);
+            assert.ok(args.includes(word), word);
         }
     });
 
     it("use real directories for what cannot be on an overlay", () => {
-        const words = nspawnArguments(w1, hostFolders("w1"), settings);
+        const args = nspawnArguments(w1, hostFolders("w1"), settings);
         for (const [name, directory] of Object.entries(hostFolders("w1").data)) {
-            assert.ok(words.includes(`--bind=${directory}:/var/lib/${name}`));
+            assert.ok(args.includes(`--bind=${directory}:/var/lib/${name}`));
         }
     });
 
     it("pass both of systemd's settings for cgroup v1, and only there", () => {
         const legacy = "SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1";
-        const words = (version: 1 | 2): string[] =>
+        const argsFor = (version: 1 | 2): string[] =>
             nspawnArguments(w1, hostFolders("w1"), { ...settings, cgroupVersion: version });
-        assert.ok(words(1).includes(legacy) && words(1).includes("systemd.unified_cgroup_hierarchy=0"));
-        assert.ok(!words(2).some((word) => word.includes("cgroup_hierarchy") || word === legacy));
+        assert.ok(argsFor(1).includes(legacy) && argsFor(1).includes("systemd.unified_cgroup_hierarchy=0"));
+        assert.ok(!argsFor(2).some((word) => word.includes("cgroup_hierarchy") || word === legacy));
     });
 
     it("expose the kernel's configuration if the machine does", () => {
-        const words = nspawnArguments(w1, hostFolders("w1"), { ...settings, kernelWithConfig: "6.1.0" });
-        assert.ok(words.includes("--bind-ro=/proc/config.gz:/boot/config-6.1.0"));
+        const args = nspawnArguments(w1, hostFolders("w1"), { ...settings, kernelWithConfig: "6.1.0" });
+        assert.ok(args.includes("--bind-ro=/proc/config.gz:/boot/config-6.1.0"));
     });
 });
 

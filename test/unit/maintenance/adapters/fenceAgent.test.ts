@@ -88,9 +88,9 @@ describe("a fence agent", () => {
 
     it("gets no power-off command once the cluster lock is lost", async () => {
         const power = openPowerControl({}, { hosts: [{ name: "w1", power: settings() }] }, {});
-        const lost = () => Promise.reject(new Error("the lock is lost"));
+        const lockLost = () => Promise.reject(new Error("the lock is lost"));
         await assert.rejects(
-            fenced(lost, () => power.off("w1")),
+            fenced(lockLost, () => power.off("w1")),
             /the lock is lost/,
         );
         assert.deepEqual(actions(), ["status"]);

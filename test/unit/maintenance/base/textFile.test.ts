@@ -12,7 +12,7 @@ describe("reading a user's text file", () => {
     before(() => (directory = mkdtempSync(join(tmpdir(), "quorate-text-"))));
     after(() => rmSync(directory, { recursive: true }));
 
-    function saved(content: string | Buffer): string {
+    function saveFile(content: string | Buffer): string {
         const path = join(directory, "file");
         writeFileSync(path, content);
         return path;
@@ -43,13 +43,13 @@ describe("reading a user's text file", () => {
         it(`reads ${name} with or without a byte order mark, with any line ending`, () => {
             for (const mark of ["", "\uFEFF"]) {
                 for (const ending of ["\n", "\r\n", "\r", "\r\r\n"]) {
-                    assert.equal(readTextFile(saved(encode(mark + TEXT.replaceAll("\n", ending))), KIND), TEXT);
+                    assert.equal(readTextFile(saveFile(encode(mark + TEXT.replaceAll("\n", ending))), KIND), TEXT);
                 }
             }
         });
     }
 
-    it("reads an empty file", () => assert.equal(readTextFile(saved(""), KIND), ""));
+    it("reads an empty file", () => assert.equal(readTextFile(saveFile(""), KIND), ""));
 
     for (const [name, content, message] of [
         ["Latin-1", Buffer.from("a\nhunter2 é\n", "latin1"), /--file .*file: line 2 is not valid UTF-8; save it as/],
@@ -59,19 +59,19 @@ describe("reading a user's text file", () => {
     ] as const) {
         it(`refuses ${name} without quoting the content`, () => {
             assert.throws(
-                () => readTextFile(saved(content), KIND),
+                () => readTextFile(saveFile(content), KIND),
                 (error: Error) => message.test(error.message) && !error.message.includes("hunter2"),
             );
         });
     }
 
     it("tolerates a Latin-1 comment in a lenient format", () => {
-        const path = saved(Buffer.from("# é\nkey\n", "latin1"));
+        const path = saveFile(Buffer.from("# é\nkey\n", "latin1"));
         assert.equal(readTextFile(path, { ...KIND, lenient: true }), "# \uFFFD\nkey\n");
     });
 
     it("reads a file at the limit, and refuses a larger or endless one", () => {
-        const path = saved("x".repeat(1024 * 1024));
+        const path = saveFile("x".repeat(1024 * 1024));
         assert.equal(readTextFile(path, KIND).length, 1024 * 1024);
         truncateSync(path, 8 * 1024 ** 3);
         assert.throws(() => readTextFile(path, KIND), /is larger than the limit of 1 MiB/);

@@ -37,7 +37,7 @@ describe("waiting", () => {
     });
 
     it("polls again if its process was stopped past the deadline, and fails soon if that does not help", async () => {
-        const stopped = (looksUntilDone: number) => {
+        const waitWithStall = (pollsUntilDone: number) => {
             const clock = fakeClock();
             let [polls, after] = [0, 0];
             const observe = async () => {
@@ -46,12 +46,12 @@ describe("waiting", () => {
                 return after;
             };
             const deadline = Duration.seconds(5);
-            const satisfied = (seen: number) => seen === looksUntilDone;
+            const satisfied = (seen: number) => seen === pollsUntilDone;
             const waiting = until({ what: "it", deadline, clock, observe, satisfied, describe: String });
             return { waiting, waited: () => clock.monotonic() };
         };
-        assert.equal(await stopped(3).waiting, 3);
-        const { waiting, waited } = stopped(Infinity);
+        assert.equal(await waitWithStall(3).waiting, 3);
+        const { waiting, waited } = waitWithStall(Infinity);
         await assert.rejects(waiting, DeadlineError);
         assert.equal(waited(), 1000 + 120_000 + 10_000);
     });

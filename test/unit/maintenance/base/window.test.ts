@@ -1,22 +1,22 @@
 import assert from "node:assert/strict";
 import { isOpen, parseWindow } from "../../../../maintenance/base/window";
 
-const at = (window: string, time: string) => isOpen(parseWindow(window), new Date(time));
+const isOpenAt = (window: string, time: string) => isOpen(parseWindow(window), new Date(time));
 
 describe("a maintenance window", () => {
     const nights = "Mon-Fri 22:00-05:00 Europe/Berlin";
 
     it("is open from its start until just before its end, in its own time zone", () => {
-        assert.equal(at("daily 01:00-04:00 UTC", "2026-11-21T01:00:00Z"), true);
-        assert.equal(at("daily 01:00-04:00 UTC", "2026-11-21T04:00:00Z"), false);
-        assert.equal(at("daily 01:00-04:00 Europe/Berlin", "2026-11-21T00:30:00Z"), true);
+        assert.equal(isOpenAt("daily 01:00-04:00 UTC", "2026-11-21T01:00:00Z"), true);
+        assert.equal(isOpenAt("daily 01:00-04:00 UTC", "2026-11-21T04:00:00Z"), false);
+        assert.equal(isOpenAt("daily 01:00-04:00 Europe/Berlin", "2026-11-21T00:30:00Z"), true);
     });
 
     it("that spans midnight continues into the next day, even if that is not listed", () => {
-        assert.equal(at(nights, "2026-11-20T21:30:00Z"), true, "Friday 22:30");
-        assert.equal(at(nights, "2026-11-21T03:30:00Z"), true, "Saturday 04:30");
-        assert.equal(at(nights, "2026-11-21T21:30:00Z"), false, "Saturday 22:30");
-        assert.equal(at(nights, "2026-11-23T03:30:00Z"), false, "Monday 04:30");
+        assert.equal(isOpenAt(nights, "2026-11-20T21:30:00Z"), true, "Friday 22:30");
+        assert.equal(isOpenAt(nights, "2026-11-21T03:30:00Z"), true, "Saturday 04:30");
+        assert.equal(isOpenAt(nights, "2026-11-21T21:30:00Z"), false, "Saturday 22:30");
+        assert.equal(isOpenAt(nights, "2026-11-23T03:30:00Z"), false, "Monday 04:30");
     });
 
     it("accepts lists and ranges of days, also across the weekend", () => {
@@ -42,7 +42,7 @@ describe("a maintenance window", () => {
     });
 
     it("that a stopped run stored with a zone abbreviation stays readable", () => {
-        assert.equal(at("Sat 02:00-06:00 BST", "2026-11-20T21:00:00Z"), true);
+        assert.equal(isOpenAt("Sat 02:00-06:00 BST", "2026-11-20T21:00:00Z"), true);
     });
 
     for (const [text, words] of [

@@ -34,10 +34,10 @@ describe("quorate bundle", () => {
         response.writeHead(served.has(url) ? 200 : 404).end(served.get(url));
     });
     let directory: string;
-    const at = (...names) => path.join(directory, ...names);
+    const pathOf = (...names) => path.join(directory, ...names);
     const writeStack = (cluster) =>
-        writeFileSync(at("Pulumi.prod.yaml"), stringify({ config: { "quorate:cluster": cluster } }));
-    const bundle = async (...words) => {
+        writeFileSync(pathOf("Pulumi.prod.yaml"), stringify({ config: { "quorate:cluster": cluster } }));
+    const bundle = async (...args) => {
         const printed = { stdout: "", stderr: "" };
         const output = (name) => ({ write: (text) => (printed[name] += text) });
         const io = {
@@ -47,8 +47,8 @@ describe("quorate bundle", () => {
             readStdin: async () => "",
             exit() {},
         };
-        const stack = words[0] === "verify" ? [] : ["--stack", "prod", "--cwd", directory, "--arch", "arm64"];
-        return { status: await run(["bundle", ...words, ...stack], io), ...printed };
+        const stack = args[0] === "verify" ? [] : ["--stack", "prod", "--cwd", directory, "--arch", "arm64"];
+        return { status: await run(["bundle", ...args, ...stack], io), ...printed };
     };
 
     before((done) => void server.listen(0, "127.0.0.1", done));
@@ -56,20 +56,20 @@ describe("quorate bundle", () => {
     beforeEach(() => {
         requests = [];
         directory = mkdtempSync(path.join(os.tmpdir(), "quorate-bundle-"));
-        writeFileSync(at("skopeo"), SKOPEO, { mode: 0o755 });
+        writeFileSync(pathOf("skopeo"), SKOPEO, { mode: 0o755 });
         process.env["PATH"] = `${directory}:${searchPath}`;
         const versions = versionsSchema.parse(VERSIONS);
         const checksums = Object.fromEntries(upstreamFiles(versions).map(({ url }) => [url, sha256(url)]));
         for (const download of downloads(versions)) {
             const members = Object.values(download.members).map((member) => member.replaceAll("$arch", "arm64"));
             for (const member of members) {
-                mkdirSync(path.dirname(at("members", member)), { recursive: true });
-                writeFileSync(at("members", member), path.basename(member));
+                mkdirSync(path.dirname(pathOf("members", member)), { recursive: true });
+                writeFileSync(pathOf("members", member), path.basename(member));
             }
             const content =
                 members.length === 0
                     ? Buffer.from(download.name)
-                    : execFileSync("tar", ["-cz", "-C", at("members"), ...members]);
+                    : execFileSync("tar", ["-cz", "-C", pathOf("members"), ...members]);
             const { url } = fileOf(download, "arm64");
             served.set(url.replace("https:/", ""), content);
             checksums[url] = sha256(content);
@@ -94,42 +94,42 @@ describe("quorate bundle", () => {
     });
 
     it("creates a bundle that sha256sum and verify accept, with each image pulled by its digest", async () => {
-        const { status, stdout, stderr } = await bundle("create", at("out"));
+        const { status, stdout, stderr } = await bundle("create", pathOf("out"));
         assert.equal(status, 0, stderr);
-        const line = `artifacts.sha256sums: ${sha256(readFileSync(at("out/SHA256SUMS")))}\n`;
+        const line = `artifacts.sha256sums: ${sha256(readFileSync(pathOf("out/SHA256SUMS")))}\n`;
         assert.ok(stdout.endsWith(line));
-        execFileSync("sha256sum", ["--check", "SHA256SUMS"], { cwd: at("out") });
+        execFileSync("sha256sum", ["--check", "SHA256SUMS"], { cwd: pathOf("out") });
         for (const file of ["bin/kubelet", "bin/runc", "bin/etcdutl", "cni/bridge"])
-            assert.equal(readFileSync(at("out", file), "utf8"), path.basename(file));
+            assert.equal(readFileSync(pathOf("out", file), "utf8"), path.basename(file));
         assert.match(
-            readFileSync(at("out/images/etcd.tar"), "utf8"),
+            readFileSync(pathOf("out/images/etcd.tar"), "utf8"),
             /--override-arch arm64 .* docker:\/\/mirror\.example\/k8s\/etcd@sha256:\w+ oci-archive:\S+:registry\.k8s\.io\/etcd:3\.6\.99-0\n/,
         );
-        assert.ok(existsSync(at("out/images/shop.tar")) && !existsSync(at("out.partial")));
-        assert.ok((await bundle("verify", at("out"))).stdout.endsWith(line));
-        assert.equal((await bundle("create", at("out"))).status, 4);
+        assert.ok(existsSync(pathOf("out/images/shop.tar")) && !existsSync(pathOf("out.partial")));
+        assert.ok((await bundle("verify", pathOf("out"))).stdout.endsWith(line));
+        assert.equal((await bundle("create", pathOf("out"))).status, 4);
     });
 
     it("creates none from a damaged download, and repeats only that download", async () => {
         const last = [...served.keys()].at(-1)!;
         const intact = served.get(last)!;
         served.set(last, Buffer.from("<html>"));
-        const { status, stderr } = await bundle("create", at("out"));
-        assert.deepEqual([status, existsSync(at("out"))], [1, false]);
+        const { status, stderr } = await bundle("create", pathOf("out"));
+        assert.deepEqual([status, existsSync(pathOf("out"))], [1, false]);
         assert.match(stderr, /cni-plugins\S+ has sha256 \w+, expected/);
         served.set(last, intact);
         requests = [];
-        assert.equal((await bundle("create", at("out"))).status, 0);
+        assert.equal((await bundle("create", pathOf("out"))).status, 0);
         assert.deepEqual(requests, [last]);
     });
 
     it("reports every damaged, missing and unlisted file", async () => {
-        await bundle("create", at("out"));
-        appendFileSync(at("out/bin/ctr"), "x");
-        rmSync(at("out/images/pause.tar"));
-        const sums = readFileSync(at("out/SHA256SUMS"), "utf8").replace(/.*bin\/kubeadm\n/, "");
-        writeFileSync(at("out/SHA256SUMS"), `${sums}${"0".repeat(64)}  ../outside\n`);
-        const { status, stderr } = await bundle("verify", at("out"));
+        await bundle("create", pathOf("out"));
+        appendFileSync(pathOf("out/bin/ctr"), "x");
+        rmSync(pathOf("out/images/pause.tar"));
+        const sums = readFileSync(pathOf("out/SHA256SUMS"), "utf8").replace(/.*bin\/kubeadm\n/, "");
+        writeFileSync(pathOf("out/SHA256SUMS"), `${sums}${"0".repeat(64)}  ../outside\n`);
+        const { status, stderr } = await bundle("verify", pathOf("out"));
         assert.equal(status, 4);
         for (const problem of [
             /bin\/ctr is damaged/,
@@ -172,7 +172,7 @@ describe("quorate bundle", () => {
 
     it("refuses a version without checksums, and downloads nothing", async () => {
         writeStack({ versions: { kubernetes: "v1.36.99" } });
-        const { status, stderr } = await bundle("create", at("out"));
+        const { status, stderr } = await bundle("create", pathOf("out"));
         assert.deepEqual([status, requests], [2, []]);
         assert.match(stderr, /artifacts\.checksums\[.*kubeadm"]: is missing/);
     });

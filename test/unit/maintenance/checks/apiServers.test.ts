@@ -24,7 +24,7 @@ function external(
     };
 }
 
-const words = (name: string, why: string) =>
+const findingFor = (name: string, why: string) =>
     `${name}: its API server is not ready (${why}): read the log of the kube-apiserver static pod in /var/log/pods on the host`;
 
 describe("the direct check of API servers", () => {
@@ -35,7 +35,7 @@ describe("the direct check of API servers", () => {
 
     it("names each unreachable server, and keeps a control plane up unless another is ready", () => {
         const facts = external({ cp2: "connection refused", cp3: "/readyz says 500: etcd failed" });
-        const found = [words("cp2", "connection refused"), words("cp3", "/readyz says 500: etcd failed")];
+        const found = [findingFor("cp2", "connection refused"), findingFor("cp3", "/readyz says 500: etcd failed")];
         const none = "without cp1, no API server would be available: make sure that another control plane is ready";
         assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", goingDown: ["cp1"] }), [...found, none]);
         assert.deepEqual(reasons(GATE, { ...facts, runId: "r", goingDown: ["cp1"] }), [...found, none]);
@@ -46,7 +46,7 @@ describe("the direct check of API servers", () => {
     it("also applies with managed load balancers", () => {
         const facts = sampleDisruptionFacts({ apiServers: { cp1: "", cp2: "", cp3: "no answer" } });
         assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", goingDown: ["cp1"] }), [
-            words("cp3", "no answer"),
+            findingFor("cp3", "no answer"),
         ]);
     });
 

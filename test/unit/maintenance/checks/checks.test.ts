@@ -83,21 +83,21 @@ describe("etcd health", () => {
 });
 
 describe("backups", () => {
-    const found = (...changes: Parameters<typeof sampleBackups>) =>
+    const backupFindings = (...changes: Parameters<typeof sampleBackups>) =>
         statusFindings(observation(kubernetes(() => ({ backupSchedules: changes.map(sampleBackups) }))));
 
     it("may miss one run while the next is not due, because a backup takes long", () => {
-        assert.deepEqual(found({ completedAt: new Date("2026-11-20T01:00:02Z") }), []);
+        assert.deepEqual(backupFindings({ completedAt: new Date("2026-11-20T01:00:02Z") }), []);
     });
 
     it("are not checked without Velero, or while a schedule is paused", () => {
-        assert.deepEqual(found(), []);
-        assert.deepEqual(found({ paused: true, completedAt: undefined }), []);
+        assert.deepEqual(backupFindings(), []);
+        assert.deepEqual(backupFindings({ paused: true, completedAt: undefined }), []);
     });
 });
 
 describe("a dead host", () => {
-    const dead = ({ units, certificates, balancers }: ClusterFacts): Partial<ClusterFacts> => ({
+    const withDeadHosts = ({ units, certificates, balancers }: ClusterFacts): Partial<ClusterFacts> => ({
         units: { ...units, lb1: queryFailed("no SSH"), cp1: queryFailed("no SSH") },
         certificates: { ...certificates, cp1: queryFailed("no SSH") },
         balancers: { ...balancers, lb1: queryFailed("no SSH") },
@@ -105,7 +105,7 @@ describe("a dead host", () => {
 
     it("is reported once, not by every query that failed on it", () => {
         assert.deepEqual(
-            statusFindings(observation(dead)).map(({ check, subject }) => `${check} ${subject}`),
+            statusFindings(observation(withDeadHosts)).map(({ check, subject }) => `${check} ${subject}`),
             ["hosts-reachable lb1", "hosts-reachable cp1"],
         );
     });

@@ -6,7 +6,7 @@ import { readiness, api, server, noServer, type Case } from "./changes";
 export const endpointCases: readonly Case[] = [
     {
         check: "api-servers",
-        when: "an API server does not answer",
+        when: "an API server does not respond",
         change: api(({ direct }) => ({ direct: { ...direct, cp1: queryFailed("connect ECONNREFUSED") } })),
         severity: "problem",
         expected: /^cp1: its API server is not ready \(connect ECONNREFUSED\); expected 200/,
@@ -22,7 +22,7 @@ export const endpointCases: readonly Case[] = [
     },
     {
         check: "api-endpoint",
-        when: "a balancer leads to a server with another certificate",
+        when: "a load balancer routes to a server with another certificate",
         change: api(({ throughBalancer }) => ({
             throughBalancer: {
                 ...throughBalancer,
@@ -34,7 +34,7 @@ export const endpointCases: readonly Case[] = [
     },
     {
         check: "api-endpoint",
-        when: "nothing answers at the endpoint",
+        when: "nothing responds at the endpoint",
         change: api(() => ({ endpoint: queryFailed("no answer within 6s") })),
         severity: "problem",
         expected: /^endpoint 10\.89\.0\.10:6443: the API is not ready \(no answer within 6s\)/,
@@ -84,7 +84,7 @@ export const endpointCases: readonly Case[] = [
     },
     {
         check: "virtual-address",
-        when: "nobody owns it",
+        when: "the VIP has no owner",
         change: () => ({
             balancerAddresses: { lb1: querySucceeded(["10.89.0.11"]), lb2: querySucceeded(["10.89.0.12"]) },
         }),

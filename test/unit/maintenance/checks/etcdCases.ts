@@ -36,7 +36,7 @@ export const etcdCases: readonly Case[] = [
     },
     {
         check: "etcd-members",
-        when: "nobody tells the member list",
+        when: "no member returns the member list",
         change: etcd(() => ({ members: { cp1: queryFailed("cp1: exit status 1") } })),
         severity: "problem",
         expected: /no member returns the member list \(cp1: exit status 1\); expected 3 members/,

@@ -40,7 +40,7 @@ export const hostCases: readonly Case[] = [
     },
     {
         check: "snapshots",
-        when: "a control plane looks no more",
+        when: "a control plane has stopped checking for snapshots",
         change: snapshotChecks({ lookedAt: days(-0.1) }, ["cp3"]),
         severity: "problem",
         expected:
@@ -48,21 +48,21 @@ export const hostCases: readonly Case[] = [
     },
     {
         check: "snapshots",
-        when: "a control plane has never looked",
+        when: "a control plane has never checked for snapshots",
         change: ({ snapshots }) => ({ snapshots: { ...snapshots, cp3: querySucceeded(undefined) } }),
         severity: "problem",
         expected: /^cp3: its snapshot timer has not run yet; /,
     },
     {
         check: "snapshots",
-        when: "a control plane does not tell",
+        when: "a control plane does not report its snapshot status",
         change: ({ snapshots }) => ({ snapshots: { ...snapshots, cp1: queryFailed("exit status 1") } }),
         severity: "warning",
         expected: /^cp1: its snapshot status cannot be read \(exit status 1\)/,
     },
     {
         check: "hosts-reachable",
-        when: "a host does not answer SSH",
+        when: "a host is unreachable over SSH",
         change: ({ units }) => ({
             units: { ...units, w2: queryFailed("w2: cannot connect to SSH at 10.89.0.32:22: timed out") },
         }),
@@ -143,7 +143,7 @@ export const hostCases: readonly Case[] = [
     },
     {
         check: "certificates",
-        when: "one ends within 30 days",
+        when: "a certificate expires within 30 days",
         change: ({ certificates }) => ({
             certificates: {
                 ...certificates,
@@ -169,7 +169,7 @@ export const hostCases: readonly Case[] = [
     },
     {
         check: "certificates",
-        when: "the one that an API server presents ends soon",
+        when: "the certificate that an API server presents expires soon",
         change: api(({ direct }) => ({
             direct: { ...direct, cp2: querySucceeded({ ...readiness, certificateNotAfter: days(7.1) }) },
         })),
@@ -178,7 +178,7 @@ export const hostCases: readonly Case[] = [
     },
     {
         check: "certificates",
-        when: "one ends within a week",
+        when: "a certificate expires within a week",
         change: ({ certificates }) => ({
             certificates: {
                 ...certificates,
@@ -191,14 +191,14 @@ export const hostCases: readonly Case[] = [
     },
     {
         check: "certificates",
-        when: "the one of the operator's kubeconfig ends soon, which is no trouble of the cluster",
+        when: "the operator's kubeconfig expires soon, which does not affect the cluster",
         change: kubeconfig(2.5),
         severity: "warning",
         expected: /^\(kubeconfig\): client certificate expires in 2 days, on 2026-11-24; .*`pulumi up`/,
     },
     {
         check: "certificates",
-        when: "the one of the operator's kubeconfig has ended",
+        when: "the operator's kubeconfig has expired",
         change: kubeconfig(-1),
         severity: "problem",
         expected: /^\(kubeconfig\): client certificate expired on 2026-11-20; /,

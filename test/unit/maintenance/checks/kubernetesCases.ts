@@ -48,7 +48,7 @@ export const kubernetesCases: readonly Case[] = [
     },
     {
         check: "leases",
-        when: "nobody holds one",
+        when: "a leader Lease has no holder",
         change: kubernetes(({ leases }) => ({
             leases: leases.map((lease, index) => (index === 0 ? { ...lease, holder: "" } : lease)),
         })),
@@ -114,7 +114,7 @@ export const kubernetesCases: readonly Case[] = [
     },
     {
         check: "nodes",
-        when: "no API server answers",
+        when: "no API server responds",
         change: () => ({ kubernetes: queryFailed("connect ETIMEDOUT") }),
         severity: "problem",
         expected: /no API server lists the nodes \(connect ETIMEDOUT\)/,
@@ -209,7 +209,7 @@ export const kubernetesCases: readonly Case[] = [
     },
     {
         check: "backups",
-        when: "nobody can tell when one is late",
+        when: "a schedule's next run cannot be computed",
         change: backups({ schedule: "TZ=Mars/Olympus 0 1 * * *" }),
         severity: "warning",
         expected: /cannot parse "TZ=Mars\/Olympus 0 1 \* \* \*", so late backups are not detected/,

@@ -61,7 +61,7 @@ describe("the removal of an etcd member", () => {
             /^cp2: etcd alarm NOSPACE/,
         ],
         ["nobody leads", { ...etcd(3), leader: undefined }, /no leader/],
-        ["etcd does not answer", "no quorum", /^etcd: no member returns the member list \(no quorum\)/],
+        ["etcd does not respond", "no quorum", /^etcd: no member returns the member list \(no quorum\)/],
     ];
     for (const [reason, view, expected] of refusals)
         it(`is refused while ${reason}`, () => assert.match(against(view, "cp3").join("; "), expected));

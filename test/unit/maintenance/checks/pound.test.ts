@@ -15,13 +15,13 @@ function findingsAfter(change: Change): readonly string[] {
 
 describe("the status of a cluster with Pound", () => {
     it("explains how to return a server to rotation, in Pound and in HAProxy", () => {
-        const left = (backend: string, path = {}) =>
+        const leftInMaint = (backend: string, path = {}) =>
             server("lb1", sampleServer(backend, "cp2", { administrative: "maint", ...path }));
-        assert.deepEqual(findingsAfter(left("ingress-http", { path: "/ingress-http/ingress-http/1" })), [
+        assert.deepEqual(findingsAfter(leftInMaint("ingress-http", { path: "/ingress-http/ingress-http/1" })), [
             "lb1: server ingress-http/cp2 is set to maint; expected ready, unless its host is under maintenance; if no maintenance is running: poundctl enable /ingress-http/ingress-http/1",
         ]);
         assert.match(
-            findingsAfter(left("k8s-api")).join("\n"),
+            findingsAfter(leftInMaint("k8s-api")).join("\n"),
             /: echo "set server k8s-api\/cp2 state ready" \| socat/,
         );
     });

@@ -9,11 +9,11 @@ import { inventoryWithExternalEtcd, sampleInventory } from "../../../fakes/sampl
 import { healthyFacts, NOW, sampleLease, sampleMember, sampleServer } from "../../../fakes/sampleFacts";
 import { api, days, disk, etcd, kubeconfig, kubernetes, members, server, status, type Change } from "./changes";
 
-const all =
+const combine =
     (...changes: Change[]): Change =>
     (facts) =>
         changes.reduce((before, change) => ({ ...before, ...change(before) }), facts);
-const each = (hosts: string[], change: (host: string) => Change) => all(...hosts.map(change));
+const forEachHost = (hosts: string[], change: (host: string) => Change) => combine(...hosts.map(change));
 const set =
     (key: keyof ClusterFacts, host: string, answer: unknown): Change =>
     (facts) => ({ [key]: { ...facts[key], [host]: answer } });
@@ -28,15 +28,15 @@ const memberDown = (host: string) =>
         alarms: failing(facts.alarms, host, "context deadline exceeded"),
     }));
 const backendDown = (backend: string, host: string) =>
-    each(["lb1", "lb2"], (lb) => server(lb, sampleServer(backend, host, { operational: "down" })));
+    forEachHost(["lb1", "lb2"], (lb) => server(lb, sampleServer(backend, host, { operational: "down" })));
 const apiServerDown = (host: string) =>
-    all(
+    combine(
         api(({ direct }) => ({ direct: failing(direct, host, "connect ECONNREFUSED") })),
         backendDown("k8s-api", host),
     );
 const CONTROL_PLANES = ["cp1", "cp2", "cp3"];
-const apiDown = all(
-    (facts) => each(Object.keys(facts.apiServers.direct), apiServerDown)(facts),
+const apiDown = combine(
+    (facts) => forEachHost(Object.keys(facts.apiServers.direct), apiServerDown)(facts),
     api(() => ({
         endpoint: queryFailed("socket hang up"),
         throughBalancer: { lb1: queryFailed("socket hang up"), lb2: queryFailed("socket hang up") },
@@ -60,23 +60,23 @@ const withoutSsh =
                 (key) => [key, failing(facts[key] ?? {}, host, `${host}: ${why}`)],
             ),
         );
-const dataLost = (host: string) => all(memberDown(host), set("etcdData", host, querySucceeded(false)));
-const off = (host: string) => all(withoutSsh(host, "no SSH"), dataLost(host));
+const dataLost = (host: string) => combine(memberDown(host), set("etcdData", host, querySucceeded(false)));
+const hostOff = (host: string) => combine(withoutSsh(host, "no SSH"), dataLost(host));
 const leaderless = (host: string) =>
-    all(
+    combine(
         status(host, { leaderId: undefined }),
         etcd(({ health, alarms }) => ({
             health: { ...health, [host]: querySucceeded({ healthy: false, reason: "context deadline exceeded" }) },
             alarms: failing(alarms, host, "context deadline exceeded"),
         })),
     );
-const expired = (host: string, ...paths: string[]) =>
+const expiredCertificates = (host: string, ...paths: string[]) =>
     set("certificates", host, querySucceeded(paths.map((path) => ({ path, notAfter: days(-1), serial: "01" }))));
 const alarms = (...raised: [memberId: string, alarm: string][]) =>
     etcd(() => ({ alarms: { cp1: querySucceeded(raised.map(([memberId, alarm]) => ({ memberId, alarm }))) } }));
 const HOLDER = "ann@bastion pid 4711 run 20261121-115500-9f3a";
-const locked = (snapshot: string, ...hosts: string[]) =>
-    each(hosts, (host) =>
+const withHostLock = (snapshot: string, ...hosts: string[]) =>
+    forEachHost(hosts, (host) =>
         set(
             "hostLocks",
             host,
@@ -84,8 +84,8 @@ const locked = (snapshot: string, ...hosts: string[]) =>
         ),
     );
 
-function diagnosed(changes: Change[], inventory = sampleInventory()) {
-    const report = statusReport({ inventory, facts: all(...changes)(healthyFacts(inventory)) as ClusterFacts });
+function diagnoseStatus(changes: Change[], inventory = sampleInventory()) {
+    const report = statusReport({ inventory, facts: combine(...changes)(healthyFacts(inventory)) as ClusterFacts });
     const text = statusTable(report, noColours);
     return {
         report,
@@ -96,14 +96,14 @@ function diagnosed(changes: Change[], inventory = sampleInventory()) {
 }
 
 function onlyProblem(changes: Change[], inventory = sampleInventory()): string {
-    const { problems, report } = diagnosed(changes, inventory);
+    const { problems, report } = diagnoseStatus(changes, inventory);
     assert.equal(problems.length, 1, problems.join("\n"));
     assert.equal(report.healthy, false);
     return problems[0]!;
 }
 
 describe("status after quorum loss", () => {
-    const lost = [leaderless("cp1"), off("cp2"), off("cp3"), apiDown];
+    const lost = [leaderless("cp1"), hostOff("cp2"), hostOff("cp3"), apiDown];
 
     it("prints one problem: wait for the hosts, or recover", () => {
         assert.match(
@@ -113,11 +113,11 @@ describe("status after quorum loss", () => {
     });
 
     it("advises nothing that needs quorum", () => {
-        assert.doesNotMatch(diagnosed(lost).advice, /etcd replace|pulumi up/);
+        assert.doesNotMatch(diagnoseStatus(lost).advice, /etcd replace|pulumi up/);
     });
 
     it("collapses the consequences in the table, and lists each of them in JSON", () => {
-        const { report, text } = diagnosed(lost);
+        const { report, text } = diagnoseStatus(lost);
         const [cause, ...others] = report.findings;
         assert.deepEqual([cause?.check, cause?.causedBy], ["etcd-quorum", null]);
         for (const { causedBy } of others) assert.deepEqual(causedBy, { check: "etcd-quorum", subject: "etcd" });
@@ -129,14 +129,17 @@ describe("status after quorum loss", () => {
 
     it("keeps an unrelated problem visible, and postpones a command that needs quorum", () => {
         const soon = querySucceeded([{ path: "/etc/kubernetes/admin.conf", notAfter: days(2), serial: "01" }]);
-        const { problems } = diagnosed([...lost, set("certificates", "cp1", soon), withoutSsh("w1", "no SSH")]);
+        const { problems } = diagnoseStatus([...lost, set("certificates", "cp1", soon), withoutSsh("w1", "no SSH")]);
         assert.equal(problems.length, 3);
         assert.match(problems[1]!, /^PROBLEM w1: no SSH/);
         assert.match(problems[2]!, /once etcd has quorum, run `quorate certs renew/);
     });
 
     it("does the same with external etcd", () => {
-        const problem = onlyProblem([leaderless("e1"), off("e2"), off("e3"), apiDown], inventoryWithExternalEtcd());
+        const problem = onlyProblem(
+            [leaderless("e1"), hostOff("e2"), hostOff("e3"), apiDown],
+            inventoryWithExternalEtcd(),
+        );
         assert.match(problem, /wait for e2 and e3.*`quorate recover`.* e1/);
     });
 
@@ -146,13 +149,13 @@ describe("status after quorum loss", () => {
     });
 
     it("does not advise plain recover while a majority has its data", () => {
-        const problem = onlyProblem([leaderless("cp1"), memberDown("cp2"), off("cp3"), apiDown]);
+        const problem = onlyProblem([leaderless("cp1"), memberDown("cp2"), hostOff("cp3"), apiDown]);
         assert.match(problem, /cp1 and cp2 still have their data.*\/var\/log\/pods/);
         assert.doesNotMatch(problem, /`quorate recover`/);
     });
 
     it("advises restore if no voting member has data", () => {
-        const learner = all(leaderless("cp1"), status("cp1", { learner: true }));
+        const learner = combine(leaderless("cp1"), status("cp1", { learner: true }));
         for (const first of [dataLost("cp1"), learner]) {
             const problem = onlyProblem([first, dataLost("cp2"), dataLost("cp3"), apiDown]);
             assert.match(problem, /`quorate restore NAME`/);
@@ -161,23 +164,25 @@ describe("status after quorum loss", () => {
     });
 
     it("advises recreating the cluster if every etcd host is permanently lost", () => {
-        const problem = onlyProblem([each(CONTROL_PLANES, off), apiDown]);
+        const problem = onlyProblem([forEachHost(CONTROL_PLANES, hostOff), apiDown]);
         assert.match(problem, /quorum cannot be confirmed.*check this machine's network first/);
         assert.match(problem, /wait for cp1, cp2 and cp3.*`quorate restore NAME --from-cluster sample`/);
         assert.doesNotMatch(problem, /quorate recover/);
     });
 
     it("does not mistake a refused login for lost data", () => {
-        const refused = each(["cp2", "cp3"], (host) => all(withoutSsh(host, "login refused"), memberDown(host)));
-        const { advice, problems } = diagnosed([leaderless("cp1"), refused, apiDown]);
+        const refused = forEachHost(["cp2", "cp3"], (host) =>
+            combine(withoutSsh(host, "login refused"), memberDown(host)),
+        );
+        const { advice, problems } = diagnoseStatus([leaderless("cp1"), refused, apiDown]);
         assert.match(problems[0]!, /fix SSH access to cp2 and cp3/);
         assert.doesNotMatch(advice, /quorate (recover|restore)/);
     });
 
     it("is not reported while the API is ready, or a member has a leader", () => {
         const slow = etcd(() => ({ health: { cp1: queryFailed("timeout") } }));
-        for (const changes of [[each(CONTROL_PLANES, off)], [slow, apiDown]]) {
-            const { advice, text } = diagnosed(changes);
+        for (const changes of [[forEachHost(CONTROL_PLANES, hostOff)], [slow, apiDown]]) {
+            const { advice, text } = diagnoseStatus(changes);
             assert.doesNotMatch(text, /quorum is lost/);
             assert.doesNotMatch(advice, /quorate (recover|etcd replace)/);
         }
@@ -186,17 +191,17 @@ describe("status after quorum loss", () => {
 
 describe("status with one failed host", () => {
     it("prints one problem for an unreachable control plane", () => {
-        const changes = [off("cp2"), apiServerDown("cp2"), backendDown("ingress-http", "cp2"), notReady("cp2")];
+        const changes = [hostOff("cp2"), apiServerDown("cp2"), backendDown("ingress-http", "cp2"), notReady("cp2")];
         assert.match(onlyProblem(changes), /^PROBLEM cp2: no SSH/);
     });
 
     it("prints one problem for an unreachable worker or etcd host", () => {
         assert.match(onlyProblem([withoutSsh("w1", "no SSH"), notReady("w1")]), /^PROBLEM w1: no SSH/);
-        assert.match(onlyProblem([off("e2")], inventoryWithExternalEtcd()), /^PROBLEM e2: no SSH/);
+        assert.match(onlyProblem([hostOff("e2")], inventoryWithExternalEtcd()), /^PROBLEM e2: no SSH/);
     });
 
     it("does not blame it for more unready DaemonSet pods than it has", () => {
-        const { problems } = diagnosed([withoutSsh("w1", "no SSH"), notReady("w1"), notReady("none")]);
+        const { problems } = diagnoseStatus([withoutSsh("w1", "no SSH"), notReady("w1"), notReady("none")]);
         assert.match(problems.join("\n"), /^PROBLEM DaemonSet kube-system\/kube-proxy: 4 of 6/m);
     });
 
@@ -212,7 +217,7 @@ describe("status with one failed host", () => {
     it("postpones replacing a member while another one is down", () => {
         const without = members(sampleMember("cp1"), sampleMember("cp2"));
         for (const changes of [[alarms(["a1", "CORRUPT"])], [without]]) {
-            const { advice } = diagnosed([off("cp2"), ...changes]);
+            const { advice } = diagnoseStatus([hostOff("cp2"), ...changes]);
             assert.match(advice, /once the other members are healthy, run `quorate etcd replace cp[13]/);
         }
     });
@@ -226,7 +231,7 @@ describe("status with an etcd alarm", () => {
             kubernetes(({ leases }) => ({ leases: leases.map((one) => ({ ...one, renewedAt: days(-1) })) })),
         ];
         assert.match(onlyProblem(changes), /NOSPACE.*; run `quorate etcd repair`/);
-        assert.doesNotMatch(diagnosed(changes).advice, /etcd defrag/);
+        assert.doesNotMatch(diagnoseStatus(changes).advice, /etcd defrag/);
     });
 
     it("prints CORRUPT as the cause of an API outage", () => {
@@ -235,7 +240,7 @@ describe("status with an etcd alarm", () => {
     });
 
     it("puts CORRUPT before NOSPACE, because repair refuses a corrupt cluster", () => {
-        const { problems } = diagnosed([alarms(["a1", "NOSPACE"], ["b2", "CORRUPT"])]);
+        const { problems } = diagnoseStatus([alarms(["a1", "NOSPACE"], ["b2", "CORRUPT"])]);
         assert.match(problems[0]!, /CORRUPT/);
         assert.match(problems[1]!, /once the alarm CORRUPT is cleared, run `quorate etcd repair`/);
     });
@@ -243,37 +248,46 @@ describe("status with an etcd alarm", () => {
 
 describe("status with expired certificates", () => {
     const FILES = ["/etc/kubernetes/pki/etcd/peer.crt", "/etc/kubernetes/admin.conf"];
-    const expiredOn = (host: string) => all(expired(host, ...FILES), memberDown(host));
+    const expiredOn = (host: string) => combine(expiredCertificates(host, ...FILES), memberDown(host));
 
     it("advises renewal, not recovery", () => {
         for (const [hosts, inventory] of [
             [CONTROL_PLANES, sampleInventory()],
             [["e1", "e2", "e3"], inventoryWithExternalEtcd()],
         ] as const) {
-            const changes = [each([...hosts], expiredOn), apiDown];
+            const changes = [forEachHost([...hosts], expiredOn), apiDown];
             assert.match(
                 onlyProblem(changes, inventory),
                 /expired on \w+1, \w+2 and \w+3.*; run `quorate certs renew`$/,
             );
-            assert.doesNotMatch(diagnosed(changes, inventory).advice, /quorate recover|etcd replace/);
+            assert.doesNotMatch(diagnoseStatus(changes, inventory).advice, /quorate recover|etcd replace/);
         }
     });
 
     it("names the host while the API is up", () => {
-        const changes = [expired("w1", "/var/lib/kubelet/pki/kubelet-client-current.pem"), notReady("w1")];
+        const changes = [expiredCertificates("w1", "/var/lib/kubelet/pki/kubelet-client-current.pem"), notReady("w1")];
         assert.match(onlyProblem(changes), /; run `quorate certs renew --host w1`$/);
-        assert.match(diagnosed([...changes, withoutSsh("w2", "no SSH")]).advice, /once every host is reachable, run/);
+        assert.match(
+            diagnoseStatus([...changes, withoutSsh("w2", "no SSH")]).advice,
+            /once every host is reachable, run/,
+        );
     });
 
     it("puts the renewal before the recovery, which needs valid certificates", () => {
-        const { problems } = diagnosed([expired("cp1", ...FILES), leaderless("cp1"), off("cp2"), off("cp3"), apiDown]);
+        const { problems } = diagnoseStatus([
+            expiredCertificates("cp1", ...FILES),
+            leaderless("cp1"),
+            hostOff("cp2"),
+            hostOff("cp3"),
+            apiDown,
+        ]);
         assert.match(problems[0]!, /expired on cp1.*; run `quorate certs renew`$/);
         assert.match(problems[1]!, /quorum is lost.*once the expired certificates are renewed, .*`quorate recover`/);
     });
 
     it("does not advise renewing a worker while the API is down", () => {
-        const worker = expired("w1", "/var/lib/kubelet/pki/kubelet-client-current.pem");
-        const { problems } = diagnosed([worker, each(CONTROL_PLANES, leaderless), apiDown]);
+        const worker = expiredCertificates("w1", "/var/lib/kubelet/pki/kubelet-client-current.pem");
+        const { problems } = diagnoseStatus([worker, forEachHost(CONTROL_PLANES, leaderless), apiDown]);
         assert.match(problems[0]!, /quorum is lost/);
         assert.match(problems[1]!, /once etcd has quorum, .*`quorate certs renew`/);
     });
@@ -285,38 +299,48 @@ describe("status with expired certificates", () => {
 });
 
 describe("status with a cluster lock", () => {
-    const stopped = (host: string) =>
-        all(memberDown(host), set("units", host, querySucceeded({ containerd: "active", kubelet: "inactive" })));
+    const kubeletStopped = (host: string) =>
+        combine(memberDown(host), set("units", host, querySucceeded({ containerd: "active", kubelet: "inactive" })));
 
     it("names an interrupted restore as the cause of stopped members and API servers", () => {
-        const changes = [locked("nightly-1", ...CONTROL_PLANES), each(CONTROL_PLANES, stopped), apiDown];
+        const changes = [
+            withHostLock("nightly-1", ...CONTROL_PLANES),
+            forEachHost(CONTROL_PLANES, kubeletStopped),
+            apiDown,
+        ];
         const problem = onlyProblem(changes);
         assert.match(problem, /`quorate restore nightly-1` has locked cp1, cp2 and cp3 since 2026-11-21T11:55:00/);
         assert.ok(problem.includes(HOLDER));
         assert.match(problem, /wait.*`quorate resume` \(with `--take-over` from another machine\) or `quorate abort`/);
-        assert.doesNotMatch(diagnosed(changes).advice, /quorate recover|systemctl start|etcd replace/);
+        assert.doesNotMatch(diagnoseStatus(changes).advice, /quorate recover|systemctl start|etcd replace/);
     });
 
     it("names an interrupted recovery, not the quorum that it was restoring", () => {
-        const changes = [locked("quorate recover", "cp1"), stopped("cp1"), off("cp2"), off("cp3"), apiDown];
+        const changes = [
+            withHostLock("quorate recover", "cp1"),
+            kubeletStopped("cp1"),
+            hostOff("cp2"),
+            hostOff("cp3"),
+            apiDown,
+        ];
         assert.match(onlyProblem(changes), /`quorate recover` has locked cp1/);
     });
 
     it("finds a lock on an etcd host", () => {
-        const changes = [locked("quorate etcd replace e2", "e2"), memberDown("e2")];
+        const changes = [withHostLock("quorate etcd replace e2", "e2"), memberDown("e2")];
         assert.match(onlyProblem(changes, inventoryWithExternalEtcd()), /`quorate etcd replace e2` has locked e2/);
     });
 
     it("does not blame a lock for other hosts", () => {
-        const lock = locked("quorate etcd defrag", "cp1");
-        assert.match(diagnosed([lock, apiServerDown("cp3")]).problems[1]!, /^PROBLEM cp3: its API server/);
-        const { problems } = diagnosed([lock, leaderless("cp1"), off("cp2"), off("cp3"), apiDown]);
+        const lock = withHostLock("quorate etcd defrag", "cp1");
+        assert.match(diagnoseStatus([lock, apiServerDown("cp3")]).problems[1]!, /^PROBLEM cp3: its API server/);
+        const { problems } = diagnoseStatus([lock, leaderless("cp1"), hostOff("cp2"), hostOff("cp3"), apiDown]);
         assert.match(problems[1]!, /quorum is lost.*once the lock is released, .*`quorate recover`/);
     });
 
     it("is unhealthy with a damaged lock file, and warns if the file cannot be checked", () => {
         assert.match(onlyProblem([set("hostLocks", "cp1", querySucceeded("is damaged"))]), /is damaged/);
-        const { report } = diagnosed([set("hostLocks", "cp1", queryFailed("timed out"))]);
+        const { report } = diagnoseStatus([set("hostLocks", "cp1", queryFailed("timed out"))]);
         assert.deepEqual([report.healthy, report.findings.length], [true, 1]);
     });
 
@@ -329,7 +353,7 @@ describe("status with a cluster lock", () => {
         ["another program", { holder: "kured", renewedAt: days(-1) }, /find out what kured is/],
     ] as const) {
         it(`shows the Lease of ${when}, and stays healthy`, () => {
-            const { report, text } = diagnosed([
+            const { report, text } = diagnoseStatus([
                 () => ({ lease: querySucceeded(sampleLease({ holder: HOLDER, ...change })) }),
             ]);
             assert.equal(report.healthy, true);
@@ -344,7 +368,7 @@ describe("status with a cluster lock", () => {
 
     it("does not show a released Lease", () => {
         const released = sampleLease({ holder: "", renewedAt: NOW });
-        assert.deepEqual(diagnosed([() => ({ lease: querySucceeded(released) })]).report.findings, []);
+        assert.deepEqual(diagnoseStatus([() => ({ lease: querySucceeded(released) })]).report.findings, []);
     });
 
     it("reads the command from both forms of a lock", () => {
@@ -369,7 +393,7 @@ describe("status with a node where pods cannot start", () => {
     it("names a Node that flannel has not annotated, unless another plugin provides the network", () => {
         const registered = kubernetes(() => ({ withoutFlannel: ["w2"] }));
         assert.match(onlyProblem([registered]), /^PROBLEM w2: .*lacks flannel's annotations.*quorate reconcile/);
-        assert.deepEqual(diagnosed([registered, () => ({ podBridges: {} })]).report.findings, []);
+        assert.deepEqual(diagnoseStatus([registered, () => ({ podBridges: {} })]).report.findings, []);
     });
 
     it("names the node once, with the kubelet's reason", () => {
@@ -381,11 +405,11 @@ describe("status with a node where pods cannot start", () => {
         const old = { node: "w2", pod: "a/b", since: days(-1), failedAt: days(-0.02), message: "" };
         const quiet = [stuck(0.5, "a/b"), () => ({ sandboxFailures: querySucceeded([old]) })];
         for (const change of [...quiet, set("podBridges", "w2", querySucceeded([]))])
-            assert.deepEqual(diagnosed([change]).report.findings, []);
+            assert.deepEqual(diagnoseStatus([change]).report.findings, []);
     });
 
     it("warns if the kubeconfig cannot list pods", () => {
-        const { report, text } = diagnosed([() => ({ sandboxFailures: queryFailed("pods is forbidden") })]);
+        const { report, text } = diagnoseStatus([() => ({ sandboxFailures: queryFailed("pods is forbidden") })]);
         assert.equal(report.healthy, true);
         assert.match(text, /^WARNING .*pods is forbidden/m);
     });
@@ -393,7 +417,7 @@ describe("status with a node where pods cannot start", () => {
 
 describe("status while a run reboots a host", () => {
     const adviceFor = (lease) =>
-        diagnosed([
+        diagnoseStatus([
             set("units", "w1", querySucceeded({ kubelet: "inactive" })),
             () => ({ lease: querySucceeded(sampleLease(lease)) }),
         ]).advice;

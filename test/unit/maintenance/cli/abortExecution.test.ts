@@ -20,7 +20,7 @@ const PLAN: RunPlan = {
     skipped: [],
 };
 
-const tainted = (world: World) =>
+const taintedHosts = (world: World) =>
     [...world.hosts.values()].filter(({ avoided }) => avoided).map(({ host }) => host.name);
 
 describe("quorate abort", () => {
@@ -37,11 +37,11 @@ describe("quorate abort", () => {
     afterEach(() => rmSync(directory, { recursive: true }));
 
     it("of a run with a dead host leaves no taint, records the host as drained, and releases the lock", async () => {
-        assert.deepEqual(tainted(world), ["cp1", "w1", "w2", "w3"]);
+        assert.deepEqual(taintedHosts(world), ["cp1", "w1", "w2", "w3"]);
         const { execution, printed } = await simExecution(world, directory, PLAN);
         assert.equal(await rollBackRun(execution), EXIT.failed);
         assert.match(printed().err, /its lock is released; w1 failed in phase reboot: .*`quorate undrain w1`/);
-        assert.deepEqual(tainted(world), []);
+        assert.deepEqual(taintedHosts(world), []);
         assert.deepEqual([Object.keys(world.drains), world.lease?.holder], [["w1"], ""]);
     });
 
@@ -51,7 +51,7 @@ describe("quorate abort", () => {
             rollBackRun({ ...execution, session: { ...execution.session, supervisor: { fail() {} } } }),
             /w1 failed in phase reboot: .*keeps its lock: fix w1, then run `quorate abort` again; if w1 is permanently lost, first remove it from the configuration .*`quorate unlock --run run-1`/,
         );
-        assert.deepEqual([tainted(world), world.drains], [[], undefined]);
+        assert.deepEqual([taintedHosts(world), world.drains], [[], undefined]);
         assert.match(world.lease?.holder ?? "", /run run-1$/);
     });
 
@@ -84,6 +84,6 @@ describe("quorate abort", () => {
         assert.match(String(error), /bob@laptop pid 12 run run-2 has it now/);
         assert.equal(exitCodeOf(error), EXIT.locked);
         assert.doesNotMatch(printed().err, /the lock was lost/);
-        assert.deepEqual(tainted(world), ["cp1", "w1", "w2", "w3"]);
+        assert.deepEqual(taintedHosts(world), ["cp1", "w1", "w2", "w3"]);
     });
 });

@@ -143,8 +143,8 @@ describe("--accept-downtime", () => {
         );
         await upgradeCluster(cluster, { ...ACCEPTED, host: ["cp1"], packages: "all", reboot: "always" }, io);
         const { phases } = parseEvents(readFileSync(file("events.ndjson"), "utf8"));
-        const excused = (name: string) => phases.find(({ phase }) => phase === name)!.downtime;
-        assert.deepEqual([excused("install-packages"), excused("restart")], [undefined, ["api"]]);
+        const downtimeOf = (name: string) => phases.find(({ phase }) => phase === name)!.downtime;
+        assert.deepEqual([downtimeOf("install-packages"), downtimeOf("restart")], [undefined, ["api"]]);
     });
 
     describe("while the API is down", () => {

@@ -17,7 +17,7 @@ describe("the age key file", () => {
     let directory: string;
     before(() => (directory = mkdtempSync(path.join(os.tmpdir(), "quorate-age-"))));
     after(() => rmSync(directory, { recursive: true }));
-    const saved = (content: string | Buffer) => {
+    const saveFile = (content: string | Buffer) => {
         const file = path.join(directory, "snapshots.key");
         writeFileSync(file, content);
         return file;
@@ -36,10 +36,10 @@ describe("the age key file", () => {
         "copied from the terminal": `Public key: ${RECIPIENTS[0]}\n${CLEAN}`,
     };
     for (const [how, content] of Object.entries(ordinary))
-        it(`is read ${how}`, () => assert.equal(readAgeKeyFile(saved(content)), KEY));
+        it(`is read ${how}`, () => assert.equal(readAgeKeyFile(saveFile(content)), KEY));
 
     it("may hold several keys", () => {
-        assert.equal(readAgeKeyFile(saved(`${CLEAN}${secretKey(8)}\n`)), `${KEY}\n${secretKey(8)}`);
+        assert.equal(readAgeKeyFile(saveFile(`${CLEAN}${secretKey(8)}\n`)), `${KEY}\n${secretKey(8)}`);
     });
 
     const wrong: Record<string, [string | Buffer, RegExp]> = {
@@ -74,7 +74,7 @@ describe("the age key file", () => {
     }
     for (const [what, [content, cause]] of Object.entries(wrong))
         it(`is refused by name, and never quoted, when it ${what}`, async () => {
-            assert.match(await assertRefused(saved(content), cause), /snapshots\.key/);
+            assert.match(await assertRefused(saveFile(content), cause), /snapshots\.key/);
         }).timeout(60_000);
 
     it("is not quoted when the key itself is given in its place", async () => {

@@ -84,8 +84,8 @@ describe("the command line", () => {
         ["an unknown option", ["status", "--fast"]],
         ["a duration that is none", ["status", "--timeout", "soon"]],
         ["a limit of no time, which others take for none", ["reboot", "--boot-timeout", "0s"]],
-        ["no time for an answer", ["status", "--timeout", "0s"]],
-        ["a webhook that nobody could reach", ["reboot", "--notify", "hooks.example.org/quorate"]],
+        ["a timeout of zero", ["status", "--timeout", "0s"]],
+        ["an invalid webhook URL", ["reboot", "--notify", "hooks.example.org/quorate"]],
         ["an empty stack, for which Pulumi would take the selected one", ["status", "--stack", ""]],
         ["two sources at once", ["status", "--outputs", "a.json", "--stack", "b"]],
     ] as const) {

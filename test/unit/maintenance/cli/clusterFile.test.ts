@@ -26,7 +26,7 @@ describe("--cluster", () => {
     before(() => (directory = mkdtempSync(join(tmpdir(), "quorate-cluster-file-"))));
     after(() => rmSync(directory, { recursive: true, force: true }));
 
-    function saved(content: string | Buffer, name = "cluster.yaml"): string {
+    function saveFile(content: string | Buffer, name = "cluster.yaml"): string {
         writeFileSync(join(directory, name), content);
         return join(directory, name);
     }
@@ -38,16 +38,16 @@ describe("--cluster", () => {
 
     describe("reads a file", () => {
         it("as Windows saves it", () => {
-            const expected = readClusterFile(saved(CLUSTER_FILE));
+            const expected = readClusterFile(saveFile(CLUSTER_FILE));
             const windows = `\uFEFF${CLUSTER_FILE.replaceAll("\n", "\r\n")}`;
             for (const content of [windows, Buffer.from(windows, "utf16le")])
-                assert.deepEqual(readClusterFile(saved(content)), expected);
+                assert.deepEqual(readClusterFile(saveFile(content)), expected);
             assert.equal(expected.context, "admin@prod");
         });
 
         it("with a login for all hosts that one host overrides", () => {
             const text = `${CLUSTER_FILE.replace("192.0.2.31", "192.0.2.31, ssh: { user: ann }, outOfService: true")}ssh: { user: bob, port: "22" }\n`;
-            const { hosts, outOfService } = readClusterFile(saved(text)).inventory;
+            const { hosts, outOfService } = readClusterFile(saveFile(text)).inventory;
             assert.deepEqual(
                 hosts.map(({ ssh }) => ssh),
                 [
@@ -81,12 +81,12 @@ describe("--cluster", () => {
                 /2 problems[^]*"\.\.\/w1" is not a name[^]*did you mean "context"/,
             ],
         ] as const) {
-            it(`and explains ${what}`, () => assert.throws(() => readClusterFile(saved(text)), message));
+            it(`and explains ${what}`, () => assert.throws(() => readClusterFile(saveFile(text)), message));
         }
     });
 
     it("refuses unsupported commands with the tool that owns them", async () => {
-        const path = saved(CLUSTER_FILE.replace("kubeadm", "kubespray"));
+        const path = saveFile(CLUSTER_FILE.replace("kubeadm", "kubespray"));
         for (const [args, message] of [
             [["upgrade"], /^quorate: upgrade refused: kubespray created prod; .*--packages; .*upgrade-cluster\.yml\n$/],
             [["reconcile"], /Kubespray's playbooks/],
@@ -100,17 +100,17 @@ describe("--cluster", () => {
 
     it("admits a package upgrade", () => {
         const upgrade = program(fakeIo().io).commands.find((command) => command.name() === "upgrade")!;
-        upgrade.parseOptions(["--cluster", saved(CLUSTER_FILE), "--packages", "all", "--json"]);
+        upgrade.parseOptions(["--cluster", saveFile(CLUSTER_FILE), "--packages", "all", "--json"]);
         assert.doesNotThrow(() => admitCommand(upgrade));
     });
 
     it("is read once, so that a command works on the cluster that was admitted", async () => {
         const status = program(fakeIo().io).commands.find((command) => command.name() === "status")!;
-        const path = saved(CLUSTER_FILE);
+        const path = saveFile(CLUSTER_FILE);
         status.parseOptions(["--cluster", path]);
         admitCommand(status);
         rmSync(path);
-        assert.deepEqual(await readStackOutputs(outputsSource(status.opts())), readClusterFile(saved(CLUSTER_FILE)));
+        assert.deepEqual(await readStackOutputs(outputsSource(status.opts())), readClusterFile(saveFile(CLUSTER_FILE)));
     });
 
     it("explains where to get a kubeconfig", async () => {
@@ -118,9 +118,9 @@ describe("--cluster", () => {
             "export",
             join(directory, "out"),
             "--cluster",
-            saved(CLUSTER_FILE),
+            saveFile(CLUSTER_FILE),
             "--kubeconfig",
-            saved("a: b", "other"),
+            saveFile("a: b", "other"),
         );
         assert.match(err, /is not a kubeconfig; copy \/etc\/kubernetes\/admin\.conf from a control plane/);
         assert.equal(code, 2);
@@ -135,13 +135,13 @@ describe("--cluster", () => {
         const context = (name: string) =>
             `contexts: [{ name: ${name}, context: { cluster: c } }]\ncurrent-context: ${name}\n`;
         mkdirSync(join(directory, ".kube"));
-        saved(context("home"), ".kube/config");
+        saveFile(context("home"), ".kube/config");
         assert.equal(userKubeconfig({}, { HOME: directory }, "prod").context, "home");
         const cluster = "clusters: [{ name: c, cluster: { certificate-authority: ca.crt } }]\n";
         const paths = [
-            saved(context("test"), "first"),
+            saveFile(context("test"), "first"),
             join(directory, "missing"),
-            saved(context("prod") + cluster, "second"),
+            saveFile(context("prod") + cluster, "second"),
         ];
         const environment = { HOME: directory, KUBECONFIG: paths.join(delimiter) };
         assert.equal(userKubeconfig({}, environment).context, "test");
@@ -198,7 +198,7 @@ describe("--cluster", () => {
         });
 
         it("matches a lease's hostname to a node name with a domain", () => {
-            const dotted = readClusterFile(saved(CLUSTER_FILE)).inventory;
+            const dotted = readClusterFile(saveFile(CLUSTER_FILE)).inventory;
             const holders = ["CP1_0b9f", "cp1.example.org_0b9f", "cp10_0b9f"].map((holder) =>
                 holderHost({ holder }, dotted),
             );
@@ -209,7 +209,7 @@ describe("--cluster", () => {
         it("matches a member by a peer URL with a DNS name", () => {
             const peerUrl = "https://etcd-1.example.org:2380";
             const dotted = readClusterFile(
-                saved(CLUSTER_FILE.replace("192.0.2.21", `192.0.2.21, etcd: { peerUrl: "${peerUrl}" }`)),
+                saveFile(CLUSTER_FILE.replace("192.0.2.21", `192.0.2.21, etcd: { peerUrl: "${peerUrl}" }`)),
             );
             assert.equal(
                 hostOfMember(dotted.inventory, sampleMember("cp1", { peerUrls: [peerUrl] })),

@@ -76,18 +76,18 @@ describe("the help", () => {
 
     it("has examples for every command, with options that exist", async () => {
         /** The commands that have an action, each with its full name. */
-        const leaves = (command: Command, words: readonly string[]): (readonly [readonly string[], Command])[] =>
+        const leaves = (command: Command, args: readonly string[]): (readonly [readonly string[], Command])[] =>
             command.commands.length === 0
-                ? [[words, command]]
-                : command.commands.flatMap((one) => leaves(one, [...words, one.name()]));
-        for (const [words, command] of leaves(program(fakeIo().io), [])) {
+                ? [[args, command]]
+                : command.commands.flatMap((one) => leaves(one, [...args, one.name()]));
+        for (const [args, command] of leaves(program(fakeIo().io), [])) {
             if (["leave", "completion"].includes(command.name())) continue;
-            const { out } = await quorate(...words, "--help");
-            const lines = out.split("\n").filter((line) => line.startsWith(`  quorate ${words.join(" ")} `));
-            assert.ok(lines.length > 0, `${words.join(" ")}: ${out}`);
+            const { out } = await quorate(...args, "--help");
+            const lines = out.split("\n").filter((line) => line.startsWith(`  quorate ${args.join(" ")} `));
+            assert.ok(lines.length > 0, `${args.join(" ")}: ${out}`);
             for (const [flag] of lines.join(" ").matchAll(/(?<= )--?[a-z][a-z-]*/g)) {
                 const isKnown = command.options.some(({ short, long }) => flag === short || flag === long);
-                assert.ok(isKnown, `${words.join(" ")} ${flag}`);
+                assert.ok(isKnown, `${args.join(" ")} ${flag}`);
             }
         }
     });
@@ -113,7 +113,7 @@ describe("machine-readable output", () => {
 });
 
 describe("--window", () => {
-    const tried = async (zone: string) => (await quorate("reboot", "--window", `Sat 02:00-06:00 ${zone}`)).err;
+    const errorForZone = async (zone: string) => (await quorate("reboot", "--window", `Sat 02:00-06:00 ${zone}`)).err;
 
     it("refuses a zone abbreviation that has several meanings, and names a zone", async () => {
         for (const [zone, named] of [
@@ -127,13 +127,13 @@ describe("--window", () => {
             ["ART", "America/Argentina/Buenos_Aires"],
             ["NET", "Europe/Berlin"],
         ] as const) {
-            assert.match(await tried(zone), new RegExp(`"${zone}" is an ambiguous .*${named}`));
+            assert.match(await errorForZone(zone), new RegExp(`"${zone}" is an ambiguous .*${named}`));
         }
     });
 
     it("accepts unambiguous zones", async () => {
         for (const zone of ["UTC", "utc", "GMT", "CET", "JST", "Japan", "GB", "europe/london", "EST5EDT"]) {
-            assert.match(await tried(zone), /--outputs or --stack: one is needed/, zone);
+            assert.match(await errorForZone(zone), /--outputs or --stack: one is needed/, zone);
         }
     });
 });
@@ -170,9 +170,10 @@ describe("conventions from kubectl and k0sctl", () => {
     /** The options that a command's handler would receive. */
     function optionsOf(...args: string[]): Record<string, unknown> {
         const root = program(fakeIo().io);
-        const named = (parent: Command, name?: string) => parent.commands.find((command) => command.name() === name);
-        const first = named(root, args[0])!;
-        const command = named(first, args[1]) ?? first;
+        const subcommand = (parent: Command, name?: string) =>
+            parent.commands.find((command) => command.name() === name);
+        const first = subcommand(root, args[0])!;
+        const command = subcommand(first, args[1]) ?? first;
         command.action(() => undefined);
         root.parse(args, { from: "user" });
         return command.opts();
@@ -207,8 +208,8 @@ describe("conventions from kubectl and k0sctl", () => {
     });
 
     it("-y is --yes", () => {
-        for (const words of ["upgrade", "reboot", "drill", "init", "resume", "restore", "etcd defrag"]) {
-            assert.equal(optionsOf(...words.split(" "), "-y").yes, true, words);
+        for (const args of ["upgrade", "reboot", "drill", "init", "resume", "restore", "etcd defrag"]) {
+            assert.equal(optionsOf(...args.split(" "), "-y").yes, true, args);
         }
     });
 
@@ -223,8 +224,8 @@ describe("conventions from kubectl and k0sctl", () => {
     });
 
     it("hosts can be selected by pool", () => {
-        for (const words of [["upgrade"], ["reboot"], ["certs", "renew"]]) {
-            assert.deepEqual(optionsOf(...words, "--pool", "gpu,default").pool, ["gpu", "default"]);
+        for (const args of [["upgrade"], ["reboot"], ["certs", "renew"]]) {
+            assert.deepEqual(optionsOf(...args, "--pool", "gpu,default").pool, ["gpu", "default"]);
         }
     });
 

@@ -17,56 +17,56 @@ describe("signals to a command", () => {
                 () => reported.push("stop"),
                 () => reported.push("warn"),
             );
-        const ask = (now: number) => {
+        const signalAt = (now: number) => {
             time.now = now;
             interrupts.ask();
         };
-        return { reported, interrupts, handle, ask };
+        return { reported, interrupts, handle, signalAt };
     }
 
     it("exit immediately while nothing needs a graceful stop", () => {
-        const { reported, interrupts, ask } = setUp();
-        ask(0);
+        const { reported, interrupts, signalAt } = setUp();
+        signalAt(0);
         interrupts.hangUp();
         assert.deepEqual(reported, ["end", "end"]);
     });
 
     it("first stop it gracefully, then report what an exit would leave behind, then exit", () => {
-        const { reported, handle, ask } = setUp();
+        const { reported, handle, signalAt } = setUp();
         handle();
-        for (const now of [0, 5000, 10_000]) ask(now);
+        for (const now of [0, 5000, 10_000]) signalAt(now);
         assert.deepEqual(reported, ["stop", "warn", "end"]);
     });
 
     it("exit at the second signal if nothing would be left behind", () => {
-        const { reported, interrupts, ask } = setUp();
+        const { reported, interrupts, signalAt } = setUp();
         interrupts.handle(() => reported.push("stop"));
-        for (const now of [0, 5000]) ask(now);
+        for (const now of [0, 5000]) signalAt(now);
         assert.deepEqual(reported, ["stop", "end"]);
     });
 
     it("count once if npx forwards what the terminal sent to both", () => {
-        const { reported, handle, ask } = setUp();
+        const { reported, handle, signalAt } = setUp();
         handle();
-        for (const now of [0, 3, 5000, 5010]) ask(now);
+        for (const now of [0, 3, 5000, 5010]) signalAt(now);
         assert.deepEqual(reported, ["stop", "warn"]);
     });
 
     it("keep their count when a later step of the command takes over", () => {
-        const { reported, handle, ask } = setUp();
+        const { reported, handle, signalAt } = setUp();
         handle();
-        ask(0);
+        signalAt(0);
         handle();
-        ask(5000);
+        signalAt(5000);
         assert.deepEqual(reported, ["stop", "warn"]);
     });
 
     it("never escalate for a lost terminal, which both the shell and the kernel signal", () => {
-        const { reported, interrupts, handle, ask } = setUp();
+        const { reported, interrupts, handle, signalAt } = setUp();
         handle();
         for (let times = 0; times < 5; times++) interrupts.hangUp();
         assert.deepEqual(reported, ["stop"]);
-        ask(5000);
+        signalAt(5000);
         interrupts.hangUp();
         assert.deepEqual(reported, ["stop", "warn"]);
     });

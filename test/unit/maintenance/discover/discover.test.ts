@@ -48,7 +48,7 @@ describe("a cluster of another installer", () => {
         return { access, api: openApiCaller(access, [server.url], timeout) };
     }
 
-    async function discovered({ destinations = {}, balancers = [] as string[], other = {} } = {}) {
+    async function runDiscovery({ destinations = {}, balancers = [] as string[], other = {} } = {}) {
         const login = { remote: cluster, ssh: {}, destinations, timeout };
         const { api, access } = open(other);
         const found = await discover({ api, access, login, balancers, context: "kubernetes-admin@kubernetes" });
@@ -64,14 +64,14 @@ describe("a cluster of another installer", () => {
 
     describe("when it is discovered", () => {
         it("becomes the short file that the guide shows", async () => {
-            const { text, warnings } = await discovered();
+            const { text, warnings } = await runDiscovery();
             const shown = fenced("docs/guide/existing-cluster.md", "cluster file");
             assert.equal(text.replace(/sha256:\w+/, "sha256:..."), shown);
             assert.deepEqual(warnings, []);
         });
 
         it("saves the user and port of a destination", async () => {
-            const { file } = await discovered({
+            const { file } = await runDiscovery({
                 destinations: { "cp1.example.org": "ops@192.0.2.21", "cp2.example.org": "ssh://192.0.2.22:2222" },
             });
             assert.deepEqual(
@@ -87,7 +87,7 @@ describe("a cluster of another installer", () => {
                 if (host.address === "192.0.2.21") ports.add(host.ssh.port);
                 return exec(host, command);
             };
-            await discovered({ destinations: { "cp1.example.org": "ssh://192.0.2.21:2222" } });
+            await runDiscovery({ destinations: { "cp1.example.org": "ssh://192.0.2.21:2222" } });
             assert.deepEqual([...ports], [2222]);
         });
 
@@ -95,7 +95,7 @@ describe("a cluster of another installer", () => {
             const exec = cluster.exec.bind(cluster);
             const shown = { code: 0, stdout: shownKubeVip("cp1"), stderr: "" };
             cluster.exec = async (host, command) => (command.includes("show-kube-vip") ? shown : exec(host, command));
-            const { file, saved } = await discovered();
+            const { file, saved } = await runDiscovery();
             assert.deepEqual(file.balancers, { kubeVip: { controlPlane: true, services: false } });
             assert.equal(saved.endpoint.kind, "kube-vip");
         });
@@ -105,7 +105,7 @@ describe("a cluster of another installer", () => {
                 it(`records ${design} on ${names.join(", ")}`, async () => {
                     cluster.machines.push(machine("lb1", 11, "load-balancer"), machine("lb2", 12, "load-balancer"));
                     const machines = names.map((name) => Object.assign(cluster.machine(name), { scripts }));
-                    const { saved } = await discovered({ balancers: machines.map(({ address }) => address) });
+                    const { saved } = await runDiscovery({ balancers: machines.map(({ address }) => address) });
                     assert.ok(describeEndpoint(saved).startsWith(`${design} on ${names.length} host`));
                     assert.deepEqual(
                         saved.loadBalancers.map(({ host }) => host),
@@ -114,7 +114,7 @@ describe("a cluster of another installer", () => {
                 });
 
         it("gives every host a layout, and each control plane a member", async () => {
-            const { saved } = await discovered();
+            const { saved } = await runDiscovery();
             assert.ok(saved.hosts.every(({ layout }) => layout?.runtimeUnit === "containerd"));
             assert.equal(saved.etcd.topology, "stacked");
             assert.deepEqual(saved.etcd.members[0], {
@@ -141,7 +141,7 @@ describe("a cluster of another installer", () => {
             cluster.names = { "lb-apiserver.kubernetes.local": "192.0.2.10" };
             cluster.kubeadm.networking.serviceSubnet = "fd85::/116,10.233.0.0/18";
             cluster.dnsServices = { "a-kube-dns-upstream": "10.233.0.9", coredns: "10.233.0.3" };
-            const { file } = await discovered();
+            const { file } = await runDiscovery();
             assert.equal(file.installer, "kubespray");
             assert.deepEqual(file.endpoint, {
                 address: "192.0.2.10",
@@ -164,7 +164,7 @@ describe("a cluster of another installer", () => {
         it("uses a control plane's address if the endpoint is on loopback", async () => {
             cluster.kubeadm.controlPlaneEndpoint = "localhost:6443";
             cluster.names = { localhost: "127.0.0.1" };
-            assert.deepEqual((await discovered()).file.endpoint, { address: "192.0.2.21" });
+            assert.deepEqual((await runDiscovery()).file.endpoint, { address: "192.0.2.21" });
         });
 
         it("finds external etcd through the API servers' flags", async () => {
@@ -173,7 +173,7 @@ describe("a cluster of another installer", () => {
             const listens = { "etcd.listen-client-urls": "https://192.0.2.41:2379" };
             cluster.machines.push(machine("e1", 41, "etcd", { ...KUBEADM_ETCD, ...listens }));
             cluster.names = { "etcd-a": "192.0.2.41" };
-            const { file, saved } = await discovered();
+            const { file, saved } = await runDiscovery();
             const layout = { etcdEndpoint: "https://192.0.2.41:2379" };
             assert.deepEqual(file.hosts[4], { name: "e1.example.org", role: "etcd", address: "192.0.2.41", layout });
             assert.deepEqual([saved.etcd.topology, saved.etcd.members.length], ["external", 1]);
@@ -196,7 +196,7 @@ describe("a cluster of another installer", () => {
                 ];
                 for (const name of members)
                     Object.assign(cluster.machine(name).prints, KUBEADM_ETCD, { "etcd.unit": "etcd", member: name });
-                const { saved } = await discovered();
+                const { saved } = await runDiscovery();
                 const hosts = members.map((name) => `${name}.example.org`);
                 assert.deepEqual(
                     saved.etcd.members.map(({ name, host }) => [name, host]),
@@ -212,7 +212,7 @@ describe("a cluster of another installer", () => {
         it("prefers a node's name as the SSH destination, unless that reaches another machine", async () => {
             cluster.machine("cp1").reachedAt.push("cp1.example.org", "cp2.example.org");
             cluster.machine("cp3").reachedAt = ["third"];
-            const { file } = await discovered({ destinations: { "cp3.example.org": "third" } });
+            const { file } = await runDiscovery({ destinations: { "cp3.example.org": "third" } });
             assert.deepEqual(
                 file.hosts.map(({ ssh }) => ssh?.address),
                 ["cp1.example.org", undefined, "third", undefined],
@@ -221,7 +221,7 @@ describe("a cluster of another installer", () => {
 
         it("keeps an unreachable worker, with a warning and the same kind of SSH destination as the others", async () => {
             for (const each of cluster.machines) each.reachedAt = each.role === "worker" ? [] : [each.name];
-            const { text, warnings, saved } = await discovered();
+            const { text, warnings, saved } = await runDiscovery();
             assert.equal(saved.hosts[3].ssh.address, "w1.example.org");
             assert.match(text, /# SSH did not reach this host.*\n.*w1\.example\.org/);
             assert.match(warnings.join(), /w1\.example\.org: no route to host; 192\.0\.2\.31: no route to host/);
@@ -274,34 +274,34 @@ describe("a cluster of another installer", () => {
         for (const [what, arrange, message] of refusals) {
             it(`is refused for ${what}`, async () => {
                 arrange();
-                await assert.rejects(discovered(), message);
+                await assert.rejects(runDiscovery(), message);
             });
         }
 
         it("is refused if it has quorate's inventory, or no kubeadm configuration", async () => {
             const record = { [`${CONFIG_MAPS}/quorate-inventory`]: { body: {} } };
-            await assert.rejects(discovered({ other: record }), /quorate created this cluster; pass --stack/);
+            await assert.rejects(runDiscovery({ other: record }), /quorate created this cluster; pass --stack/);
             const missing = { [`${CONFIG_MAPS}/kubeadm-config`]: { status: 404, body: {} } };
-            await assert.rejects(discovered({ other: missing }), /no usable ConfigMap kubeadm-config/);
+            await assert.rejects(runDiscovery({ other: missing }), /no usable ConfigMap kubeadm-config/);
         });
 
         it("is refused for a --balancer without HAProxy, but not for one that is a node", async () => {
             cluster.machines.push(machine("lb1", 11, "load-balancer"));
-            await assert.rejects(discovered({ balancers: ["192.0.2.11"] }), /lb1\.example\.org runs no HAProxy/);
-            assert.equal((await discovered({ balancers: ["192.0.2.21"] })).file.hosts.length, 4);
+            await assert.rejects(runDiscovery({ balancers: ["192.0.2.11"] }), /lb1\.example\.org runs no HAProxy/);
+            assert.equal((await runDiscovery({ balancers: ["192.0.2.21"] })).file.hosts.length, 4);
         });
     });
 
     describe("when it is compared with its file", () => {
-        async function compared(change: () => unknown, other: Responses = {}) {
-            const { saved } = await discovered();
+        async function compareAfter(change: () => unknown, other: Responses = {}) {
+            const { saved } = await runDiscovery();
             change();
             const { api } = open(other);
             return compareWithCluster(saved, { remote: cluster, api: () => api, timeout });
         }
 
         it("has no difference while a control plane is down", async () => {
-            assert.deepEqual((await compared(() => (cluster.machine("cp2").reachedAt = []))).differences, []);
+            assert.deepEqual((await compareAfter(() => (cluster.machine("cp2").reachedAt = []))).differences, []);
         });
 
         it("has no difference if the Node of a fenced host was deleted", async () => {
@@ -317,7 +317,7 @@ describe("a cluster of another installer", () => {
             };
             const data = { hosts: JSON.stringify({ "cp2.example.org": entry }) };
             const other = { "/api/v1/namespaces/kube-system/configmaps/quorate-drained": { body: { data } } };
-            const { differences } = await compared(() => cluster.machines.splice(1, 2), other);
+            const { differences } = await compareAfter(() => cluster.machines.splice(1, 2), other);
             assert.deepEqual(
                 differences.map(({ subject }) => subject),
                 ["cp3.example.org"],
@@ -325,7 +325,7 @@ describe("a cluster of another installer", () => {
         });
 
         it("refuses a run for replaced workers, but only warns in a restore and a resume", async () => {
-            const comparison = await compared(() => cluster.machines.splice(3, 1, machine("w2", 32, "worker")));
+            const comparison = await compareAfter(() => cluster.machines.splice(3, 1, machine("w2", 32, "worker")));
             const { io, printed } = fakeIo();
             assert.throws(
                 () => requireMatch("reboot", comparison, REFUSES.all, io),
@@ -342,7 +342,7 @@ describe("a cluster of another installer", () => {
             ["a machine without addresses", "w1", { addresses: "" }, "data", /cannot be identified/],
         ] as const)
             it(`sends no command to ${what} after its identity query has timed out`, async () => {
-                const { saved: inventory } = await discovered();
+                const { saved: inventory } = await runDiscovery();
                 const host = inventory.hosts.find((each) => each.name.startsWith(name));
                 const { prints } = cluster.machine(name);
                 cluster.machine(name).prints = { ...prints, ...change };
@@ -363,7 +363,7 @@ describe("a cluster of another installer", () => {
 
         for (const name of ["reboot", "snapshot create"])
             it(`names the command that it refuses: ${name}`, async () => {
-                const { text } = await discovered();
+                const { text } = await runDiscovery();
                 cluster.machine("cp1").prints["etcd.data-dir"] = "/data";
                 const { io } = fakeIo();
                 const command = name
@@ -380,7 +380,7 @@ describe("a cluster of another installer", () => {
             });
 
         it("lets a recovery skip a host of another cluster, and sends nothing to that host", async () => {
-            const { saved: inventory } = await discovered();
+            const { saved: inventory } = await runDiscovery();
             cluster.machine("cp2").prints["root-ca"] = btoa(testCa().pem);
             const options = { timeout, kubeconfig: "/dev/null", commandName: "recover" };
             const remote = await matchedRemote({ inventory }, cluster, options, fakeIo().io, REFUSES.data);
@@ -389,22 +389,22 @@ describe("a cluster of another installer", () => {
         });
 
         it("identifies a worker behind NAT by its boot ID", async () => {
-            const { saved: inventory } = await discovered();
-            const comparison = await compared(() => (cluster.machine("w1").prints = { addresses: "10.0.0.5" }));
+            const { saved: inventory } = await runDiscovery();
+            const comparison = await compareAfter(() => (cluster.machine("w1").prints = { addresses: "10.0.0.5" }));
             const ssh = { exec: cluster.exec.bind(cluster), connect: async () => "connected" };
             const remote = identifyingRemote(ssh, { inventory, comparison, timeout, refuses: REFUSES.all });
             assert.equal(await remote.connect(inventory.hosts.at(-1), 10248), "connected");
         });
 
         it("reports a changed address", async () => {
-            const { differences } = await compared(() => (cluster.machine("w1").address = "192.0.2.99"));
+            const { differences } = await compareAfter(() => (cluster.machine("w1").address = "192.0.2.99"));
             assert.match(differences[0]!.found, /192\.0\.2\.99, but 192\.0\.2\.31/);
         });
 
         it("refuses a restore if SSH reaches another host, even while its API server is down", async () => {
             const foundOn = async (change: object) => {
                 cluster = new ExistingCluster(ca.pem);
-                const { differences } = await compared(() => Object.assign(cluster.machine("cp1"), change));
+                const { differences } = await compareAfter(() => Object.assign(cluster.machine("cp1"), change));
                 return differences.flatMap(({ found, affectsData }) => (affectsData ? [found] : [])).join();
             };
             const advertising = (address: string) => ({ prints: { "manifest.advertise-address": address } });
@@ -414,7 +414,7 @@ describe("a cluster of another installer", () => {
         });
 
         it("refuses a snapshot and a restore on hosts that have become another cluster", async () => {
-            const withCa = (pem: string) => compared(() => (cluster.machine("cp1").prints["root-ca"] = btoa(pem)));
+            const withCa = (pem: string) => compareAfter(() => (cluster.machine("cp1").prints["root-ca"] = btoa(pem)));
             const other = testCa().pem;
             assert.deepEqual((await withCa(other + ca.pem)).differences, []);
             const comparison = await withCa(other);
@@ -426,7 +426,7 @@ describe("a cluster of another installer", () => {
 
         it("refuses a snapshot for a new encryption file, even while the API is down", async () => {
             const encrypt = () => (cluster.machine("cp1").prints["api.encryption-provider-config"] = "/etc/enc.yaml");
-            const comparison = await compared(encrypt, { "/api/v1/nodes": { status: 503, body: "down" } });
+            const comparison = await compareAfter(encrypt, { "/api/v1/nodes": { status: 503, body: "down" } });
             assert.match(comparison.apiFailure ?? "", /503/);
             assert.throws(
                 () => requireMatch("reboot", comparison, REFUSES.data, fakeIo().io),

@@ -78,8 +78,8 @@ describe("quorate discover --save", function () {
     const INGRESS = "  hookBackends: [{ name: web, purpose: ingress, servers: { w1.example.org: 30080 } }]\n";
     for (const [title, expected, more = ""] of [
         ["confirms that there are no gaps", () => "found no availability gaps\nquorate: review", INGRESS],
-        ["says that it has checked only the API", () => "found no availability gaps for the API\n"],
-        ["says why it has not checked applications", () => "could not check how requests reach your applications"],
+        ["reports that it has checked only the API", () => "found no availability gaps for the API\n"],
+        ["reports why it has not checked applications", () => "could not check how requests reach your applications"],
         ["names the file in the next command", () => `status --cluster ${path()}`],
     ])
         it(title, async () => {

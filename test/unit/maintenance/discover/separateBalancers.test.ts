@@ -44,8 +44,8 @@ for (const [proxy, units] of [
         });
         afterEach(() => host?.close());
 
-        async function quorate(...words) {
-            const { code, text } = await host.quorate(...words, "--yes");
+        async function quorate(...args) {
+            const { code, text } = await host.quorate(...args, "--yes");
             assert.equal(code, 0, text);
             assertNothingBroken(world);
         }

@@ -5,14 +5,14 @@ import { doctorText } from "../../../../maintenance/doctor/doctorText";
 import { examine } from "../../../../maintenance/doctor/examination";
 import { noColours } from "../../../../maintenance/report/paint";
 import { FakeRemote } from "../../../fakes/fakeRemote";
-import { cluster, crashed, pod, probes, READY, service } from "./sampleExamination";
+import { cluster, crashedPod, pod, probes, READY, service } from "./sampleExamination";
 
 const FLANNEL = { "flannel.alpha.coreos.com/kube-subnet-manager": "true" };
 const rules = async (examined, focus?) => (await diagnose(examined, [], probes, focus)).map(({ rule }) => rule);
 
 describe("quorate doctor", () => {
     it("finds nothing in a healthy cluster, or in a pod that its host's reboot has stopped", async () => {
-        assert.deepEqual(await rules(cluster({ pods: [crashed({ reason: "Unknown", exitCode: 255 })] })), []);
+        assert.deepEqual(await rules(cluster({ pods: [crashedPod({ reason: "Unknown", exitCode: 255 })] })), []);
     });
 
     it("names a Ready node that waits for a cloud controller manager", async () => {
@@ -31,7 +31,7 @@ describe("quorate doctor", () => {
         "services-unreachable": { dns: ["no address from 10.96.0.10"] },
     })) {
         it(`names ${rule} on a host, and not its symptoms`, async () => {
-            const found = await diagnose(cluster({ lines, pods: [crashed({ exitCode: 1 })] }), [], probes);
+            const found = await diagnose(cluster({ lines, pods: [crashedPod({ exitCode: 1 })] }), [], probes);
             assert.deepEqual(
                 found.map(({ subject, rule, affects }) => [subject, rule, affects]),
                 [["node w1", rule, ["pod shop/web-0"]]],
@@ -73,21 +73,21 @@ describe("quorate doctor", () => {
     it("names an unfinished package installation last, and blames no pod's failure on it", async () => {
         const warning = { severity: "warning", causedBy: null, subject: "w1", found: "", expected: "", next: "" };
         const status = ["package-installation", "deleted-libraries"].map((check) => ({ ...warning, check }));
-        const found = async (focus?) => {
-            const examined = cluster({ pods: [crashed({ reason: "OOMKilled", exitCode: 137 })] });
+        const findingsFor = async (focus?) => {
+            const examined = cluster({ pods: [crashedPod({ reason: "OOMKilled", exitCode: 137 })] });
             return (await diagnose(examined, status, probes, focus)).map(({ rule }) => rule);
         };
-        assert.deepEqual(await found(), ["out-of-memory", "package-installation"]);
-        assert.deepEqual(await found({ kind: "node", name: "w1" }), ["package-installation"]);
-        assert.deepEqual(await found({ kind: "node", name: "w2" }), []);
+        assert.deepEqual(await findingsFor(), ["out-of-memory", "package-installation"]);
+        assert.deepEqual(await findingsFor({ kind: "node", name: "w1" }), ["package-installation"]);
+        assert.deepEqual(await findingsFor({ kind: "node", name: "w2" }), []);
     });
 
     describe("with what the hardened preset breaks", () => {
         const REJECTED =
             'pods "helper-pod-create-pvc-1" is forbidden: violates PodSecurity "baseline:latest": hostPath';
-        const found = async (examined) =>
+        const findingsFor = async (examined) =>
             (await diagnose(examined, [], probes)).map(({ rule, next }) => `${rule}: ${next}`);
-        const pending = (spec, conditions = []) => ({
+        const pendingPod = (spec, conditions = []) => ({
             ...pod("shop", "db", {}, { phase: "Pending", conditions }, { creationTimestamp: "2026-11-21T11:58:00Z" }),
             spec,
         });
@@ -103,15 +103,18 @@ describe("quorate doctor", () => {
 
         it("names the key for a provisioner's rejected helper pod, while the scheduler waits for the volume", async () => {
             for (const claim of ["data", "db-scratch"]) {
-                const examined = cluster({ pods: [pending({ volumes })], events: [ofClaim("shop", claim)] });
-                assert.match((await found(examined)).join(), /^provisioner-refused: .*security\.privilegedNamespaces/);
+                const examined = cluster({ pods: [pendingPod({ volumes })], events: [ofClaim("shop", claim)] });
+                assert.match(
+                    (await findingsFor(examined)).join(),
+                    /^provisioner-refused: .*security\.privilegedNamespaces/,
+                );
             }
         });
 
         it("does not blame another namespace's claim, or an earlier rejection", async () => {
             const events = [ofClaim("other", "data")];
-            assert.deepEqual(await rules(cluster({ pods: [pending({ volumes })], events })), ["no-scheduler"]);
-            const full = pending({ volumes }, [{ type: "PodScheduled", message: "3 Insufficient cpu" }]);
+            assert.deepEqual(await rules(cluster({ pods: [pendingPod({ volumes })], events })), ["no-scheduler"]);
+            const full = pendingPod({ volumes }, [{ type: "PodScheduled", message: "3 Insufficient cpu" }]);
             assert.deepEqual(await rules(cluster({ pods: [full], events: [ofClaim("shop", "data")] })), [
                 "no-capacity",
             ]);
@@ -121,7 +124,7 @@ describe("quorate doctor", () => {
             const metadata = { namespace: "rook", name: "osd", uid: "osd" };
             const events = [{ reason: "FailedCreate", message: REJECTED, involvedObject: metadata }];
             const workloads = [{ kind: "daemonset", metadata, podLabels: {}, wanted: 1, created: 0 }];
-            const [text] = await found({ ...cluster({ events }), workloads });
+            const [text] = await findingsFor({ ...cluster({ events }), workloads });
             assert.match(text, /^pods-refused: .*add rook to `security\.privilegedNamespaces`/);
         });
 
@@ -129,9 +132,9 @@ describe("quorate doctor", () => {
             const failing = (error) => {
                 const message = `plugin type="multus" failed (add): Multus: [shop/db/1]: error waiting for pod: ${error}`;
                 const events = [{ reason: "FailedCreatePodSandBox", message, involvedObject: { uid: "db" } }];
-                return cluster({ pods: [pending({ nodeName: "w1" })], events });
+                return cluster({ pods: [pendingPod({ nodeName: "w1" })], events });
             };
-            const [text] = await found(failing("Unauthorized"));
+            const [text] = await findingsFor(failing("Unauthorized"));
             assert.match(text, /^multus-token: .*security\.extendTokenExpiration: true/);
             assert.deepEqual(await rules(failing("timed out")), ["pod-sandbox"]);
         });
@@ -150,7 +153,7 @@ describe("quorate doctor", () => {
 
     it("reports replicas that fail in the same way once, with the previous log", async () => {
         const owned = { ownerReferences: [{ uid: "web" }] };
-        const pods = ["web-0", "web-1"].map((name) => crashed({ reason: "OOMKilled", exitCode: 137 }, name, owned));
+        const pods = ["web-0", "web-1"].map((name) => crashedPod({ reason: "OOMKilled", exitCode: 137 }, name, owned));
         const [{ rule, log, affects }, ...others] = await diagnose(cluster({ pods }), [], probes);
         assert.deepEqual([rule, log, affects, others], ["out-of-memory", ["the last line"], ["pod shop/web-1"], []]);
     });
@@ -161,19 +164,19 @@ describe("quorate doctor", () => {
             { ...problem, check: "nodes", subject: "w2" },
             { ...problem, check: "daemonsets", subject: "kube-system/flannel", host: "cp2" },
         ];
-        const found = async (focus?) =>
-            (await diagnose(cluster({ pods: [crashed({ exitCode: 1 })] }), status, probes, focus)).map(
+        const findingsFor = async (focus?) =>
+            (await diagnose(cluster({ pods: [crashedPod({ exitCode: 1 })] }), status, probes, focus)).map(
                 ({ rule }) => rule,
             );
-        assert.deepEqual(await found(), ["crash", "nodes"]);
-        assert.deepEqual(await found({ kind: "node", name: "w2" }), ["nodes"]);
-        assert.deepEqual(await found({ kind: "node", name: "cp2" }), ["daemonsets"]);
-        assert.deepEqual(await found({ kind: "node", name: "cp1" }), []);
+        assert.deepEqual(await findingsFor(), ["crash", "nodes"]);
+        assert.deepEqual(await findingsFor({ kind: "node", name: "w2" }), ["nodes"]);
+        assert.deepEqual(await findingsFor({ kind: "node", name: "cp2" }), ["daemonsets"]);
+        assert.deepEqual(await findingsFor({ kind: "node", name: "cp1" }), []);
     });
 
     it("limits its findings to a named object, and refuses an unknown or ambiguous name", async () => {
         const examined = cluster({
-            pods: [crashed({ exitCode: 1 })],
+            pods: [crashedPod({ exitCode: 1 })],
             services: ["a", "b"].map((namespace) => service(namespace, "web", { app: "none" })),
         });
         assert.deepEqual(await rules(examined, { kind: "service", name: "web", namespace: "a" }), ["selector"]);
@@ -202,19 +205,19 @@ describe("quorate doctor", () => {
 
     it("keeps a pod's log from controlling the terminal", async () => {
         const log = async () => ["\u001b]0;title\u0007\u001b[2J"];
-        const found = await diagnose(cluster({ pods: [crashed({ exitCode: 1 })] }), [], { ...probes, log });
+        const found = await diagnose(cluster({ pods: [crashedPod({ exitCode: 1 })] }), [], { ...probes, log });
         assert.ok(!doctorText(found, noColours).includes("\u001b"));
     });
 });
 
 describe("quorate doctor, with a worker that has lost power", () => {
-    const terminating = (name, kind, volumes = []) => {
+    const terminatingPod = (name, kind, volumes = []) => {
         const metadata = { deletionTimestamp: "2026-11-21T11:50:00Z", ownerReferences: [{ kind, uid: name }] };
         const own = pod("shop", name, {}, {}, metadata);
         return { ...own, spec: { ...own.spec, volumes } };
     };
-    const DATABASE = terminating("db-0", "StatefulSet");
-    const WEB = terminating("web-a", "ReplicaSet");
+    const DATABASE = terminatingPod("db-0", "StatefulSet");
+    const WEB = terminatingPod("web-a", "ReplicaSet");
 
     function powerLoss(pods, outOfService = []) {
         const examined = cluster({ pods });
@@ -254,7 +257,7 @@ describe("quorate doctor, with a worker that has lost power", () => {
     });
 
     it("advises it for any pod that holds a PersistentVolumeClaim", async () => {
-        const pods = [terminating("pg-1", "Cluster", [{ persistentVolumeClaim: { claimName: "pg-1" } }])];
+        const pods = [terminatingPod("pg-1", "Cluster", [{ persistentVolumeClaim: { claimName: "pg-1" } }])];
         assert.deepEqual(await rules(powerLoss(pods)), ["host-unreachable", "node-shutdown"]);
     });
 
@@ -286,7 +289,7 @@ describe("quorate doctor, with a worker that has lost power", () => {
     });
 
     it("still examines the pods of such a worker while its node is ready", async () => {
-        const examined = { ...powerLoss([crashed({ exitCode: 1 })], ["w1"]), nodes: cluster().nodes };
+        const examined = { ...powerLoss([crashedPod({ exitCode: 1 })], ["w1"]), nodes: cluster().nodes };
         assert.deepEqual(await rules(examined), ["crash"]);
     });
 
@@ -307,7 +310,7 @@ describe("quorate doctor on another installer's cluster", () => {
         return next;
     }
     const message = 'pods "a" is forbidden: violates PodSecurity "baseline:latest": hostPath';
-    const pending = (status = {}) => pod("shop", "db", {}, { phase: "Pending", conditions: [], ...status });
+    const pendingPod = (status = {}) => pod("shop", "db", {}, { phase: "Pending", conditions: [], ...status });
 
     it("names the cluster file for a worker that is out of service", async () => {
         assert.match(await advice(cluster(), { kind: "node", name: "w2" }), /`outOfService` key in the cluster file$/);
@@ -315,7 +318,7 @@ describe("quorate doctor on another installer's cluster", () => {
 
     it("names the container runtime for an image that cannot be pulled", async () => {
         const containerStatuses = [{ name: "app", state: { waiting: { reason: "ErrImagePull" } } }];
-        assert.match(await advice(cluster({ pods: [pending({ containerStatuses })] })), /container runtime/);
+        assert.match(await advice(cluster({ pods: [pendingPod({ containerStatuses })] })), /container runtime/);
     });
 
     it("names the namespace's label for pods that Pod Security refuses", async () => {
@@ -325,7 +328,7 @@ describe("quorate doctor on another installer's cluster", () => {
         assert.match(await advice({ ...refused, workloads }), /label rook with `pod-security.*enforce=privileged`$/);
         const involvedObject = { kind: "PersistentVolumeClaim", namespace: "shop", name: "data" };
         const pods = [
-            { ...pending(), spec: { volumes: [{ name: "a", persistentVolumeClaim: { claimName: "data" } }] } },
+            { ...pendingPod(), spec: { volumes: [{ name: "a", persistentVolumeClaim: { claimName: "data" } }] } },
         ];
         const unprovisioned = cluster({ pods, events: [{ reason: "ProvisioningFailed", message, involvedObject }] });
         assert.match(await advice(unprovisioned), /^label the provisioner's namespace .*enforce=privileged`$/);
@@ -334,7 +337,10 @@ describe("quorate doctor on another installer's cluster", () => {
     it("names the API server's flag for Multus's expired token", async () => {
         const message = "Multus: [shop/db/1]: error waiting for pod: Unauthorized";
         const events = [{ reason: "FailedCreatePodSandBox", message, involvedObject: { uid: "db" } }];
-        assert.match(await advice(cluster({ pods: [pending()], events })), /--service-account-extend-token-expiration/);
+        assert.match(
+            await advice(cluster({ pods: [pendingPod()], events })),
+            /--service-account-extend-token-expiration/,
+        );
     });
 
     it("does not report that there is no problem above a gap", () => {
@@ -347,26 +353,26 @@ describe("quorate doctor on another installer's cluster", () => {
 });
 
 describe("the annotation quorate.dev/doctor-ignore", () => {
-    function annotated(value) {
+    function diagnoseAnnotated(value) {
         const annotations = { "quorate.dev/doctor-ignore": value };
         const readOnly = service("shop", "db-ro", { role: "replica" });
         Object.assign(readOnly.metadata, { annotations });
-        return cluster({ services: [readOnly], pods: [crashed({ exitCode: 1 }, "web-0", { annotations })] });
+        return cluster({ services: [readOnly], pods: [crashedPod({ exitCode: 1 }, "web-0", { annotations })] });
     }
 
     it("silences the rules that it lists, and no others", async () => {
-        assert.deepEqual(await rules(annotated("selector")), ["crash"]);
-        assert.deepEqual(await rules(annotated("selector, crash")), []);
-        assert.deepEqual(await rules(annotated("node-selector")), ["crash", "selector"]);
+        assert.deepEqual(await rules(diagnoseAnnotated("selector")), ["crash"]);
+        assert.deepEqual(await rules(diagnoseAnnotated("selector, crash")), []);
+        assert.deepEqual(await rules(diagnoseAnnotated("node-selector")), ["crash", "selector"]);
     });
 
     it("does not apply to an object that is named", async () => {
-        assert.deepEqual(await rules(annotated("selector"), { kind: "service", name: "db-ro" }), ["selector"]);
-        assert.deepEqual(await rules(annotated("crash"), { kind: "pod", name: "web-0" }), ["crash"]);
+        assert.deepEqual(await rules(diagnoseAnnotated("selector"), { kind: "service", name: "db-ro" }), ["selector"]);
+        assert.deepEqual(await rules(diagnoseAnnotated("crash"), { kind: "pod", name: "web-0" }), ["crash"]);
     });
 
     it("is advised for a Service without pods", async () => {
-        const [, { next }] = await diagnose(annotated(""), [], probes);
+        const [, { next }] = await diagnose(diagnoseAnnotated(""), [], probes);
         assert.match(next, /`kubectl -n shop annotate service db-ro quorate.dev\/doctor-ignore=selector`/);
     });
 });

@@ -33,7 +33,7 @@ export function cluster({ lines = {}, pods = [], services = [], events = [], off
     };
 }
 
-export const crashed = (terminated, name = "web-0", metadata = {}) => {
+export const crashedPod = (terminated, name = "web-0", metadata = {}) => {
     const containerStatuses = [{ name: "app", ready: false, restartCount: 3, lastState: { terminated } }];
     return pod("shop", name, {}, { containerStatuses }, metadata);
 };

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { diagnose } from "../../../../maintenance/doctor/diagnose";
 import { redact, supportFiles } from "../../../../maintenance/doctor/supportBundle";
-import { cluster, crashed, probes } from "./sampleExamination";
+import { cluster, crashedPod, probes } from "./sampleExamination";
 
 describe("a support bundle", () => {
     it("has no environment, arguments, annotations, logs or termination messages", async () => {
-        const leaky = crashed({ exitCode: 1, message: "hunter2" }, "web-0", { annotations: { a: "hunter2" } });
+        const leaky = crashedPod({ exitCode: 1, message: "hunter2" }, "web-0", { annotations: { a: "hunter2" } });
         Object.assign(leaky.spec.containers[0], { env: [{ name: "A", value: "hunter2" }], args: ["hunter2"] });
         const examined = cluster({ pods: [leaky] });
         const findings = await diagnose(examined, [], { ...probes, log: async () => ["hunter2"] });

@@ -12,10 +12,10 @@ import { stage } from "./simulation/simReleases";
 import { idleWorld } from "./simulation/world";
 
 const RELEASE = { ...OLD_RELEASE, kubernetes: "1.35.5" };
-const reached = (host) => ({ pods: [`shop/peer-of-${host}`], dns: host !== "w2" });
+const reachableFrom = (host) => ({ pods: [`shop/peer-of-${host}`], dns: host !== "w2" });
 
 /** Plans a run, and returns its settings as a resumed run reads them. */
-async function plan(job, mode, request, reachable = async (host) => reached(host)) {
+async function plan(job, mode, request, reachable = async (host) => reachableFrom(host)) {
     const sample = sampleInventory();
     const world = idleWorld({ ...sample, release: RELEASE, network: { ...sample.network, mode } });
     stage(world, OLD_RELEASE, RELEASE);
@@ -32,23 +32,23 @@ describe("what hosts reach on the network of the operator's CNI plugin", () => {
     it("is recorded for all nodes of a reboot before the first changes, also with --strict", async () => {
         for (const strict of [false, true]) {
             const { settings, err } = await plan(rebootJob, "none", { host: ["w1", "w2", "lb1"], strict });
-            assert.deepEqual(settings.reachable, { w1: reached("w1"), w2: reached("w2") });
+            assert.deepEqual(settings.reachable, { w1: reachableFrom("w1"), w2: reachableFrom("w2") });
             assert.match(err, /cluster DNS does not respond to w2, so it is not required afterwards/);
         }
     });
 
     it("is recorded for the control plane that checks the add-ons of an upgrade", async () => {
         const { settings } = await plan(upgradeJob, "none", { host: [], role: ["control-plane"] });
-        assert.deepEqual(settings.reachable?.cp1, reached("cp1"));
+        assert.deepEqual(settings.reachable?.cp1, reachableFrom("cp1"));
     });
 
     it("is probed again only from a node whose probe has failed", async () => {
         const probed: string[] = [];
         const { settings, err } = await plan(rebootJob, "none", { host: ["w1", "w2"] }, async (host) => {
             if (probed.push(host) === 1) throw new Error("connection reset");
-            return reached(host);
+            return reachableFrom(host);
         });
-        assert.deepEqual(settings.reachable, { w1: reached("w1"), w2: reached("w2") });
+        assert.deepEqual(settings.reachable, { w1: reachableFrom("w1"), w2: reachableFrom("w2") });
         assert.deepEqual(probed, ["w1", "w2", "w1"]);
         assert.match(err, /waiting: the pod network of w1 cannot be probed: connection reset/);
     });

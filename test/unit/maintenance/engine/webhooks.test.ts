@@ -93,7 +93,7 @@ describe("notifications", () => {
         client.pipe(connect(secure.address().port, "127.0.0.2").on("error", () => undefined)).pipe(client);
     });
     const hostOf = (server) => `${server.address().address}:${server.address().port}`;
-    const at = (path, server = webhook) => `http://${hostOf(server)}${path}`;
+    const urlOf = (path, server = webhook) => `http://${hostOf(server)}${path}`;
     const servers = [webhook, secure, proxy, other];
 
     async function send(url, environment = {}, notice = NOTICE) {
@@ -113,7 +113,7 @@ describe("notifications", () => {
 
     for (const [path, format] of Object.entries(SERVICES)) {
         it(`name the cluster and the result, and keep quoted text as text, at ${path}`, async () => {
-            assert.equal(await send(at(path)), "");
+            assert.equal(await send(urlOf(path)), "");
             assert.equal(format.parse(received[0].body), `${HEADING}\n${NOTICE.text}`);
             assert.ok(received[0].url.startsWith(path));
             assert.match(received[0].headers["user-agent"], /^quorate\//);
@@ -121,7 +121,7 @@ describe("notifications", () => {
 
         it(`keep the start and the next step of a long text at ${path}`, async () => {
             for (const filler of ["`", "<", "😀", "a\n", "\n"]) {
-                await send(at(path), {}, { ...NOTICE, text: `first${filler.repeat(50_000)}next step` });
+                await send(urlOf(path), {}, { ...NOTICE, text: `first${filler.repeat(50_000)}next step` });
                 const shown = format.parse(received.at(-1).body);
                 assert.match(shown, /^my_prod.*\nfirst[^]*next step$/);
                 assert.ok(shown.isWellFormed());
@@ -131,34 +131,34 @@ describe("notifications", () => {
 
     it("keep their fields for a plain webhook and for workflows", async () => {
         for (const path of ["/hook", "/triggers/T01/1/s3cret", "/workflows/a1/triggers/manual/paths/invoke"]) {
-            await send(at(path));
+            await send(urlOf(path));
             const { type, attachments, ...fields } = received.at(-1).body;
             assert.deepEqual(fields, NOTICE);
         }
     });
 
     it("are not delivered by a redirect that would drop the body", async () => {
-        for (const status of [301, 302, 303]) assert.match(await send(at(`/${status}//s3cret`)), /redirect/);
+        for (const status of [301, 302, 303]) assert.match(await send(urlOf(`/${status}//s3cret`)), /redirect/);
         assert.equal(received.length, 3);
     });
 
     it("follow a redirect that keeps the body, and send credentials only to their own server", async () => {
-        assert.equal(await send(at(`/307//308/${at("/end", other)}`).replace("//", "//ann:s3cret@")), "");
+        assert.equal(await send(urlOf(`/307//308/${urlOf("/end", other)}`).replace("//", "//ann:s3cret@")), "");
         const login = `Basic ${btoa("ann:s3cret")}`;
         assert.deepEqual(
             received.map(({ headers, body }) => [headers.authorization, body]),
             [login, login, undefined].map((authorization) => [authorization, NOTICE]),
         );
-        assert.match(await send(at("/307/?again")), /redirect/);
+        assert.match(await send(urlOf("/307/?again")), /redirect/);
     });
 
     it("use the proxy of the URL's scheme, with its login", async () => {
         const address = `ann:s3cret@${hostOf(proxy)}`;
-        assert.equal(await send(at("/hook"), { http_proxy: `http://${address}` }), "");
+        assert.equal(await send(urlOf("/hook"), { http_proxy: `http://${address}` }), "");
         assert.match(await send(`https://${hostOf(secure)}/s3cret`, { HTTPS_PROXY: address }), /NODE_EXTRA_CA_CERTS/);
         const login = `Basic ${btoa("ann:s3cret")}`;
         assert.deepEqual(proxied, [
-            [at("/hook"), login],
+            [urlOf("/hook"), login],
             [hostOf(secure), login],
         ]);
     });
@@ -175,38 +175,47 @@ describe("notifications", () => {
     });
 
     it("bypass the proxy for this machine and for no_proxy", async () => {
-        const http_proxy = at("", proxy);
-        await send(at("/", other), { http_proxy });
-        await send(at("/"), { https_proxy: http_proxy });
+        const http_proxy = urlOf("", proxy);
+        await send(urlOf("/", other), { http_proxy });
+        await send(urlOf("/"), { https_proxy: http_proxy });
         for (const NO_PROXY of ["*", "a.test, 127.0.0.2", hostOf(webhook), "127.0.0.0/8"])
-            await send(at("/"), { http_proxy, NO_PROXY });
+            await send(urlOf("/"), { http_proxy, NO_PROXY });
         assert.deepEqual([received.length, proxied], [6, []]);
     });
 
     it("blame a proxy that refuses, is down or is misspelled", async () => {
-        const through = (https_proxy) => send(`https://${hostOf(secure)}/s3cret`, { https_proxy });
-        assert.match(await through(at("", proxy)), /the proxy responded with 407/);
-        assert.match(await through("http://ann:s3cret@127.0.0.1:1"), /ECONNREFUSED.*proxy/);
-        assert.match(await through("ftp://ann:s3cret@127.0.0.1:1"), /https_proxy is not an HTTP, HTTPS or SOCKS URL/);
-        assert.match(await send(at("/forbidden"), { http_proxy: at("", proxy) }), /403.* through the proxy .*no_proxy/);
+        const sendViaProxy = (https_proxy) => send(`https://${hostOf(secure)}/s3cret`, { https_proxy });
+        assert.match(await sendViaProxy(urlOf("", proxy)), /the proxy responded with 407/);
+        assert.match(await sendViaProxy("http://ann:s3cret@127.0.0.1:1"), /ECONNREFUSED.*proxy/);
+        assert.match(
+            await sendViaProxy("ftp://ann:s3cret@127.0.0.1:1"),
+            /https_proxy is not an HTTP, HTTPS or SOCKS URL/,
+        );
+        assert.match(
+            await send(urlOf("/forbidden"), { http_proxy: urlOf("", proxy) }),
+            /403.* through the proxy .*no_proxy/,
+        );
     });
 
     it("are sent directly if the variable names a SOCKS proxy", async () => {
-        await send(at("/"), { http_proxy: "socks5://127.0.0.1:1" });
+        await send(urlOf("/"), { http_proxy: "socks5://127.0.0.1:1" });
         assert.equal(received.length, 1);
     });
 
     it("give up on a proxy that never responds @slow", async () => {
         const silent = createServer().on("connect", (_, client) => client.resume().on("end", () => client.end()));
         await once(silent.listen(0, "127.0.0.1"), "listening");
-        assert.match(await send(`https://${hostOf(secure)}/`, { https_proxy: at("", silent) }), /no response within/);
+        assert.match(
+            await send(`https://${hostOf(secure)}/`, { https_proxy: urlOf("", silent) }),
+            /no response within/,
+        );
         await once(silent.close(), "close");
     });
 
     it("can be tested with `quorate notify`", async () => {
         const test = async (path, ...args) => {
             const { io, printed } = fakeIo();
-            return { code: await run(["notify", "--url", at(path), ...args], io), ...printed() };
+            return { code: await run(["notify", "--url", urlOf(path), ...args], io), ...printed() };
         };
         const sent = await test("/services/T01/B01/s3cret", "--stack", "prod");
         assert.deepEqual(sent, { code: 0, out: "Slack has accepted the test notification.\n", err: "" });

@@ -5,7 +5,7 @@ import { fakeClock } from "../../../fakes/fakeClock";
 
 const THREE_MEMBERS = ["cp1", "cp2", "cp3"];
 type HashResponse = MemberHash | undefined | "silent";
-const hashed = (hash: number, compactedTo = 5): HashResponse => ({ hash, compactedTo, revision: 9 });
+const hashResult = (hash: number, compactedTo = 5): HashResponse => ({ hash, compactedTo, revision: 9 });
 
 /** Compares three members. Each argument lists their responses in one round. */
 function compare(...rounds: readonly (readonly HashResponse[])[]) {
@@ -26,31 +26,34 @@ function compareOn(hosts: readonly string[], rounds: readonly (readonly HashResp
 describe("comparing the database hashes of etcd members", () => {
     it("retries if a compaction intervened, or a member is behind", async () => {
         const result = await compare(
-            [hashed(1), hashed(2, 7), hashed(1)],
-            [hashed(2), hashed(2), undefined],
-            [hashed(3), hashed(3), hashed(3)],
+            [hashResult(1), hashResult(2, 7), hashResult(1)],
+            [hashResult(2), hashResult(2), undefined],
+            [hashResult(3), hashResult(3), hashResult(3)],
         );
         assert.deepEqual(result, { revision: 9, different: [], silent: {} });
     });
 
     it("blames the host that differs from the majority", async () => {
-        assert.deepEqual((await compare([hashed(1), hashed(1), hashed(2)])).different, ["cp3"]);
+        assert.deepEqual((await compare([hashResult(1), hashResult(1), hashResult(2)])).different, ["cp3"]);
     });
 
     it("blames no host without a majority", async () => {
-        assert.deepEqual((await compare([hashed(1), hashed(2), "silent"])).different, ["cp1", "cp2"]);
-        assert.deepEqual((await compare([hashed(1), hashed(2), hashed(3)])).different, THREE_MEMBERS);
+        assert.deepEqual((await compare([hashResult(1), hashResult(2), "silent"])).different, ["cp1", "cp2"]);
+        assert.deepEqual((await compare([hashResult(1), hashResult(2), hashResult(3)])).different, THREE_MEMBERS);
     });
 
     it("blames no host if the unreachable members could side with the minority", async () => {
         const five = [...THREE_MEMBERS, "cp4", "cp5"];
-        const result = await compareOn(five, [[hashed(1), hashed(1), hashed(2), "silent", "silent"]]);
+        const result = await compareOn(five, [[hashResult(1), hashResult(1), hashResult(2), "silent", "silent"]]);
         assert.deepEqual(result.different, THREE_MEMBERS);
-        assert.deepEqual((await compareOn(five, [[hashed(1), hashed(1), "silent", "silent", "silent"]])).different, []);
+        assert.deepEqual(
+            (await compareOn(five, [[hashResult(1), hashResult(1), "silent", "silent", "silent"]])).different,
+            [],
+        );
     });
 
     it("continues without an unreachable member, and reports it", async () => {
-        assert.deepEqual(await compare([hashed(1), "silent", hashed(1)]), {
+        assert.deepEqual(await compare([hashResult(1), "silent", hashResult(1)]), {
             revision: 9,
             different: [],
             silent: { cp2: "no SSH" },

@@ -4,7 +4,7 @@ import { StackFile } from "../../../../maintenance/init/stackFile";
 import { ConfigError } from "../../../../model/configError";
 import { sampleInput } from "../../model/sampleConfig";
 
-const written = (text: string) =>
+const withSampleCluster = (text: string) =>
     new StackFile("Pulumi.prod.yaml", text).withCluster(sampleInput(), "docs/schema.json", "prod");
 
 describe("a stack file that gets a cluster", () => {
@@ -14,13 +14,13 @@ describe("a stack file that gets a cluster", () => {
         ["with a configuration of nothing", "config:\n"],
     ] as const) {
         it(`${name}, contains the cluster`, () => {
-            assert.deepEqual(parse(written(text)), { config: { "quorate:cluster": sampleInput() } });
+            assert.deepEqual(parse(withSampleCluster(text)), { config: { "quorate:cluster": sampleInput() } });
         });
     }
 
     it("keeps everything else, comments too", () => {
         const text = "# ours\nencryptionsalt: v1:abc\nconfig:\n  aws:region: eu-west-1 # near\n";
-        const after = written(text);
+        const after = withSampleCluster(text);
         assert.ok(after.startsWith(text), after);
         assert.deepEqual(parse(after), {
             encryptionsalt: "v1:abc",
@@ -51,7 +51,7 @@ describe("a stack file that gets a cluster", () => {
         ["without a final line break", "config:\n  a:b: 0644", ""],
     ] as const) {
         it(`keeps every other byte, ${name}`, () => {
-            const text = written(`# ours\n${before}${after}`);
+            const text = withSampleCluster(`# ours\n${before}${after}`);
             const rest = text.replace(/ *quorate:cluster:\n[^]*source: release\n/, "");
             const config = before.includes("config:") ? "" : "config:";
             assert.equal(rest.trimEnd(), `# ours\n${before}${after}${config}`.trimEnd());
@@ -60,7 +60,7 @@ describe("a stack file that gets a cluster", () => {
 
     it("keeps every byte around a cluster that it replaces", () => {
         const [head, tail] = [`# ours\nconfig:\n${OTHERS}    # the cluster\n`, "\n    # next\n    z:z: 0644\n"];
-        const text = written(head + OLD + tail);
+        const text = withSampleCluster(head + OLD + tail);
         assert.ok(text.startsWith(`${head}    quorate:cluster:\n`) && text.endsWith(`release\n${tail}`), text);
         assert.deepEqual(parse(text).config["quorate:cluster"], sampleInput());
     });
@@ -76,13 +76,16 @@ describe("a stack file that gets a cluster", () => {
         "# 007\n---\n",
     ]) {
         it(`gets the cluster in ${JSON.stringify(text)}`, () => {
-            assert.deepEqual(parse(written(text)).config["quorate:cluster"], sampleInput());
-            assert.match(written(text), /007/);
+            assert.deepEqual(parse(withSampleCluster(text)).config["quorate:cluster"], sampleInput());
+            assert.match(withSampleCluster(text), /007/);
         });
     }
 
     it("is refused when another key depends on the cluster that would be replaced", () => {
-        assert.throws(() => written("config:\n  quorate:cluster:\n    name: &n old\n  a:b: *n\n"), ConfigError);
+        assert.throws(
+            () => withSampleCluster("config:\n  quorate:cluster:\n    name: &n old\n  a:b: *n\n"),
+            ConfigError,
+        );
     });
 
     it("quotes names that Pulumi would read as another type", () => {
@@ -93,18 +96,19 @@ describe("a stack file that gets a cluster", () => {
     });
 
     it("is not quoted in an error: it may hold secrets", () => {
-        assert.throws(() => written("config:\n\ta: hunter2\n"), /^(?![^]*hunter2)[^]*line 2/);
+        assert.throws(() => withSampleCluster("config:\n\ta: hunter2\n"), /^(?![^]*hunter2)[^]*line 2/);
     });
 
     it("gets a schema comment for editors, unless its first line is something else", () => {
         const line = "# yaml-language-server: $schema=docs/schema.json\n";
-        for (const text of ["", "encryptionsalt: v1:abc\n"]) assert.ok(written(text).startsWith(line), written(text));
-        assert.ok(!written("# ours\n\nconfig: {}\n").includes(line));
+        for (const text of ["", "encryptionsalt: v1:abc\n"])
+            assert.ok(withSampleCluster(text).startsWith(line), withSampleCluster(text));
+        assert.ok(!withSampleCluster("# ours\n\nconfig: {}\n").includes(line));
     });
 
     it("reports whether it already has a cluster", () => {
         assert.equal(new StackFile("Pulumi.prod.yaml", "config: {}\n").hasCluster, false);
-        assert.equal(new StackFile("Pulumi.prod.yaml", written("")).hasCluster, true);
+        assert.equal(new StackFile("Pulumi.prod.yaml", withSampleCluster("")).hasCluster, true);
     });
 
     it("is refused if it is not YAML", () => {

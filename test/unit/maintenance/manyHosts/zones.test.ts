@@ -94,7 +94,7 @@ describe("a plan for a cluster with zones", () => {
 });
 
 describe("the zones of etcd's members", () => {
-    const found = (labels, declared) => etcdZones.evaluate({ facts: factsOf(labels, declared) });
+    const zoneFindings = (labels, declared) => etcdZones.evaluate({ facts: factsOf(labels, declared) });
 
     it("get a warning if one zone has the majority, which does not stop a run", async () => {
         const label = (world) => {
@@ -110,8 +110,8 @@ describe("the zones of etcd's members", () => {
     });
 
     it("get no warning if they are spread or unknown, or if the cluster has one zone", () => {
-        assert.deepEqual(found("ab", { cp1: "a", cp2: "b", cp3: "c" }), []);
-        assert.deepEqual(found("ab", {}), []);
-        assert.deepEqual(found("a-", { cp1: "a", cp2: "a", cp3: "a" }), []);
+        assert.deepEqual(zoneFindings("ab", { cp1: "a", cp2: "b", cp3: "c" }), []);
+        assert.deepEqual(zoneFindings("ab", {}), []);
+        assert.deepEqual(zoneFindings("a-", { cp1: "a", cp2: "a", cp3: "a" }), []);
     });
 });

@@ -130,12 +130,15 @@ describe("the declared part of an object", () => {
     });
 
     it("has replicas unless an autoscaler sets them", () => {
-        const by = (manager: string) => ({ managedFields: [{ manager, subresource: "scale" }] });
+        const scaledBy = (manager: string) => ({ managedFields: [{ manager, subresource: "scale" }] });
         const spec = { replicas: 7, paused: false };
-        assert.deepEqual(declaredPart("apps/v1", "Deployment", { metadata: by("kubectl"), spec }), { spec });
-        assert.deepEqual(declaredPart("apps/v1", "Deployment", { metadata: by("kube-controller-manager"), spec }), {
-            spec: { paused: false },
-        });
+        assert.deepEqual(declaredPart("apps/v1", "Deployment", { metadata: scaledBy("kubectl"), spec }), { spec });
+        assert.deepEqual(
+            declaredPart("apps/v1", "Deployment", { metadata: scaledBy("kube-controller-manager"), spec }),
+            {
+                spec: { paused: false },
+            },
+        );
     });
 
     it("omits CA bundles that cert-manager injects", () => {

@@ -64,9 +64,9 @@ describe("maintenance with a dead host @slow", function () {
         const { world } = operator;
         for (const each of Object.values(world.releases.hosts)) each.updates = ["openssl"];
         Object.assign(world.hosts.get(name), { upAt: Infinity, readyAt: Infinity, isOff: true });
-        const others = (hosts) => hosts.map(({ host }) => host).find((host) => host !== name);
-        world.leader = others(world.inventory.etcd.members);
-        world.addressOwner = others(world.inventory.loadBalancers) ?? "cp2";
+        const firstOtherHost = (hosts) => hosts.map(({ host }) => host).find((host) => host !== name);
+        world.leader = firstOtherHost(world.inventory.etcd.members);
+        world.addressOwner = firstOtherHost(world.inventory.loadBalancers) ?? "cp2";
         for (const pod of world.pods.values()) if (pod.node === name) pod.node = "w3";
         operator.inject(({ hosts, kubelets, certificates, packages, releases, addons }) => {
             for (const port of [hosts, kubelets, certificates, packages, releases, addons])

@@ -32,7 +32,7 @@ describe("a run that measures @slow", () => {
     }
     const atReboot = (happen: (host: string) => unknown) => before("hosts", "reboot", happen);
     const rebooted = () => [...operator.world.hosts].filter(([, { boots }]) => boots > 0).map(([name]) => name);
-    const advised = (text: string, way: string) => new RegExp(`${way}, run \`quorate ([^\`]+)\``).exec(text)![1];
+    const advisedCommand = (text: string, way: string) => new RegExp(`${way}, run \`quorate ([^\`]+)\``).exec(text)![1];
 
     async function exits(expected: number, line: string): Promise<string> {
         const { code, text } = await operator.quorate(line);
@@ -67,25 +67,25 @@ describe("a run that measures @slow", () => {
         it("continues as advised after a fix, and counts from 0", async () => {
             const text = await exits(4, `${REBOOT} --probe-method GET,POST --probe-timeout 2s`);
             fix();
-            const resume = advised(text, "after a fix");
+            const resume = advisedCommand(text, "after a fix");
             assert.equal(resume, `resume ${APPLICATION} --probe-method GET,POST --probe-timeout 2s`);
             assert.match(await exits(0, resume), /^Application: 0 of 20 /);
             assert.deepEqual(rebooted(), ["w1", "w2", "w3"]);
         });
 
         it("stops again after one host if nothing was fixed", async () => {
-            await exits(4, advised(await exits(4, REBOOT), "after a fix"));
+            await exits(4, advisedCommand(await exits(4, REBOOT), "after a fix"));
             assert.deepEqual(rebooted(), ["w1", "w2"]);
         });
 
         for (const budget of ["--budget-failed 5", "--budget-failed 200 --budget-outage 1s"])
             it(`finishes as advised when the operator accepts more than ${budget}`, async () => {
-                await exits(0, advised(await exits(4, `${REBOOT} ${budget}`), "failed requests"));
+                await exits(0, advisedCommand(await exits(4, `${REBOOT} ${budget}`), "failed requests"));
                 assert.deepEqual(rebooted(), ["w1", "w2", "w3"]);
             });
 
         it("can be aborted as advised", async () => {
-            await exits(0, advised(await exits(4, REBOOT), "end the run here"));
+            await exits(0, advisedCommand(await exits(4, REBOOT), "end the run here"));
             assert.match(await exits(2, "resume --no-probe"), /has ended/);
             assert.deepEqual(rebooted(), ["w1"]);
         });
@@ -116,7 +116,7 @@ describe("a run that measures @slow", () => {
             const text = await exits(4, line);
             assert.match(text, /cp2: done\n[^]*no further host starts/);
             assert.doesNotMatch(text, /cp3: cordon/);
-            assert.match(await exits(0, advised(text, "after a fix")), /cp3: done/);
+            assert.match(await exits(0, advisedCommand(text, "after a fix")), /cp3: done/);
         });
 
         it(`completes \`${command}\` if no host is left`, async () => {
@@ -161,7 +161,7 @@ describe("a run that measures @slow", () => {
         assert.match(text, /Availability is unknown[^]*the prober has exited, so no further[^]*is inconclusive/);
         assert.deepEqual(rebooted(), ["w1"]);
         fix();
-        await exits(0, advised(text, "to continue"));
+        await exits(0, advisedCommand(text, "to continue"));
     });
 
     describe("ends with its verdict, also in its log,", () => {

@@ -60,14 +60,14 @@ export class Operator {
 
     /** `error` is the message that the command exits with, and `text` all that it has printed. */
     async quorate(line: string) {
-        const [verb, ...words] = line.split(" ");
+        const [verb, ...args] = line.split(" ");
         const { io, printed } = fakeIo({
             environment: { XDG_STATE_HOME: this.home },
             onInterrupt: (stop) => void (this.interrupt = stop),
         });
         const top = program(io).commands.find((each) => each.name() === verb)!;
-        const command = top.commands.find((each) => each.name() === words[0]) ?? top;
-        const [host] = command.parseOptions(this.options.probe ? words : [...words, "--no-probe"]).operands;
+        const command = top.commands.find((each) => each.name() === args[0]) ?? top;
+        const [host] = command.parseOptions(this.options.probe ? args : [...args, "--no-probe"]).operands;
         const ports = (_route?, _warn?, { loadBalancers } = this.world.inventory) => {
             const opened = simPorts(this.seenWith(loadBalancers), random(1), () => undefined);
             this.faults.forEach((fault) => fault(opened));

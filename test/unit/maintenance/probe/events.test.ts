@@ -81,30 +81,30 @@ describe("the phase that a failure is blamed on", () => {
     const span = (host: string, name: string, start: number, end: number) =>
         ({ host, phase: name, start, end, state: "finished" }) as const;
     const spans = [span("w1", "drain", 1000, 4000), span("w2", "reboot", 3000, 6000)];
-    const at = (planned: number, end = planned) => suspectPhases({ planned, end }, spans);
+    const suspectsAt = (planned: number, end = planned) => suspectPhases({ planned, end }, spans);
 
     it("is the running phase that started last", () => {
-        assert.deepEqual(at(3500), [
+        assert.deepEqual(suspectsAt(3500), [
             { host: "w2", phase: "reboot", relation: "during", milliseconds: 500 },
             { host: "w1", phase: "drain", relation: "during", milliseconds: 2500 },
         ]);
     });
 
     it("is one that ran when the request was due, before one that started while it was in flight", () => {
-        const first = at(2000, 3500)[0];
+        const first = suspectsAt(2000, 3500)[0];
         assert.deepEqual([first?.host, first?.milliseconds], ["w1", 1000]);
     });
 
     it("may have started while the request was in flight", () => {
-        assert.deepEqual(at(500, 1500), [{ host: "w1", phase: "drain", relation: "during", milliseconds: 0 }]);
+        assert.deepEqual(suspectsAt(500, 1500), [{ host: "w1", phase: "drain", relation: "during", milliseconds: 0 }]);
     });
 
     it("is the last finished phase if none was running, for up to ten seconds", () => {
-        assert.deepEqual(at(7000), [{ host: "w2", phase: "reboot", relation: "after", milliseconds: 1000 }]);
-        assert.deepEqual(at(16_001), []);
+        assert.deepEqual(suspectsAt(7000), [{ host: "w2", phase: "reboot", relation: "after", milliseconds: 1000 }]);
+        assert.deepEqual(suspectsAt(16_001), []);
     });
 
-    it("is none before the first phase", () => assert.deepEqual(at(100), []));
+    it("is none before the first phase", () => assert.deepEqual(suspectsAt(100), []));
 
     it("never started after the failure was over", () => {
         const anySpans = fc.array(fc.tuple(fc.nat(10_000), fc.nat(5000)));

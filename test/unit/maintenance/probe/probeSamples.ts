@@ -39,14 +39,14 @@ export const BACKEND: Target = { ...INGRESS, name: "backend/cp1", counted: false
 /** A 10 s measurement that starts at time 0, and in which every scheduled request was sent. */
 export function measurement(samples: readonly Sample[], change: Partial<Measurement> = {}): Measurement {
     const targets = change.targets ?? [INGRESS];
-    const sent = (name: string) => samples.filter(({ target }) => target === name).length;
+    const sentCount = (name: string) => samples.filter(({ target }) => target === name).length;
     return {
         cluster: "sample",
         seed: 1,
         start: 0,
         end: 10_000,
         targets,
-        dispatch: new Map(targets.map(({ name }) => [name, { planned: sent(name), crowded: 0, missed: 0 }])),
+        dispatch: new Map(targets.map(({ name }) => [name, { planned: sentCount(name), crowded: 0, missed: 0 }])),
         samples,
         stalls: [],
         watch: null,

@@ -52,13 +52,13 @@ describe("a prober that is starved of CPU", () => {
 
     it("treats a request as inconclusive if its stalls add up to the timeout", () => {
         const outage: Span = [1750, 2400];
-        const found = (stalls: readonly Span[]) => failures(starvedProber({ stalls, outage, latency: 20 }));
-        assert.ok(found([[2640, 3100]]) > 0);
+        const failuresSeen = (stalls: readonly Span[]) => failures(starvedProber({ stalls, outage, latency: 20 }));
+        assert.ok(failuresSeen([[2640, 3100]]) > 0);
         const both: readonly Span[] = [
             [2640, 3150],
             [3250, 3790],
         ];
-        assert.equal(found(both), 0);
+        assert.equal(failuresSeen(both), 0);
     });
 
     it("reports what it could not observe as inconclusive", () => {

@@ -156,35 +156,35 @@ describe("the status report", () => {
 });
 
 describe("the quorate that last applied the stack", () => {
-    const shown = (fields) => {
+    const reportWith = (fields) => {
         const report = statusReport(observation(undefined, { ...sampleInventory(), ...fields }));
         assert.deepEqual(report.findings, []);
         return [report.appliedBy, lineOf(statusTable(report, noColours), "stack ")];
     };
 
     it("is named in the data and in the text", () => {
-        assert.deepEqual(shown({ appliedBy: QUORATE_VERSION }), [
+        assert.deepEqual(reportWith({ appliedBy: QUORATE_VERSION }), [
             QUORATE_VERSION,
             `stack last applied by quorate ${QUORATE_VERSION}`,
         ]);
     });
 
     it("is 0.1.0 if the stack names none, and the upgrade steps are next", () => {
-        assert.deepEqual(shown({}), [
+        assert.deepEqual(reportWith({}), [
             "0.1.0",
             `stack last applied by quorate 0.1.0; this is ${QUORATE_VERSION}: follow the upgrade steps in quorate's CHANGELOG.md`,
         ]);
     });
 
     it("may be newer than the CLI, which is then the one to update", () => {
-        assert.deepEqual(shown({ appliedBy: "10.0.0" }), [
+        assert.deepEqual(reportWith({ appliedBy: "10.0.0" }), [
             "10.0.0",
             `stack last applied by quorate 10.0.0; this is ${QUORATE_VERSION}: update quorate on this machine`,
         ]);
     });
 
     it("is none for another installer's cluster, which has no stack", () => {
-        assert.deepEqual(shown({ installer: "kubeadm" }), [null, ""]);
+        assert.deepEqual(reportWith({ installer: "kubeadm" }), [null, ""]);
     });
 });
 

@@ -167,12 +167,16 @@ describe("selector-matches", () => {
     });
 
     it("reads expressions", () => {
-        const selecting = (operator: string, values?: string[]) =>
+        const pdbSelecting = (operator: string, values?: string[]) =>
             budget("web", { selector: { matchExpressions: [{ key: "app", operator, values }] } });
-        for (const fine of [selecting("In", ["web"]), selecting("NotIn", ["api"]), selecting("Exists")]) {
+        for (const fine of [pdbSelecting("In", ["web"]), pdbSelecting("NotIn", ["api"]), pdbSelecting("Exists")]) {
             assertFindings(selectorMatches, [web, fine], []);
         }
-        for (const wrong of [selecting("In", ["api"]), selecting("NotIn", ["web"]), selecting("DoesNotExist")]) {
+        for (const wrong of [
+            pdbSelecting("In", ["api"]),
+            pdbSelecting("NotIn", ["web"]),
+            pdbSelecting("DoesNotExist"),
+        ]) {
             assertFindings(selectorMatches, [web, wrong], [/Budget shop\/web/]);
         }
     });

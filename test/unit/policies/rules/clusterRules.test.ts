@@ -7,24 +7,25 @@ import { twoLoadBalancers } from "../../../../policies/rules/twoLoadBalancers";
 import { assertFindings, command, file, haproxy, kubeadm } from "../sample";
 
 const members = (count: number) => Array.from({ length: count }, (_, index) => `cp${index + 1}`);
-const founding = (name: string, count: number) => command(name, { create: kubeadm({ members: members(count) }) });
+const bootstrapCommand = (name: string, count: number) =>
+    command(name, { create: kubeadm({ members: members(count) }) });
 
 describe("odd-etcd", () => {
     it("finds an even number of members once per cluster, however many hosts get the list", () => {
         assertFindings(
             oddEtcd,
-            [founding("cp1", 4), founding("cp2", 4)],
+            [bootstrapCommand("cp1", 4), bootstrapCommand("cp2", 4)],
             [
                 /cp1: bootstraps etcd with 4 members \(cp1, cp2, cp3, cp4\), an even number.*no more failures than 3; write 3 or 5/,
             ],
         );
-        assertFindings(oddEtcd, [founding("cp1", 2)], [/write 3$/]);
+        assertFindings(oddEtcd, [bootstrapCommand("cp1", 2)], [/write 3$/]);
     });
 
     it("finds too few and too many members", () => {
-        assertFindings(oddEtcd, [founding("cp1", 1)], [/with 1 member .*expected an odd number from 3 to 7/]);
-        assertFindings(oddEtcd, [founding("cp1", 9)], [/with 9 members .*from 3 to 7/]);
-        assertFindings(oddEtcd, [founding("cp1", 1)], [], { minimum: 1 });
+        assertFindings(oddEtcd, [bootstrapCommand("cp1", 1)], [/with 1 member .*expected an odd number from 3 to 7/]);
+        assertFindings(oddEtcd, [bootstrapCommand("cp1", 9)], [/with 9 members .*from 3 to 7/]);
+        assertFindings(oddEtcd, [bootstrapCommand("cp1", 1)], [], { minimum: 1 });
     });
 
     it("reads flags, variables and standard input", () => {
@@ -82,16 +83,18 @@ describe("two-load-balancers", () => {
 });
 
 describe("api-readiness-check", () => {
-    const checked = (options: Parameters<typeof haproxy>[0]) => [file("lb1", haproxy(options))];
+    const stackWithCheck = (options: Parameters<typeof haproxy>[0]) => [file("lb1", haproxy(options))];
 
     it("finds other paths, plain connections, and no check at all", () => {
-        assertFindings(apiReadiness, checked({ path: "/healthz" }), [/k8s-api checks \/healthz, which still passes/]);
-        assertFindings(apiReadiness, checked({ path: "" }), [/checks with a TCP connection only/]);
-        assertFindings(apiReadiness, checked({ check: "inter 1s" }), [/does not check cp1, cp2/]);
+        assertFindings(apiReadiness, stackWithCheck({ path: "/healthz" }), [
+            /k8s-api checks \/healthz, which still passes/,
+        ]);
+        assertFindings(apiReadiness, stackWithCheck({ path: "" }), [/checks with a TCP connection only/]);
+        assertFindings(apiReadiness, stackWithCheck({ check: "inter 1s" }), [/does not check cp1, cp2/]);
     });
 
     it("accepts /readyz, in the old and the new way of writing it", () => {
-        assertFindings(apiReadiness, checked({ path: "/readyz?verbose" }), []);
+        assertFindings(apiReadiness, stackWithCheck({ path: "/readyz?verbose" }), []);
         const sent = "option httpchk\n    http-check send meth GET uri /readyz";
         assertFindings(apiReadiness, [file("lb1", haproxy().replace("option httpchk GET /readyz", sent))], []);
     });
@@ -136,11 +139,11 @@ describe("shutdown-outlasts-checks", () => {
 
     it("distinguishes a script that reads the manifest from one that writes it", () => {
         const path = "/etc/kubernetes/manifests/kube-apiserver.yaml";
-        const running = (create) => [file("lb1", haproxy()), command("cp1", { create })];
-        assertFindings(shutdownOutlastsChecks, running(`cat ${path} | grep -- --etcd-servers`), []);
+        const stackRunning = (create) => [file("lb1", haproxy()), command("cp1", { create })];
+        assertFindings(shutdownOutlastsChecks, stackRunning(`cat ${path} | grep -- --etcd-servers`), []);
         assertFindings(
             shutdownOutlastsChecks,
-            running(`cat >${path} <<END\n- kube-apiserver\n- --etcd-servers=https://127.0.0.1:2379\nEND`),
+            stackRunning(`cat >${path} <<END\n- kube-apiserver\n- --etcd-servers=https://127.0.0.1:2379\nEND`),
             [/shutdown-delay-duration is 0s/],
         );
     });

@@ -10,27 +10,27 @@ import { renderBootstrap } from "../../../../steps/controlPlane/controlPlaneScri
 import { renderHostScript } from "../../../../steps/hostScript";
 import { remoteCommand, remoteInput } from "../../../../steps/remoteCommand";
 import { configWith } from "../../model/sampleConfig";
-import { assertFindings, command, file, pinned, resource } from "../sample";
+import { assertFindings, command, file, pinnedConnection, resource } from "../sample";
 
 describe("host-key-pinned", () => {
-    const connected = (connection: Parameters<typeof resource>[2], type = "command:remote:Command") =>
+    const resourceWithConnection = (connection: Parameters<typeof resource>[2], type = "command:remote:Command") =>
         resource(type, "w1", { connection });
 
     it("finds connections without a key, of every remote resource", () => {
         for (const type of ["Command", "CopyToRemote", "CopyFile"]) {
             assertFindings(
                 hostKeyPinned,
-                [connected({ host: "192.0.2.31" }, `command:remote:${type}`)],
+                [resourceWithConnection({ host: "192.0.2.31" }, `command:remote:${type}`)],
                 [/w1: connection to 192\.0\.2\.31 has no hostKey.*write connection\.hostKey/],
             );
         }
     });
 
     it("finds an empty key, and a bastion without one", () => {
-        assertFindings(hostKeyPinned, [connected({ host: "w1", hostKey: "" })], [/connection to w1/]);
+        assertFindings(hostKeyPinned, [resourceWithConnection({ host: "w1", hostKey: "" })], [/connection to w1/]);
         assertFindings(
             hostKeyPinned,
-            [connected({ ...pinned("w1"), proxy: { host: "bastion" } })],
+            [resourceWithConnection({ ...pinnedConnection("w1"), proxy: { host: "bastion" } })],
             [/connection\.proxy to bastion has no hostKey/],
         );
     });
@@ -39,9 +39,9 @@ describe("host-key-pinned", () => {
         assertFindings(
             hostKeyPinned,
             [
-                connected({ ...pinned("w1"), proxy: pinned("bastion") }),
-                connected({ host: "w1", hostKey: UNKNOWN }),
-                connected(UNKNOWN),
+                resourceWithConnection({ ...pinnedConnection("w1"), proxy: pinnedConnection("bastion") }),
+                resourceWithConnection({ host: "w1", hostKey: UNKNOWN }),
+                resourceWithConnection(UNKNOWN),
                 resource("command:local:Command", "here", { create: "true" }),
             ],
             [],

@@ -74,7 +74,7 @@ describe("liveness-patience", () => {
 });
 
 describe("pre-stop", () => {
-    const waits = (...command: string[]) => web({ lifecycle: { preStop: { exec: { command } } } });
+    const withPreStopCommand = (...command: string[]) => web({ lifecycle: { preStop: { exec: { command } } } });
 
     it("finds a container with a port and no preStop hook", () => {
         assertFindings(preStop, web({ lifecycle: undefined }), [/has no preStop; write lifecycle: .*seconds: 5/]);
@@ -82,12 +82,16 @@ describe("pre-stop", () => {
 
     it("finds a preStop delay that is too short, as an action or a command", () => {
         assertFindings(preStop, web({ lifecycle: { preStop: { sleep: { seconds: 2 } } } }), [/waits 2 s; write 5 s/]);
-        assertFindings(preStop, waits("sh", "-c", "touch /tmp/x; sleep 3"), [/waits 3 s/]);
-        assertFindings(preStop, waits("/bin/sleep", "8"), [/waits 8 s; write 10 s/], { seconds: 10 });
+        assertFindings(preStop, withPreStopCommand("sh", "-c", "touch /tmp/x; sleep 3"), [/waits 3 s/]);
+        assertFindings(preStop, withPreStopCommand("/bin/sleep", "8"), [/waits 8 s; write 10 s/], { seconds: 10 });
     });
 
     it("accepts long delays, delays of unknown length, and pods without ports", () => {
-        for (const resources of [waits("sleep", "5"), waits("/drain"), web({ lifecycle: { preStop: UNKNOWN } })]) {
+        for (const resources of [
+            withPreStopCommand("sleep", "5"),
+            withPreStopCommand("/drain"),
+            web({ lifecycle: { preStop: UNKNOWN } }),
+        ]) {
             assertFindings(preStop, resources, []);
         }
         assertFindings(preStop, web({ lifecycle: undefined, ports: undefined }), []);

@@ -133,7 +133,7 @@ describe("a number of replicas that a scaler controls", () => {
             scaleTargetRef: target,
             minReplicas: 2,
         }),
-        "a scaler that nobody here knows": scaler("example.com/v1:Scaler", { scaleTargetRef: target }),
+        "an unknown kind of scaler": scaler("example.com/v1:Scaler", { scaleTargetRef: target }),
         "a canary that runs copies of it": scaler("flagger.app/v1beta1:Canary", { targetRef: target }),
         "a rollout that takes its pods over": scaler("argoproj.io/v1alpha1:Rollout", { workloadRef: target }),
     };
@@ -168,7 +168,7 @@ describe("a number of replicas that a scaler controls", () => {
 describe("workloads with the same name in different clusters", () => {
     const web = (count: Value) => deployment("web", { replicas: count });
     const front = [service("web"), ingress("web")];
-    const keeping = (minAvailable: number) => budget("web", { minAvailable });
+    const pdbKeeping = (minAvailable: number) => budget("web", { minAvailable });
     const inBothOrders = (rule: Rule, stack: readonly GraphResource[], expected: readonly RegExp[]) => {
         assertFindings(rule, stack, expected);
         assertFindings(rule, stack.toReversed(), expected);
@@ -185,23 +185,23 @@ describe("workloads with the same name in different clusters", () => {
     });
 
     it("do not block a PDB that may be meant for the larger one", () => {
-        inBothOrders(budgetAllowsEviction, [web(3), web(5), keeping(2), keeping(4)], []);
-        for (const larger of [3, UNKNOWN]) inBothOrders(budgetAllowsEviction, [web(2), web(larger), keeping(2)], []);
+        inBothOrders(budgetAllowsEviction, [web(3), web(5), pdbKeeping(2), pdbKeeping(4)], []);
+        for (const larger of [3, UNKNOWN]) inBothOrders(budgetAllowsEviction, [web(2), web(larger), pdbKeeping(2)], []);
     });
 
     it("block a PDB that is too large for each of them", () => {
         for (const smaller of [2, 0])
-            inBothOrders(budgetAllowsEviction, [web(smaller), web(3), keeping(3)], [/has 3 replicas/]);
+            inBothOrders(budgetAllowsEviction, [web(smaller), web(3), pdbKeeping(3)], [/has 3 replicas/]);
     });
 
     it("block a PDB that every cluster has, and that is too large for one", () => {
         const both = [/has 1 replica/, /has 1 replica/];
         for (const elsewhere of [3, 0, UNKNOWN])
-            inBothOrders(budgetAllowsEviction, [web(1), web(elsewhere), keeping(1), keeping(1)], both);
+            inBothOrders(budgetAllowsEviction, [web(1), web(elsewhere), pdbKeeping(1), pdbKeeping(1)], both);
     });
 
     it("do not hide each other when their pods have different labels", () => {
         const other = deployment("web", { template: { metadata: { labels: { app: "other" } }, spec: podSpec() } });
-        inBothOrders(budgetAllowsEviction, [web(2), other, keeping(2)], [/has 2 replicas/]);
+        inBothOrders(budgetAllowsEviction, [web(2), other, pdbKeeping(2)], [/has 2 replicas/]);
     });
 });

@@ -13,7 +13,7 @@ function withProxySidecar(sidecar: Fields, application: Fields = {}, pod: Fields
     const proxy = { ...container, name: "proxy", restartPolicy: "Always", ...sidecar };
     return [deployment("web", {}, podSpec(application, { initContainers: [proxy], ...pod }))];
 }
-const sleeps = (seconds: number) => ({ lifecycle: { preStop: { sleep: { seconds } } } });
+const preStopSleep = (seconds: number) => ({ lifecycle: { preStop: { sleep: { seconds } } } });
 const silent = { ports: undefined, lifecycle: undefined };
 
 describe("rules on sidecars", () => {
@@ -29,7 +29,7 @@ describe("rules on sidecars", () => {
             /container proxy: has no resources\./,
         ]);
         assertFindings(imageTag, withProxySidecar({ image: "proxy" }), [/container proxy: image proxy has no tag/]);
-        assertFindings(preStopFitsGrace, withProxySidecar(sleeps(60)), [
+        assertFindings(preStopFitsGrace, withProxySidecar(preStopSleep(60)), [
             /container proxy: preStop waits 60 s, .* after 30 s/,
         ]);
     });
@@ -44,9 +44,9 @@ describe("rules on sidecars", () => {
         assertFindings(preStop, withProxySidecar({ lifecycle: undefined }, silent), [
             /container proxy: listens but has no preStop/,
         ]);
-        assertFindings(preStop, withProxySidecar({ lifecycle: undefined }, sleeps(5)), []);
-        assertFindings(preStop, withProxySidecar({ lifecycle: undefined }, { ...silent, ...sleeps(5) }), []);
-        assertFindings(preStop, withProxySidecar(sleeps(2), { ...silent, ...sleeps(3) }), [
+        assertFindings(preStop, withProxySidecar({ lifecycle: undefined }, preStopSleep(5)), []);
+        assertFindings(preStop, withProxySidecar({ lifecycle: undefined }, { ...silent, ...preStopSleep(5) }), []);
+        assertFindings(preStop, withProxySidecar(preStopSleep(2), { ...silent, ...preStopSleep(3) }), [
             /container proxy: preStop waits 2 s/,
         ]);
         const drains = { lifecycle: { preStop: { exec: { command: ["/drain"] } } } };

@@ -87,10 +87,10 @@ describe("a version that is not in the catalogue", () => {
     });
 
     it("keeps its configured checksums when the catalogue gains it, unless they differ", () => {
-        const given = (checksum: string) =>
+        const problemsWithChecksum = (checksum: string) =>
             problemsOf({}, { source: "release", checksums: { [urlOf("kubeadm", "amd64", "v1.36.3")]: checksum } });
-        assert.deepEqual(given(releases.kubeadm["1.36.3"].amd64), []);
-        assert.match(given(sha256(""))[0]?.message ?? "", /contradicts quorate's catalogue/);
+        assert.deepEqual(problemsWithChecksum(releases.kubeadm["1.36.3"].amd64), []);
+        assert.match(problemsWithChecksum(sha256(""))[0]?.message ?? "", /contradicts quorate's catalogue/);
     });
 
     it("is refused if it is etcd 3.5, except in a bundle", () => {

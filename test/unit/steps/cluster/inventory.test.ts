@@ -13,7 +13,7 @@ const rich = (input: ClusterConfigInput) => {
     input.endpoint.ingressHosts = ["w1", "w2"];
 };
 
-const hooked = (input: ClusterConfigInput) => {
+const withHook = (input: ClusterConfigInput) => {
     input.endpoint.kind = "external";
     input.endpoint.balancerHook = "/usr/local/bin/own-balancer";
     input.hosts = input.hosts.filter((host) => host.role !== "load-balancer");
@@ -25,13 +25,13 @@ describe("the inventory of a configuration", () => {
         ["with zones, pools and a bastion", rich],
         ["with a name", (input: ClusterConfigInput) => (input.endpoint.name = "k8s.example.org")],
         [
-            "behind a balancer of the user's own",
+            "behind an external load balancer",
             (input: ClusterConfigInput) => {
                 input.endpoint.kind = "external";
                 input.hosts = input.hosts.filter((host) => host.role !== "load-balancer");
             },
         ],
-        ["behind one with a hook", hooked],
+        ["behind one with a hook", withHook],
     ] as const) {
         it(`${what} is read back as it was written, through JSON as well`, () => {
             const written = inventory(change);
@@ -77,7 +77,7 @@ describe("the inventory of a configuration", () => {
 
     it("has an external load balancer's hook with the backends that HAProxy would have, and otherwise none", () => {
         const backends = inventory().loadBalancers[0]?.backends;
-        assert.deepEqual(inventory(hooked).balancerHook, { program: "/usr/local/bin/own-balancer", backends });
+        assert.deepEqual(inventory(withHook).balancerHook, { program: "/usr/local/bin/own-balancer", backends });
         assert.ok(!("balancerHook" in inventory()));
     });
 
@@ -89,14 +89,17 @@ describe("the inventory of a configuration", () => {
     });
 
     it("has the ingress hosts and each worker's pool", () => {
-        const by = (name: string, change?: (input: ClusterConfigInput) => void) =>
+        const hostNamed = (name: string, change?: (input: ClusterConfigInput) => void) =>
             inventory(change).hosts.find((host) => host.name === name);
-        assert.deepEqual([by("cp1")?.ingress, by("w1")?.ingress, by("w1")?.pool], [true, false, "default"]);
         assert.deepEqual(
-            [by("cp1", rich)?.ingress, by("w1", rich)?.ingress, by("w1", rich)?.pool],
+            [hostNamed("cp1")?.ingress, hostNamed("w1")?.ingress, hostNamed("w1")?.pool],
+            [true, false, "default"],
+        );
+        assert.deepEqual(
+            [hostNamed("cp1", rich)?.ingress, hostNamed("w1", rich)?.ingress, hostNamed("w1", rich)?.pool],
             [false, true, "gpu"],
         );
-        assert.equal(by("cp1")?.pool, undefined);
+        assert.equal(hostNamed("cp1")?.pool, undefined);
     });
 
     it("writes versions as each project does", () => {

@@ -44,7 +44,7 @@ describe("the verification", () => {
     });
 
     it("waits for kube-proxy to use node-local load balancers with the user's CNI plugin, unless that replaces it", () => {
-        const waits = (enabled: boolean) =>
+        const verifyStepWith = (enabled: boolean) =>
             renderVerify(
                 configWith((input) => {
                     input.network.mode = "none";
@@ -52,7 +52,7 @@ describe("the verification", () => {
                     input.kubeProxy = { enabled };
                 }),
             ).settings?.["kube_proxy_digest"] !== "";
-        assert.deepEqual([waits(true), waits(false)], [true, false]);
+        assert.deepEqual([verifyStepWith(true), verifyStepWith(false)], [true, false]);
     });
 
     it("does not wait for pods when the user supplies the CNI plugin", () => {

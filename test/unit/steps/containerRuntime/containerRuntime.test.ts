@@ -44,10 +44,7 @@ describe("the runtime step", () => {
             ...everywhere,
         ]);
         const withExternal = names("control-plane", configWith(withExternalEtcd));
-        assert.ok(
-            withExternal.includes("kube-apiserver") && !withExternal.includes("etcd"),
-            "etcd has hosts of its own",
-        );
+        assert.ok(withExternal.includes("kube-apiserver") && !withExternal.includes("etcd"), "etcd is external");
     });
 
     it("writes the units that kubeadm expects", () => {

@@ -9,20 +9,20 @@ import {
 } from "../../../../steps/controlPlane/controlPlaneScripts";
 import { OTHER_HOST_KEY, configWith, hostInput } from "../../model/sampleConfig";
 
-const first = (config: ClusterConfig) => {
+const firstControlPlane = (config: ClusterConfig) => {
     const [host] = hostsWithRole(config, "control-plane");
     assert.ok(host);
     return host;
 };
-const found = (change?: (input: ClusterConfigInput) => void) => {
+const bootstrapStep = (change?: (input: ClusterConfigInput) => void) => {
     const config = configWith(change);
-    return renderBootstrap(config, first(config));
+    return renderBootstrap(config, firstControlPlane(config));
 };
-const member = (change?: (input: ClusterConfigInput) => void) => {
+const memberStep = (change?: (input: ClusterConfigInput) => void) => {
     const config = configWith(change);
-    return renderMember(config, first(config));
+    return renderMember(config, firstControlPlane(config));
 };
-const hash = (change?: (input: ClusterConfigInput) => void) => member(change).settings?.["configuration"];
+const settingsHash = (change?: (input: ClusterConfigInput) => void) => memberStep(change).settings?.["configuration"];
 
 /** Every phase that `kubeadm init` 1.34 to 1.36 knows, at its top level. */
 const PHASES = [
@@ -34,19 +34,19 @@ const PHASES = [
 describe("the steps of a control plane", () => {
     it("together run every phase of kubeadm that is not replaced, and none twice", () => {
         const config = configWith();
-        const skipped = (settings: unknown) => String(settings).split(",");
-        const host = PHASES.filter((phase) => !skipped(found().settings?.["skipped_phases"]).includes(phase));
-        const { settings } = renderInitialise(config, first(config));
-        const once = PHASES.filter((phase) => !skipped(settings?.["skipped_phases"]).includes(phase));
+        const phaseList = (settings: unknown) => String(settings).split(",");
+        const host = PHASES.filter((phase) => !phaseList(bootstrapStep().settings?.["skipped_phases"]).includes(phase));
+        const { settings } = renderInitialise(config, firstControlPlane(config));
+        const once = PHASES.filter((phase) => !phaseList(settings?.["skipped_phases"]).includes(phase));
         assert.deepEqual(host, ["certs", "kubeconfig", "etcd", "kubelet-start"]);
         assert.deepEqual(once, ["upload-config", "bootstrap-token", "addon"]);
-        assert.ok(skipped(settings?.["skipped_phases"]).includes("addon/coredns"));
+        assert.ok(phaseList(settings?.["skipped_phases"]).includes("addon/coredns"));
     });
 
     it("record all initial members by name and peer address", () => {
         const config = configWith();
         assert.equal(
-            renderPki(config, first(config)).settings?.["members"],
+            renderPki(config, firstControlPlane(config)).settings?.["members"],
             "cp1=https://10.89.0.21:2380,cp2=https://10.89.0.22:2380,cp3=https://10.89.0.23:2380",
         );
     });
@@ -58,50 +58,53 @@ describe("the steps of a control plane", () => {
             assert.ok(cp2);
             cp2.hostKey = OTHER_HOST_KEY;
         });
-        assert.notDeepEqual(renderPki(config, first(config)), renderPki(reinstalled, first(reinstalled)));
+        assert.notDeepEqual(
+            renderPki(config, firstControlPlane(config)),
+            renderPki(reinstalled, firstControlPlane(reinstalled)),
+        );
     });
 
     it("do not change with the workers, except the steps that concern them", () => {
-        const more = (input: ClusterConfigInput) => void input.hosts.push(hostInput("worker", "w4", 34));
-        const [config, after] = [configWith(), configWith(more)];
-        assert.deepEqual(renderPki(config, first(config)), renderPki(after, first(after)));
-        assert.deepEqual(member(), member(more));
+        const addWorker = (input: ClusterConfigInput) => void input.hosts.push(hostInput("worker", "w4", 34));
+        const [config, after] = [configWith(), configWith(addWorker)];
+        assert.deepEqual(renderPki(config, firstControlPlane(config)), renderPki(after, firstControlPlane(after)));
+        assert.deepEqual(memberStep(), memberStep(addWorker));
     });
 
     it("know all control planes that are configured", () => {
-        assert.deepEqual(member().settings?.["control_planes"], ["cp1", "cp2", "cp3"]);
-        assert.deepEqual(member().settings?.["addresses"], ["10.89.0.21", "10.89.0.22", "10.89.0.23"]);
+        assert.deepEqual(memberStep().settings?.["control_planes"], ["cp1", "cp2", "cp3"]);
+        assert.deepEqual(memberStep().settings?.["addresses"], ["10.89.0.21", "10.89.0.22", "10.89.0.23"]);
     });
 
     it("apply settings again when they changed, and only then", () => {
-        assert.equal(hash(), hash());
-        assert.match(String(hash()), /^[0-9a-f]{16}$/);
+        assert.equal(settingsHash(), settingsHash());
+        assert.match(String(settingsHash()), /^[0-9a-f]{16}$/);
         assert.notEqual(
-            hash(),
-            hash((input) => (input.apiServer = { shutdownDelay: "20s" })),
+            settingsHash(),
+            settingsHash((input) => (input.apiServer = { shutdownDelay: "20s" })),
         );
         assert.notEqual(
-            hash(),
-            hash((input) => (input.leaderElection = { leaseDuration: "20s" })),
+            settingsHash(),
+            settingsHash((input) => (input.leaderElection = { leaseDuration: "20s" })),
         );
         assert.equal(
-            hash(),
-            hash((input) => input.hosts.push(hostInput("worker", "w4", 34))),
+            settingsHash(),
+            settingsHash((input) => input.hosts.push(hostInput("worker", "w4", 34))),
         );
     });
 
     it("print their own output if they are secret", () => {
         const config = configWith();
-        assert.equal(renderPki(config, first(config)).output, "own");
-        assert.equal(renderInitialise(config, first(config)).output, "own");
-        assert.equal(renderBootstrap(config, first(config)).output, undefined);
+        assert.equal(renderPki(config, firstControlPlane(config)).output, "own");
+        assert.equal(renderInitialise(config, firstControlPlane(config)).output, "own");
+        assert.equal(renderBootstrap(config, firstControlPlane(config)).output, undefined);
         assert.equal(renderFinalize(configWith()).output, undefined);
     });
 
     it("write no file that others may read", () => {
         const config = configWith();
-        const host = first(config);
-        for (const step of [renderPki(config, host), found(), member(), renderInitialise(config, host)]) {
+        const host = firstControlPlane(config);
+        for (const step of [renderPki(config, host), bootstrapStep(), memberStep(), renderInitialise(config, host)]) {
             for (const file of step.files ?? []) assert.equal(file.mode, "0600", file.path);
         }
     });

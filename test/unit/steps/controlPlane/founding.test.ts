@@ -28,10 +28,10 @@ function pkiOutput(host: BashHost, founding = FOUNDING): string {
 
 describe("installing the cluster's identity on a control plane @slow", () => {
     const host = bashHost();
-    const give = (secret: string) => run(host(), renderIdentity(), secret);
+    const installIdentity = (secret: string) => run(host(), renderIdentity(), secret);
 
     it("unpacks keys that only root can read, and the initial members", () => {
-        assert.equal(give(pkiOutput(host())).code, 0);
+        assert.equal(installIdentity(pkiOutput(host())).code, 0);
         assert.equal(host().read("/etc/kubernetes/pki/etcd/ca.key"), "etcd/ca.key\n");
         assert.equal(host().read("/etc/kubernetes/quorate/founding"), FOUNDING);
         for (const name of ["pki/ca.key", "pki/sa.key", "quorate/encryption.yaml", "quorate/etcd-token"]) {
@@ -40,7 +40,7 @@ describe("installing the cluster's identity on a control plane @slow", () => {
     });
 
     it("leaves no key elsewhere, not even in memory", () => {
-        give(pkiOutput(host()));
+        installIdentity(pkiOutput(host()));
         assert.equal(host().run("grep -rlx ca.key /run/ /var/ || true").stdout, "");
         assert.equal(host().exists("/run/quorate-private"), false);
     });
@@ -48,21 +48,21 @@ describe("installing the cluster's identity on a control plane @slow", () => {
     it("changes nothing on the host that created it", () => {
         fakePki(host());
         const { stdout } = runPki(host());
-        assert.equal(give(stdout).stdout, '{"changed":[]}\n');
+        assert.equal(installIdentity(stdout).stdout, '{"changed":[]}\n');
     });
 
     it("changes nothing on a member, whose keys may be newer", () => {
         const secret = pkiOutput(host());
         host().write("/etc/kubernetes/quorate/member", "");
         host().write("/etc/kubernetes/pki/ca.crt", "newer\n");
-        assert.equal(give(secret).stdout, '{"changed":[]}\n');
+        assert.equal(installIdentity(secret).stdout, '{"changed":[]}\n');
         assert.equal(host().read("/etc/kubernetes/pki/ca.crt"), "newer\n");
     });
 
     it("refuses a host that has the CA of another cluster", () => {
         const secret = pkiOutput(host());
         host().write("/etc/kubernetes/pki/ca.crt", "another\n");
-        const { code, stderr } = give(secret);
+        const { code, stderr } = installIdentity(secret);
         assert.equal(code, 1);
         assert.match(stderr, /has the CA of another cluster .* reset it first/);
         assert.equal(host().read("/etc/kubernetes/pki/ca.crt"), "another\n");
@@ -71,13 +71,16 @@ describe("installing the cluster's identity on a control plane @slow", () => {
     it("refuses a host whose clock is earlier than the CA", () => {
         const secret = pkiOutput(host());
         host().fake("openssl", 'echo "notBefore=Jan  1 00:00:00 2099 GMT"');
-        const { code, stderr } = give(secret);
+        const { code, stderr } = installIdentity(secret);
         assert.equal(code, 1);
         assert.match(stderr, /clock, \S+, is before the cluster's CA was created; set/);
     });
 
     it("refuses empty input", () => {
-        assert.match(give("").stderr, /the cluster's identity did not come with this step; run pulumi up again/);
+        assert.match(
+            installIdentity("").stderr,
+            /the cluster's identity did not come with this step; run pulumi up again/,
+        );
     });
 
     it("reaches the same end state when it is killed @simulation", function () {
@@ -89,40 +92,40 @@ describe("installing the cluster's identity on a control plane @slow", () => {
 
 describe("bootstrapping a member @slow", () => {
     const host = bashHost();
-    const found = () => run(host(), renderBootstrap(config, cp1));
-    const given = (founding?: string) => run(host(), renderIdentity(), pkiOutput(host(), founding));
+    const bootstrap = () => run(host(), renderBootstrap(config, cp1));
+    const prepareIdentity = (founding?: string) => run(host(), renderIdentity(), pkiOutput(host(), founding));
 
     it("starts it once, with the recorded members and this bootstrap's token", () => {
-        given();
+        prepareIdentity();
         host().fake("kubeadm", 'case "$1 $2" in "init --config") grep -A1 "name: initial-cluster" "$3" ;; esac');
-        assert.match(found().stdout, /"control plane founded"/);
+        assert.match(bootstrap().stdout, /"control plane founded"/);
         const log = host().read("/var/log/quorate/found.log");
         assert.match(log, /value: "cp1=https:\/\/10\.89\.0\.21:2380,cp2=https:\/\/10\.89\.0\.22:2380"\n/);
         assert.match(log, /value: "quorate-sample-0123456789abcdef"\n/);
         const calls = kubeadmCalls(host()).length;
-        assert.equal(found().stdout, '{"changed":[]}\n');
+        assert.equal(bootstrap().stdout, '{"changed":[]}\n');
         assert.equal(kubeadmCalls(host()).length, calls);
     });
 
     it("passes etcd's token to kubeadm in no argument, and writes it into no other file", () => {
-        given();
-        found();
+        prepareIdentity();
+        bootstrap();
         for (const call of host().calls()) assert.ok(!call.includes("quorate-sample-"), call);
         const { stdout } = host().run("grep -rl quorate-sample- /etc/ /var/ /run/");
         assert.equal(stdout.trim(), "/etc/kubernetes/quorate/etcd-token");
     });
 
     it("does not start it without this bootstrap's token", () => {
-        given();
+        prepareIdentity();
         host().run("rm /etc/kubernetes/quorate/etcd-token");
-        const { code, stderr } = found();
+        const { code, stderr } = bootstrap();
         assert.equal(code, 1);
         assert.match(stderr, /etcd's token did not come with the cluster's identity/);
     });
 
     it("does not start it without an identity", () => {
         host().write("/etc/kubernetes/quorate/applied", "");
-        assert.match(found().stderr, /the cluster's identity is not on this host; run pulumi up again/);
+        assert.match(bootstrap().stderr, /the cluster's identity is not on this host; run pulumi up again/);
     });
 
     for (const [what, founding] of [
@@ -131,9 +134,9 @@ describe("bootstrapping a member @slow", () => {
         ["founds nothing when the cluster is formed", "none"],
     ] as const) {
         it(what, () => {
-            given(founding);
+            prepareIdentity(founding);
             const calls = kubeadmCalls(host()).length;
-            assert.equal(found().code, 0);
+            assert.equal(bootstrap().code, 0);
             assert.equal(kubeadmCalls(host()).length, calls);
             assert.equal(host().exists("/etc/kubernetes/quorate/member"), false);
         });
@@ -141,7 +144,7 @@ describe("bootstrapping a member @slow", () => {
 
     it("reaches the same end state when it is killed @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
-        given();
+        prepareIdentity();
         assertSameStateAfterKills(host(), renderBootstrap(config, cp1));
     });
 });

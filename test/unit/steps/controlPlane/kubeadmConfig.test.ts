@@ -130,10 +130,10 @@ describe("kubeadm's cluster configuration", () => {
     });
 
     it("moves clients between API servers, but not where there is one only (TRAPS 23)", () => {
-        const one = (input: ClusterConfigInput) =>
+        const singleControlPlane = (input: ClusterConfigInput) =>
             (input.hosts = input.hosts.filter((item) => !["cp2", "cp3"].includes(item.name)));
         assert.equal(flags(cluster(), "apiServer")["goaway-chance"], "0.001");
-        assert.ok(!("goaway-chance" in flags(cluster(one), "apiServer")));
+        assert.ok(!("goaway-chance" in flags(cluster(singleControlPlane), "apiServer")));
     });
 
     it("sets the lease times of both leader elections", () => {
@@ -152,16 +152,16 @@ describe("kubeadm's cluster configuration", () => {
     it("sets when a node counts as failed and its pods are evicted, if configured", () => {
         const named = cluster((input) => (input.failureDetection = { preset: "fast", evictAfter: "90s" }));
         const unnamed = cluster();
-        const added = (...keys: readonly string[]) => {
+        const addedFlags = (...keys: readonly string[]) => {
             const before = flags(unnamed, ...keys);
             return Object.fromEntries(Object.entries(flags(named, ...keys)).filter(([name]) => !(name in before)));
         };
-        assert.deepEqual(added("controllerManager"), { "node-monitor-grace-period": "20s" });
-        assert.deepEqual(added("apiServer"), {
+        assert.deepEqual(addedFlags("controllerManager"), { "node-monitor-grace-period": "20s" });
+        assert.deepEqual(addedFlags("apiServer"), {
             "default-not-ready-toleration-seconds": "90",
             "default-unreachable-toleration-seconds": "90",
         });
-        assert.deepEqual(added("scheduler"), {});
+        assert.deepEqual(addedFlags("scheduler"), {});
         assert.equal(flags(named, "scheduler")["leader-elect-lease-duration"], "8s");
     });
 
@@ -240,9 +240,9 @@ describe("the bootstrap configuration", () => {
 
     it("differs between hosts in nothing that the cluster shares", () => {
         const config = configWith();
-        const shared = (name: string) =>
+        const clusterDocumentOf = (name: string) =>
             kind(renderBootstrapConfig(config, host(config, name)), "ClusterConfiguration");
-        assert.deepEqual(shared("cp1"), shared("cp3"));
+        assert.deepEqual(clusterDocumentOf("cp1"), clusterDocumentOf("cp3"));
     });
 
     it("does not depend on hosts that come later, so that adding one changes no old one", () => {

@@ -295,13 +295,16 @@ describe("a member step that is killed", function () {
     this.timeout(KILL_TIMEOUT_MS);
     const host = bashHost();
     // The kill test counts every executed line, which is slow.
-    const slowly = (script: HostScript) => ({ ...script, settings: { ...script.settings, patience: 0, settling: 60 } });
+    const withKillTestTimings = (script: HostScript) => ({
+        ...script,
+        settings: { ...script.settings, patience: 0, settling: 60 },
+    });
     const ignore = /^\/cluster\/tokens$/;
 
     it("reaches the same end state, whatever a reinstalled control plane finds left over @simulation", () => {
         const members = [cp(1), cp(2, { dead: true }), cp(3), cp(4), cp(5, { dead: true })];
         const nodes = members.map(({ name, address }) => ({ name, address }));
         prepare(host(), { members, nodes });
-        assertSameStateAfterKills(host(), slowly(memberStep("cp2", 1, 2, 3)), { ignore });
+        assertSameStateAfterKills(host(), withKillTestTimings(memberStep("cp2", 1, 2, 3)), { ignore });
     });
 });

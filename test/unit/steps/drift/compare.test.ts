@@ -17,13 +17,13 @@ const files = [
 describe("a host's comparison with its baseline", () => {
     const host = bashHost();
     const apply = (change = {}) => host().step({ step: "prepare", hasBaseline: true, files, ...change });
-    const compared = () => parseComparison("w1", host().run(COMPARE).stdout);
-    const drift = () => compared().drift.map(({ name, summary, changes }) => [name, summary, ...changes]);
+    const runComparison = () => parseComparison("w1", host().run(COMPARE).stdout);
+    const drift = () => runComparison().drift.map(({ name, summary, changes }) => [name, summary, ...changes]);
 
     it("is unknown, and not empty, before pulumi up has recorded one", () => {
-        assert.match(compared().unknown.join(), /no baseline yet; run pulumi up/);
+        assert.match(runComparison().unknown.join(), /no baseline yet; run pulumi up/);
         apply();
-        assert.deepEqual(compared(), { drift: [], unknown: [] });
+        assert.deepEqual(runComparison(), { drift: [], unknown: [] });
     });
 
     it("shows edited lines, except those of a file that could hold a secret", () => {
@@ -81,14 +81,14 @@ describe("a host's comparison with its baseline", () => {
         apply();
         apply({ step: "found", body: "declares manifests new" });
         host().fake("kubeadm");
-        assert.match(compared().unknown.join(), /the last pulumi up has not applied them/);
+        assert.match(runComparison().unknown.join(), /the last pulumi up has not applied them/);
         assert.deepEqual(host().calls(), []);
     });
 
     it("does not mistake kubectl's failure for a difference", () => {
         apply({ body: "declares objects /etc/open.conf" });
         host().fake("kubectl", "echo 'connection refused' >&2; exit 1");
-        assert.deepEqual(compared(), { drift: [], unknown: ["w1: /etc/open.conf: connection refused"] });
+        assert.deepEqual(runComparison(), { drift: [], unknown: ["w1: /etc/open.conf: connection refused"] });
     });
 });
 
@@ -96,7 +96,7 @@ describe("the pod network of a Node that has registered again", () => {
     const host = bashHost();
     const ANNOTATIONS = { "flannel.alpha.coreos.com/kube-subnet-manager": "true" };
     const node = (annotations) => JSON.stringify({ metadata: { annotations }, spec: { podCIDR: "10.244.3.0/24" } });
-    const compared = () => parseComparison("w1", host().run(COMPARE).stdout);
+    const runComparison = () => parseComparison("w1", host().run(COMPARE).stdout);
 
     beforeEach(() => {
         host().step({ step: "prepare", hasBaseline: true });
@@ -117,25 +117,25 @@ describe("the pod network of a Node that has registered again", () => {
         it(`is shown and repaired: ${summary.source}`, () => {
             host().write("/node", node(annotations));
             host().write("/bridge", `7: cni0    inet ${bridge} scope global cni0\n`);
-            const [drift] = compared().drift;
+            const [drift] = runComparison().drift;
             assert.match(drift?.summary ?? "", summary);
             const { code, stderr } = host().run(reconcileScript([drift.step], []));
             assert.equal(code, 0, stderr);
-            assert.deepEqual(compared(), { drift: [], unknown: [] });
+            assert.deepEqual(runComparison(), { drift: [], unknown: [] });
             assert.equal(host().exists("/bridge"), keepsBridge);
         });
     }
 
     it("is unknown, and not repaired, if the API is unreachable", () => {
         host().fake("kubectl", "echo 'connection refused' >&2; exit 1");
-        assert.deepEqual(compared(), { drift: [], unknown: ["w1: the pod network: connection refused"] });
+        assert.deepEqual(runComparison(), { drift: [], unknown: ["w1: the pod network: connection refused"] });
         assert.equal(host().run(reconcileScript(["pod-network"], [])).code, 1);
         assert.doesNotMatch(host().calls().join(), /pkill/);
     });
 
     it("is not reported while the Node is missing", () => {
         host().fake("kubectl", `echo 'Error from server (NotFound): nodes "w1" not found' >&2; exit 1`);
-        assert.deepEqual(compared(), { drift: [], unknown: [] });
+        assert.deepEqual(runComparison(), { drift: [], unknown: [] });
     });
 });
 
@@ -170,10 +170,10 @@ describe("a control plane's baseline", () => {
         for (const step of steps) host().step({ step, hasBaseline: true });
         host().write("/etc/kubernetes/quorate/formed", "");
         host().write("/etc/kubernetes/kubelet.conf", "");
-        const left = () => steps.filter((step) => host().exists(`/var/lib/quorate/baseline/${step}.list`));
+        const remainingSteps = () => steps.filter((step) => host().exists(`/var/lib/quorate/baseline/${step}.list`));
         host().changes(renderFinalize(configWith(), true));
-        assert.deepEqual(left(), ["addons", "nodes", "prepare"]);
+        assert.deepEqual(remainingSteps(), ["addons", "nodes", "prepare"]);
         host().changes(renderFinalize(configWith(), false));
-        assert.deepEqual(left(), ["prepare"]);
+        assert.deepEqual(remainingSteps(), ["prepare"]);
     });
 });

@@ -111,16 +111,16 @@ describe("a host that is already in use @slow", () => {
         ["etcd's folder", "/var/lib/etcd/backup/db", /\/var\/lib\/etcd contains backup: /],
         ["kubelet's folder", "/var/lib/kubelet/.theirs", /\/var\/lib\/kubelet contains \.theirs: /],
         [
-            "a folder of kubelet's of the name of etcd's",
+            "a kubelet directory that is named like etcd's",
             "/var/lib/kubelet/member/x",
             /\/var\/lib\/kubelet contains member: /,
         ],
         [
-            "the folder of Kubernetes",
+            "the Kubernetes directory",
             "/etc/kubernetes/theirs/admin.conf",
             /\/etc\/kubernetes contains theirs\/admin\.conf: /,
         ],
-        ["the folder of keys", "/etc/kubernetes/pki/sa.key", /\/etc\/kubernetes contains pki\/sa\.key: /],
+        ["the PKI directory", "/etc/kubernetes/pki/sa.key", /\/etc\/kubernetes contains pki\/sa\.key: /],
         [
             "a hidden file among manifests",
             "/etc/kubernetes/manifests/.x",

@@ -53,7 +53,7 @@ describe("the preflight checks of a host's operating system @slow", () => {
             /firewalld .*does not trust 10\.89\.0\.0\/24 10\.244\.0\.0\/16: run firewall-cmd --permanent --zone=trusted --add-source=10\.89\.0\.0\/24 --add-source=10\.244\.0\.0\/16 /,
         ],
         [
-            "with firewalld, as a balancer",
+            "with firewalld, as a load balancer",
             "lb1",
             { systemctl: '[ "$3" = firewalld ]', "firewall-cmd": "exit 1" },
             /does not trust 10\.89\.0\.0\/24: run .*clients of the cluster need 6443 80 443 as well/,

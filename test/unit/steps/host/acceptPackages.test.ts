@@ -13,7 +13,7 @@ const rclone = (version: string) => `printf 'rclone v${version}\\n- os/arch: lin
 const policy = (version: string) =>
     `printf '%s:\\n  Installed: (none)\\n  Candidate: ${version}\\n  Version table:\\n' "\${!#}"`;
 
-const without = (...packages) => ({
+const withoutPackages = (...packages) => ({
     "dpkg-query": `[[ " ${packages.join(" ")} " != *" \${!#} "* ]] && echo install ok installed`,
 });
 
@@ -22,7 +22,7 @@ describe("the preflight checks of a host's packages", () => {
     const OLD_HAPROXY = { haproxy: "echo 'HAProxy version 2.4.24-0ubuntu0.22.04.2 2025/04/08'" };
     const TOO_OLD = /its repositories have HAProxy 2\.4\.24-0ubuntu0\.22\.04\.2, but 2\.6 or newer/;
 
-    for (const [state, answers] of Object.entries({ missing: without("haproxy"), "too old": OLD_HAPROXY }))
+    for (const [state, answers] of Object.entries({ missing: withoutPackages("haproxy"), "too old": OLD_HAPROXY }))
         it(`accept an HAProxy that is ${state} only if a repository has 2.6`, () => {
             makeAcceptable(host(), { ...answers, "apt-cache": policy("2.4.24-0ubuntu0.22.04.2") });
             assertRefused(host(), [TOO_OLD], { name: "lb1" });
@@ -31,12 +31,12 @@ describe("the preflight checks of a host's packages", () => {
         });
 
     it("refuse an old HAProxy that is not from a package", () => {
-        makeAcceptable(host(), { ...OLD_HAPROXY, ...without("haproxy"), "apt-cache": policy("3.0.11-1") });
+        makeAcceptable(host(), { ...OLD_HAPROXY, ...withoutPackages("haproxy"), "apt-cache": policy("3.0.11-1") });
         assertRefused(host(), [/haproxy is HAProxy 2\.4\.24, .* remove it/], { name: "lb1" });
     });
 
     it("name every package that no repository has", () => {
-        makeAcceptable(host(), { ...without("conntrack", "ca-certificates"), "apt-cache": policy("(none)") });
+        makeAcceptable(host(), { ...withoutPackages("conntrack", "ca-certificates"), "apt-cache": policy("(none)") });
         assertRefused(host(), [/package conntrack is not installed/, /package ca-certificates is not installed/]);
     });
 
@@ -71,7 +71,7 @@ describe("the preflight checks of a control plane that takes snapshots", () => {
             age: ":",
             zstd: ":",
             rclone: rclone("1.60.1-DEV"),
-            ...without(...absent),
+            ...withoutPackages(...absent),
             ...answers,
         });
         const hide = `command() { [[ " ${absent.join(" ")} " != *" $2 "* ]] && builtin command "$@"; }`;

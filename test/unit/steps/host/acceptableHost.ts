@@ -47,10 +47,10 @@ export function fakeConnections(cases: string): string {
 }
 
 /** Makes a host pass the preflight checks, with these commands overridden. */
-export function makeAcceptable(host: BashHost, answers: Readonly<Record<string, string>> = {}): BashHost {
+export function makeAcceptable(host: BashHost, overrides: Readonly<Record<string, string>> = {}): BashHost {
     host.write("/run/systemd/system/x", "");
     host.write("/var/lib/dpkg/status", "");
-    for (const [name, body] of Object.entries({ ...FAKE_COMMANDS, ...answers })) host.fake(name, body);
+    for (const [name, body] of Object.entries({ ...FAKE_COMMANDS, ...overrides })) host.fake(name, body);
     return host;
 }
 

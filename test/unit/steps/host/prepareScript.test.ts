@@ -74,11 +74,14 @@ describe("the step that prepares an accepted host", () => {
 
     it("installs HAProxy on nodes with a node-local load balancer", () => {
         const local = (input: ClusterConfigInput) => (input.endpoint.localBalancer = true);
-        const added = (name: string) => {
+        const addedPackages = (name: string) => {
             const before = prepare(name).settings?.["packages"] as string[];
             return (prepare(name, local).settings?.["packages"] as string[]).filter((one) => !before.includes(one));
         };
-        assert.deepEqual([added("lb1"), added("cp1"), added("w1")], [[], ["haproxy"], ["haproxy"]]);
+        assert.deepEqual(
+            [addedPackages("lb1"), addedPackages("cp1"), addedPackages("w1")],
+            [[], ["haproxy"], ["haproxy"]],
+        );
     });
 
     it("installs a reset that stops every unit of quorate's", () => {

@@ -82,7 +82,7 @@ describe("the reset of a host with links and mounts", () => {
     const untold: readonly (readonly [what: string, breaks: () => void])[] = [
         ["there is no findmnt", () => host().run("rm /fakes/findmnt".replace("/fakes", host().at("/fakes")))],
         ["findmnt fails", () => host().fake("findmnt", "echo /; exit 1")],
-        ["findmnt says nothing", () => host().fake("findmnt")],
+        ["findmnt prints nothing", () => host().fake("findmnt")],
     ];
     for (const [what, breaks] of untold) {
         it(`deletes no data if the mounts are unknown, as ${what}`, () => {

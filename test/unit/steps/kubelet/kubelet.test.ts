@@ -40,12 +40,12 @@ describe("kubelet's timing settings", () => {
 describe("the step that configures kubelet @slow", () => {
     const host = bashHost();
     const restarts = () => restartsOn(host());
-    const joined = () => join(host());
+    const joinCluster = () => join(host());
 
     beforeEach(() => fakeKubelet(host()));
 
     it("leaves the previous files on the host of the only API server that is ready", () => {
-        joined();
+        joinCluster();
         host().write("/etc/kubernetes/manifests/kube-apiserver.yaml", "x.advertise-address.endpoint: 10.0.0.1:6443\n");
         host().fake("kubectl", "echo 10.0.0.1 10.0.0.2");
         host().fake("curl", "[[ $* != *10.0.0.2* ]]");
@@ -55,7 +55,7 @@ describe("the step that configures kubelet @slow", () => {
     });
 
     it("restarts a running kubelet, waits until it is healthy, and does nothing the second time", () => {
-        joined();
+        joinCluster();
         assert.ok(host().changes(step).includes("kubelet.service restart"));
         assert.match(loaded(host(), "kubelet.service"), /nodeLeaseDurationSeconds: 12/);
         assert.match(host().read("/services/units"), /HTTP2_PING_TIMEOUT_SECONDS=4/);
@@ -77,12 +77,12 @@ describe("the step that configures kubelet @slow", () => {
     });
 
     it("changes nothing in a cluster that has no such settings", () => {
-        joined();
+        joinCluster();
         assert.deepEqual(host().changes(stepWith({})), []);
     });
 
     it("gives a pool's fields to its workers only, over those of all nodes, and removes them again", () => {
-        joined();
+        joinCluster();
         const settings = {
             kubelet: { extraConfig: { eventBurst: 1 } },
             pools: [{ name: "default", kubelet: { eventBurst: 2 } }],
@@ -96,7 +96,7 @@ describe("the step that configures kubelet @slow", () => {
     });
 
     it("rolls back fields with which kubelet crashes, every time", () => {
-        joined();
+        joinCluster();
         host().changes(withPool({ eventBurst: 2 }));
         for (const eventBurst of [-1, -1, -2]) {
             assert.match(host().step(withPool({ eventBurst })).stderr, /rolled back.*invalid configuration: negative/);
@@ -111,7 +111,7 @@ describe("the step that configures kubelet @slow", () => {
         beforeEach(() => host().fake("kubelet", '[[ $* != *--nope* ]] || { echo "unknown flag: --nope"; exit 1; }'));
 
         it("restarts kubelet when they are added and removed, and not for another order", () => {
-            joined();
+            joinCluster();
             host().changes(withFlags({ v: 2, "cloud-provider": "external" }));
             assert.match(loaded(host(), "kubelet.service"), /KUBEADM_ARGS --cloud-provider=external --v=2$/m);
             assert.deepEqual(host().changes(withFlags({ "cloud-provider": "external", v: 2 })), []);
@@ -126,7 +126,7 @@ describe("the step that configures kubelet @slow", () => {
         });
 
         it("rolls back one with which kubelet crashes, to the previous flags or to none", () => {
-            joined();
+            joinCluster();
             for (const previous of [{}, { v: 2 }]) {
                 host().changes(withFlags(previous));
                 const before = loaded(host(), "kubelet.service");
@@ -138,7 +138,7 @@ describe("the step that configures kubelet @slow", () => {
     });
 
     it("reaches the same end state when it is killed at any line @simulation", () => {
-        joined();
+        joinCluster();
         assertSameStateAfterKills(host(), step);
     }).timeout(KILL_TIMEOUT_MS);
 });

@@ -32,17 +32,17 @@ describe("kubelet settings that can affect running pods @slow", function () {
     const restart = () => succeeds(host().run("systemctl restart kubelet.service"));
     const activate = (change = CHANGE) => succeeds(host().run(activateKubeletScript(change)));
     const rollBack = (change = CHANGE) => succeeds(host().run(rollBackKubeletScript(change)));
-    const staged = () => parseReleases(succeeds(host().run(SHOW_ACTIVE)).stdout, "w1").stagedKubeletFields;
+    const stagedFields = () => parseReleases(succeeds(host().run(SHOW_ACTIVE)).stdout, "w1").stagedKubeletFields;
     const drift = () =>
         host()
             .run(COMPARE)
             .stdout.match(/^file.*/gm) ?? [];
-    const states = () => STATES.filter((file) => host().exists(file));
+    const stateFiles = () => STATES.filter((file) => host().exists(file));
     const writeStates = () => STATES.forEach((file) => host().write(file, "{}"));
     const edit = (line) => host().write(SETTINGS, `${host().read(SETTINGS)}${line}\n`, 0o600);
     const savedCopy = (text) =>
         host().read(/saved as ([^\s,]+)/.exec(text)![1]!.replace(SETTINGS, host().at(SETTINGS)));
-    const running = () => {
+    const runningFields = () => {
         const { apiVersion: _, kind: __, ...fields } = parse(loaded(host(), "kubelet.service").split("[Service]")[0]!);
         return fields;
     };
@@ -57,13 +57,13 @@ describe("kubelet settings that can affect running pods @slow", function () {
 
     it("are staged with a warning, survive a restart as staged, and are unstaged by a revert", () => {
         nodeWith({ ...OLD, maxPods: 200 });
-        assert.deepEqual(running(), { ...OLD, maxPods: 200 });
+        assert.deepEqual(runningFields(), { ...OLD, maxPods: 200 });
         const { stderr } = up({ ...NEW, ofTomorrow: "a\nb: c\n" });
         assert.equal(restartsOn(host()), 0);
         assert.match(stderr, /warning: .* staged.*: systemReserved, ofTomorrow, maxPods; .*quorate upgrade/);
-        assert.deepEqual([staged(), drift()], [["systemReserved", "ofTomorrow", "maxPods"], []]);
+        assert.deepEqual([stagedFields(), drift()], [["systemReserved", "ofTomorrow", "maxPods"], []]);
         restart();
-        assert.deepEqual(running(), { ...OLD, maxPods: 200 });
+        assert.deepEqual(runningFields(), { ...OLD, maxPods: 200 });
         assert.equal(up({ maxPods: 200, ...OLD }).stderr, "");
         assert.deepEqual([host().exists(STAGED), restartsOn(host())], [false, 1]);
     });
@@ -71,34 +71,37 @@ describe("kubelet settings that can affect running pods @slow", function () {
     it("restart nothing if they are a node's first settings, and leave no drift if they were its last", () => {
         nodeWith({});
         up({ maxPods: 200 });
-        assert.deepEqual([staged(), restartsOn(host())], [["maxPods"], 0]);
+        assert.deepEqual([stagedFields(), restartsOn(host())], [["maxPods"], 0]);
         activate();
         up({});
         restart();
-        assert.deepEqual([running(), staged()], [{ maxPods: 200 }, ["maxPods"]]);
+        assert.deepEqual([runningFields(), stagedFields()], [{ maxPods: 200 }, ["maxPods"]]);
         activate({ ...CHANGE, runId: "2" });
         restart();
-        assert.deepEqual([running(), staged(), drift()], [{}, [], []]);
+        assert.deepEqual([runningFields(), stagedFields(), drift()], [{}, [], []]);
     });
 
     it("are adopted from a host that an earlier version has set up", () => {
         nodeWith(OLD);
         succeeds(host().run("rm -r /var/lib/quorate/kubelet /var/lib/quorate/baseline"));
-        assert.deepEqual([host().changes(withPool(OLD)), staged()], [[], []]);
+        assert.deepEqual([host().changes(withPool(OLD)), stagedFields()], [[], []]);
     });
 
     it("do not hold back a harmless field, which survives their activation and rollback", () => {
         nodeWith(OLD);
         up({ ...NEW, eventBurst: 2 });
-        assert.deepEqual(running(), { ...OLD, eventBurst: 2 });
+        assert.deepEqual(runningFields(), { ...OLD, eventBurst: 2 });
         assert.match(host().step(withPool({ ...NEW, eventBurst: -1 })).stderr, /rolled back/);
         activate();
         restart();
-        assert.deepEqual([running(), staged(), drift()], [{ ...NEW, eventBurst: 2 }, [], []]);
+        assert.deepEqual([runningFields(), stagedFields(), drift()], [{ ...NEW, eventBurst: 2 }, [], []]);
         assert.deepEqual(host().changes(withPool({ ...NEW, eventBurst: 2 })), []);
         up({ ...NEW, eventBurst: 3 });
         rollBack();
-        assert.deepEqual([running(), staged(), drift()], [{ ...OLD, eventBurst: 3 }, ["systemReserved"], []]);
+        assert.deepEqual(
+            [runningFields(), stagedFields(), drift()],
+            [{ ...OLD, eventBurst: 3 }, ["systemReserved"], []],
+        );
     });
 
     it("are rolled back only by the run that has activated them", () => {
@@ -108,9 +111,9 @@ describe("kubelet settings that can affect running pods @slow", function () {
         activate();
         restart();
         rollBack({ ...CHANGE, runId: "2" });
-        assert.deepEqual(running(), NEW);
+        assert.deepEqual(runningFields(), NEW);
         rollBack();
-        assert.deepEqual(running(), OLD);
+        assert.deepEqual(runningFields(), OLD);
     });
 
     for (const [title, fields, hasNewReleaseSettings, kept] of [
@@ -124,19 +127,19 @@ describe("kubelet settings that can affect running pods @slow", function () {
             up(fields);
             writeStates();
             activate({ ...CHANGE, hasNewReleaseSettings });
-            assert.deepEqual(states(), kept);
+            assert.deepEqual(stateFiles(), kept);
             assert.equal(host().exists("/services/kubelet.service.active"), kept.length > 0, "it would rewrite them");
             writeStates();
             rollBack({ ...CHANGE, hasNewReleaseSettings });
-            assert.deepEqual([states(), running()], [[], OLD]);
+            assert.deepEqual([stateFiles(), runningFields()], [[], OLD]);
         });
 
     it("are applied immediately if kubelet crashes with the active ones, but not by reconcile", () => {
         nodeWith({ maxPods: -1 });
         reconcile({ maxPods: 9 });
-        assert.deepEqual(running(), { maxPods: -1 });
+        assert.deepEqual(runningFields(), { maxPods: -1 });
         up({ maxPods: 9 });
-        assert.deepEqual([running(), staged()], [{ maxPods: 9 }, []]);
+        assert.deepEqual([runningFields(), stagedFields()], [{ maxPods: 9 }, []]);
     });
 
     it("stay staged when reconcile reverts an edit", () => {
@@ -145,7 +148,7 @@ describe("kubelet settings that can affect running pods @slow", function () {
         edit("maxPods: 200");
         assert.match(up(NEW).stderr, /edited by hand and is kept/);
         assert.match(savedCopy(reconcile(NEW).stderr), /maxPods: 200/);
-        assert.deepEqual([running(), staged(), drift()], [OLD, ["systemReserved"], []]);
+        assert.deepEqual([runningFields(), stagedFields(), drift()], [OLD, ["systemReserved"], []]);
     });
 
     it("are not taken from a kubelet that runs with an edit, except in a drain", () => {
@@ -154,7 +157,7 @@ describe("kubelet settings that can affect running pods @slow", function () {
         restart();
         host().write("/started-later", "");
         assert.match(up(OLD).stderr, /edited by hand and is kept/);
-        assert.deepEqual(staged(), []);
+        assert.deepEqual(stagedFields(), []);
         const restore = host().save();
         for (const [command, eventBurst] of [
             [up, 2],
@@ -162,7 +165,10 @@ describe("kubelet settings that can affect running pods @slow", function () {
         ] as const) {
             restore();
             assert.match(savedCopy(command({ ...OLD, eventBurst }).stderr), /maxPods: 200/);
-            assert.deepEqual([running(), staged(), drift()], [{ ...OLD, eventBurst, maxPods: 200 }, ["maxPods"], []]);
+            assert.deepEqual(
+                [runningFields(), stagedFields(), drift()],
+                [{ ...OLD, eventBurst, maxPods: 200 }, ["maxPods"], []],
+            );
         }
     });
 
@@ -182,6 +188,6 @@ describe("kubelet settings that can affect running pods @slow", function () {
             writeStates();
             assertSameStateAfterKills(host(), script, killing);
         }
-        assert.deepEqual([running(), staged()], [{ ...OLD, eventBurst: 2 }, ["systemReserved"]]);
+        assert.deepEqual([runningFields(), stagedFields()], [{ ...OLD, eventBurst: 2 }, ["systemReserved"]]);
     }).timeout(KILL_TIMEOUT_MS);
 });

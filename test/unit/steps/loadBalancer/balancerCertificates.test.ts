@@ -45,7 +45,7 @@ describe("the certificates of load balancers that terminate TLS @slow", () => {
         assert.equal(code, 0, stderr);
         return stdout;
     };
-    const signed = () =>
+    const signingCount = () =>
         host()
             .calls()
             .filter((call) => call.startsWith("kubeadm")).length;
@@ -53,18 +53,18 @@ describe("the certificates of load balancers that terminate TLS @slow", () => {
     it("are created once, and reissued if they lack a name", () => {
         const first = issue();
         assert.equal(issue(), first);
-        assert.equal(signed(), 2);
+        assert.equal(signingCount(), 2);
         issue(["another"]);
-        assert.equal(signed(), 4);
+        assert.equal(signingCount(), 4);
         assert.equal(host().exists("/run/quorate-private"), false);
     });
 
     it("are reissued when a name is removed", () => {
         issue();
         issue([]);
-        assert.equal(signed(), 4);
+        assert.equal(signingCount(), 4);
         issue([]);
-        assert.equal(signed(), 4);
+        assert.equal(signingCount(), 4);
     });
 
     it("reach a load balancer with their keys, readable only by root", () => {

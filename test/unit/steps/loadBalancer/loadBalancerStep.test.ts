@@ -45,7 +45,7 @@ describe("the step of a load balancer @slow", () => {
     });
 
     it("closes the old worker's API connections when the only API server gets peers, and at no other reload", () => {
-        const closed = (script: ReturnType<typeof step>) => {
+        const closedConnections = (script: ReturnType<typeof step>) => {
             host().write("/closed", "");
             host().changes({ ...script, body: script.body.replace("$(master_socket)", "/master") });
             return host().read("/closed");
@@ -62,14 +62,14 @@ case "$command" in
 esac`,
         );
         const single = step((input) => (input.hosts = input.hosts.filter(({ name }) => !/^cp[23]$/.test(name))));
-        assert.deepEqual([single, step(), slower].map(closed), ["", "@!7; shutdown session 0x1;\n", ""]);
-        closed(single);
+        assert.deepEqual([single, step(), slower].map(closedConnections), ["", "@!7; shutdown session 0x1;\n", ""]);
+        closedConnections(single);
         host().step({ ...step(), body: step().body.replace(/^ensure_haproxy haproxy.*/m, "exit 9") });
-        assert.match(closed(step()), /shutdown session/);
+        assert.match(closedConnections(step()), /shutdown session/);
     });
 
     it("returns a control plane that was reinstalled under its name to rotation, and no other", () => {
-        const sent = (script: ReturnType<typeof step>) => {
+        const sentCommands = (script: ReturnType<typeof step>) => {
             host().write("/sent", "");
             assert.ok(!host().changes(script).includes(HAPROXY));
             return host().read("/sent");
@@ -79,11 +79,11 @@ esac`,
         const reinstalled = step((input) => (input.hosts.find(({ name }) => name === "cp2")!.hostKey = OTHER_HOST_KEY));
         const ready = (name) =>
             `set server k8s-api/${name} state ready;set server k8s-api-unchecked/${name} state ready;\n`;
-        assert.deepEqual([step(), reinstalled, reinstalled].map(sent), ["", ready("cp2"), ""]);
+        assert.deepEqual([step(), reinstalled, reinstalled].map(sentCommands), ["", ready("cp2"), ""]);
 
         // quorate 0.1.0 did not record the machines, so each may be new.
         rmSync(host().at("/etc/haproxy/quorate/api-machines"));
-        assert.equal(sent(step()), ["cp1", "cp2", "cp3"].map(ready).join(""));
+        assert.equal(sentCommands(step()), ["cp1", "cp2", "cp3"].map(ready).join(""));
     });
 
     it("makes systemd restart both after a crash, without restarting them now", () => {

@@ -19,7 +19,7 @@ const STATE = "/var/lib/quorate/manifests";
 const urls = (...members) => members.map((member) => `https://10.89.0.4${member}:2379`);
 const [ALL, SURVIVOR] = [urls(1, 2, 3), urls(2)];
 
-const configured = (days: number) =>
+const configWithAuditDays = (days: number) =>
     configOf(NEW, (input) => {
         input.etcd = { topology: "external" };
         input.apiServer = { auditLogMaxAgeDays: days };
@@ -27,7 +27,7 @@ const configured = (days: number) =>
             ...[1, 2, 3].map((n) => ({ ...input.hosts[2], name: `e${n}`, address: `10.89.0.4${n}`, role: "etcd" })),
         );
     });
-const [BEFORE, AFTER] = [configured(30), configured(7)];
+const [BEFORE, AFTER] = [configWithAuditDays(30), configWithAuditDays(7)];
 const inventory = clusterInventory(BEFORE, "sha256:0a");
 const cp1 = inventory.hosts.find(({ name }) => name === "cp1");
 const change = { runId: "run-1", from: releaseOf(OLD), to: releaseOf(NEW), restarts: ["control-plane"] };

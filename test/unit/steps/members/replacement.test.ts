@@ -11,7 +11,7 @@ import { assertSameStateAfterKills, KILL_TIMEOUT_MS } from "../killedAtEachLine"
 
 const DATA = "/var/lib/etcd";
 const MANIFEST = "/etc/kubernetes/manifests/etcd.yaml";
-const written = (...flags: readonly string[]) =>
+const manifestWith = (...flags: readonly string[]) =>
     ["spec:", "  containers:", "  - command:", ...["etcd", ...flags].map((word) => `    - ${word}`), ""].join("\n");
 
 describe("the host of a member that is being replaced", function () {
@@ -23,7 +23,10 @@ describe("the host of a member that is being replaced", function () {
         host().fake("pgrep", "exit 1");
         host().fake("systemctl");
         host().write("/etc/kubernetes/quorate/formed", "");
-        host().write(MANIFEST, written("--initial-cluster=cp1=https://a", "--initial-cluster-state=new", "--name=cp1"));
+        host().write(
+            MANIFEST,
+            manifestWith("--initial-cluster=cp1=https://a", "--initial-cluster-state=new", "--name=cp1"),
+        );
         host().write(`${DATA}/member/snap/db`, "damaged");
     });
 
@@ -57,7 +60,7 @@ describe("the host of a member that is being replaced", function () {
         assertSameStateAfterKills(host(), beginMemberScript(sampleInventory(), members), {
             check: () => {
                 const flags = [`--initial-cluster=${members}`, "--initial-cluster-state=existing", "--name=cp1"];
-                assert.equal(host().read(MANIFEST), written(...flags));
+                assert.equal(host().read(MANIFEST), manifestWith(...flags));
                 assert.deepEqual(stage(), ["aside", "begun"]);
             },
         });

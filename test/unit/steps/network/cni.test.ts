@@ -13,7 +13,7 @@ interface Conflist {
 
 describe("a node's CNI configuration", () => {
     const host = bashHost();
-    const given = (subnet: string) =>
+    const writeSubnet = (subnet: string) =>
         host().write("/run/flannel/subnet.env", `FLANNEL_SUBNET=${subnet}\nFLANNEL_MTU=1450\n`);
     const bridge = () => (JSON.parse(host().read(target)) as Conflist).plugins[0];
 
@@ -23,7 +23,7 @@ describe("a node's CNI configuration", () => {
         ["192.168.17.1/20", "192.168.16.0/20"],
     ] as const) {
         it(`has the network ${network} for flannel's subnet ${subnet}`, () => {
-            given(subnet);
+            writeSubnet(subnet);
             const { code, stderr } = host().run(script);
             assert.equal(code, 0, stderr);
             assert.deepEqual(bridge()?.ipam?.ranges, [[{ subnet: network }]]);
@@ -32,7 +32,7 @@ describe("a node's CNI configuration", () => {
     }
 
     it("is not touched when nothing changed, so that the runtime does not read it again", () => {
-        given("10.244.3.1/24");
+        writeSubnet("10.244.3.1/24");
         host().run(script);
         const inode = host().run(`stat -c %i ${target}`).stdout;
         host().run(script);
@@ -42,7 +42,7 @@ describe("a node's CNI configuration", () => {
 
     it("is the same when the program was killed at any line @simulation", function () {
         this.timeout(KILL_TIMEOUT_MS);
-        given("10.244.3.1/24");
+        writeSubnet("10.244.3.1/24");
         host().write(target, "older\n");
         assertSameStateAfterKills(host(), script);
     });

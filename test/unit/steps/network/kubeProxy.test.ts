@@ -138,14 +138,14 @@ describe("kubeProxy.extraConfig on a running cluster @slow", () => {
 
 describe("a cluster without kube-proxy", () => {
     const host = bashHost();
-    const without = () =>
+    const withoutKubeProxy = () =>
         configWith((input) => {
             input.network.mode = "none";
             input.kubeProxy = { enabled: false };
         });
 
     it("gets none from kubeadm, nor from an upgrade", () => {
-        const config = without();
+        const config = withoutKubeProxy();
         const { settings, files } = renderInitialise(config, config.hosts[2]!);
         assert.match(String(settings?.["skipped_phases"]), /addon\/kube-proxy/);
         const documents = parseAllDocuments(files![0]!.content).map((document) => document.toJS());
@@ -159,7 +159,7 @@ describe("a cluster without kube-proxy", () => {
             ["daemonset.apps/kube-proxy", true],
         ]) {
             host().fake("kubectl", `[ "$1" != get ] || echo ${found}`);
-            assert.equal(host().step(renderProxyServer(without())).code, 0);
+            assert.equal(host().step(renderProxyServer(withoutKubeProxy())).code, 0);
             assert.equal(host().read("/calls").includes("kubectl apply"), applies);
         }
     });

@@ -137,8 +137,8 @@ describe("the step that loads the packet filter", () => {
 
     it("enables it again if its unit has changed, on hosts of an earlier version", () => {
         const { files = [], ...step } = filter();
-        const wanting = (content: string) => content.replace(/^WantedBy=.*$/m, "WantedBy=multi-user.target");
-        host().changes({ ...step, files: files.map((one) => ({ ...one, content: wanting(one.content) })) });
+        const withOldWantedBy = (content: string) => content.replace(/^WantedBy=.*$/m, "WantedBy=multi-user.target");
+        host().changes({ ...step, files: files.map((one) => ({ ...one, content: withOldWantedBy(one.content) })) });
         assert.equal(host().read(WANTED).trim(), "multi-user.target");
         host().changes(filter());
         assert.equal(host().read(WANTED).trim(), "multi-user.target nftables.service");

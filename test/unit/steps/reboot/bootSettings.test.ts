@@ -24,7 +24,7 @@ const unit = (name: string, enabled: string, active: string) => ({
     [`systemctl is-enabled ${name}`]: enabled,
     [`systemctl is-active ${name}`]: active,
 });
-const on = (key: string) => ({ [`sysctl -n ${key}`]: "1" });
+const sysctlOn = (key: string) => ({ [`sysctl -n ${key}`]: "1" });
 
 describe("settings that the next boot would change", () => {
     const host = bashHost();
@@ -41,7 +41,7 @@ describe("settings that the next boot would change", () => {
         assert.equal(stderr, "");
         return stdout;
     };
-    const finds = (cases: Readonly<Record<string, readonly [State, RegExp]>>) => {
+    const findingCases = (cases: Readonly<Record<string, readonly [State, RegExp]>>) => {
         for (const [title, [state, line]] of Object.entries(cases))
             it(title, () => {
                 const output = check(state);
@@ -49,7 +49,7 @@ describe("settings that the next boot would change", () => {
                 assert.equal(output.trimEnd().split("\n").length, 1, output);
             });
     };
-    const passes = (cases: Readonly<Record<string, State>>) => {
+    const passingCases = (cases: Readonly<Record<string, State>>) => {
         for (const [title, state] of Object.entries(cases)) it(title, () => assert.equal(check(state), ""));
     };
     const selinux = (now: string, configured: string, files = {}, prints = {}): State => ({
@@ -64,15 +64,15 @@ describe("settings that the next boot would change", () => {
         files: { "/etc/nftables.conf": rules },
         prints: { ...unit("nftables", "enabled", state), ...prints },
     });
-    const forwarding = (files = {}, prints = {}): State => ({ files, prints: { ...on(FORWARD), ...prints } });
+    const forwarding = (files = {}, prints = {}): State => ({ files, prints: { ...sysctlOn(FORWARD), ...prints } });
     const bridge = (files = {}, prints = {}): State => ({
         files,
-        prints: { ...on(BRIDGE), lsmod: "br_netfilter 32768 0", ...prints },
+        prints: { ...sysctlOn(BRIDGE), lsmod: "br_netfilter 32768 0", ...prints },
     });
 
     describe("are refused for", () => {
         const enforcing = /^SELinux is .*would make it enforcing: set SELINUX=permissive in \/etc\/selinux\/config/;
-        finds({
+        findingCases({
             "setenforce 0": [selinux("Permissive", "enforcing"), enforcing],
             "setenforce 0 on a load balancer": [{ ...selinux("Permissive", "Enforcing"), host: "lb1" }, enforcing],
             "enforcing=0 that was typed for one boot": [
@@ -105,7 +105,7 @@ describe("settings that the next boot would change", () => {
 
     describe("are a warning for", () => {
         const unset = /^warning net.ipv4.ip_forward is 1, .* to 0, .*: add `net.ipv4.ip_forward = 1` to a file in/;
-        finds({
+        findingCases({
             "forwarding that was turned on by hand": [forwarding({ "/etc/sysctl.d/a.conf": `#${FORWARD}=1` }), unset],
             "a file in /run": [forwarding({ "/run/sysctl.d/a.conf": `${FORWARD}=1` }), unset],
             "a file without .conf": [forwarding({ "/etc/sysctl.d/k8s": `${FORWARD}=1` }), unset],
@@ -135,18 +135,18 @@ describe("settings that the next boot would change", () => {
                 /^warning br_netfilter is loaded, .*>\/etc\/modules-load.d\/br_netfilter.conf/,
             ],
             "bridge filtering that a file turns off": [
-                { files: { "/etc/sysctl.d/a.conf": `${BRIDGE} = 0` }, prints: on(BRIDGE) },
+                { files: { "/etc/sysctl.d/a.conf": `${BRIDGE} = 0` }, prints: sysctlOn(BRIDGE) },
                 /^warning net.bridge.bridge-nf-call-iptables is 1.*a.conf/,
             ],
             "non-local binds on a load balancer": [
-                { host: "lb1", prints: on(NONLOCAL) },
+                { host: "lb1", prints: sysctlOn(NONLOCAL) },
                 /^warning net.ipv4.ip_nonlocal_bind is 1.*VIP/,
             ],
         });
     });
 
     describe("do not include", () => {
-        passes({
+        passingCases({
             "SELinux that is enforcing now": selinux("Enforcing", "enforcing"),
             "SELinux that stays permissive": selinux("Permissive", "permissive"),
             "enforcing=0": selinux("Permissive", "enforcing", { "/proc/cmdline": "enforcing=1 ro enforcing=0" }),
@@ -172,8 +172,8 @@ describe("settings that the next boot would change", () => {
             "forwarding on the kernel command line": forwarding({ "/proc/cmdline": `sysctl.${FORWARD}=1` }),
             "forwarding that a unit turns on": forwarding({}, { "systemctl cat": `ExecStartPre=sysctl ${FORWARD}=1` }),
             "forwarding that Docker turns on": forwarding({}, unit("docker", "enabled", "active")),
-            "a load balancer's forwarding and bridges": { ...bridge({}, on(FORWARD)), host: "lb1" },
-            "a worker's non-local binds": { prints: on(NONLOCAL) },
+            "a load balancer's forwarding and bridges": { ...bridge({}, sysctlOn(FORWARD)), host: "lb1" },
+            "a worker's non-local binds": { prints: sysctlOn(NONLOCAL) },
             "br_netfilter in a file": bridge({ "/etc/modules-load.d/k8s.conf": "overlay\nbr-netfilter" }),
             "br_netfilter that a unit loads": bridge({}, { "systemctl cat": "ExecStartPre=modprobe br_netfilter" }),
             "br_netfilter on the kernel command line": bridge({ "/proc/cmdline": "modules_load=a,br_netfilter" }),

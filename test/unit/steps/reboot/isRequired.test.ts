@@ -14,9 +14,9 @@ describe("whether a host needs a reboot", () => {
     });
     beforeEach(() => {
         root = mkdtempSync(path.join(os.tmpdir(), "quorate-host-"));
-        booted(NOW - 3600);
-        program("systemd-detect-virt", "exit 1");
-        program("dnf", "echo 'No such command: needs-restarting.' >&2; exit 1");
+        setBootTime(NOW - 3600);
+        fakeProgram("systemd-detect-virt", "exit 1");
+        fakeProgram("dnf", "echo 'No such command: needs-restarting.' >&2; exit 1");
     });
     afterEach(() => rmSync(root, { recursive: true, force: true }));
 
@@ -24,13 +24,13 @@ describe("whether a host needs a reboot", () => {
         mkdirSync(path.dirname(path.join(root, file)), { recursive: true });
         writeFileSync(path.join(root, file), content);
     };
-    const booted = (seconds: number) => put("/proc/stat", `cpu 1 2 3\nbtime ${seconds}\nprocesses 7\n`);
-    const program = (name: string, body: string) => {
+    const setBootTime = (seconds: number) => put("/proc/stat", `cpu 1 2 3\nbtime ${seconds}\nprocesses 7\n`);
+    const fakeProgram = (name: string, body: string) => {
         put(`/programs/${name}`, `#!/bin/sh\n${body}\n`);
         chmodSync(path.join(root, "programs", name), 0o755);
     };
     /** The output of the host's script, with the host's paths moved into a temporary directory. */
-    const answer = () => {
+    const rebootRequired = () => {
         const moved = REBOOT_REQUIRED.replaceAll(/(?<![\w/])\/(boot|lib|proc|run|var)(?=\/)/g, `${root}/$1`);
         const env = { PATH: `${path.join(root, "programs")}:/usr/bin:/bin` };
         const { status, stdout, stderr } = spawnSync("bash", ["--norc", "-c", moved], { encoding: "utf8", env });
@@ -40,42 +40,42 @@ describe("whether a host needs a reboot", () => {
 
     it("is yes if packages have requested a reboot", () => {
         put("/run/reboot-required");
-        assert.equal(answer(), "yes");
+        assert.equal(rebootRequired(), "yes");
     });
 
     it("follows from the installed kernels on plain Debian, where packages set no flag", () => {
         put("/boot/vmlinuz-6.12.48+deb13-amd64");
-        assert.equal(answer(), "yes", "installed since the boot");
-        booted(NOW + 3600);
-        assert.equal(answer(), "no", "the boot could take it");
+        assert.equal(rebootRequired(), "yes", "installed since the boot");
+        setBootTime(NOW + 3600);
+        assert.equal(rebootRequired(), "no", "the boot could take it");
     });
 
     it("follows from needs-restarting if it is installed", () => {
         put("/boot/vmlinuz-5.14.0-427.el9.x86_64");
-        program("needs-restarting", '[ "$1" = -r ] && exit 0');
-        assert.equal(answer(), "no");
-        program("needs-restarting", "exit 1");
-        assert.equal(answer(), "yes");
-        program("needs-restarting", "exit 3");
-        assert.equal(answer(), "yes", "it failed, and a kernel is new");
+        fakeProgram("needs-restarting", '[ "$1" = -r ] && exit 0');
+        assert.equal(rebootRequired(), "no");
+        fakeProgram("needs-restarting", "exit 1");
+        assert.equal(rebootRequired(), "yes");
+        fakeProgram("needs-restarting", "exit 3");
+        assert.equal(rebootRequired(), "yes", "it failed, and a kernel is new");
     });
 
     it("follows from dnf's plugin otherwise, but not from a failure of dnf itself", () => {
-        assert.equal(answer(), "unknown");
-        program("dnf", "echo 'Reboot is required to fully utilize these updates.'; exit 1");
-        assert.equal(answer(), "yes");
-        program("dnf", "exit 0");
-        assert.equal(answer(), "no");
+        assert.equal(rebootRequired(), "unknown");
+        fakeProgram("dnf", "echo 'Reboot is required to fully utilize these updates.'; exit 1");
+        assert.equal(rebootRequired(), "yes");
+        fakeProgram("dnf", "exit 0");
+        assert.equal(rebootRequired(), "no");
     });
 
     it("depends only on packages in a container, which shares the host's kernel", () => {
-        program("systemd-detect-virt", '[ "$*" = "--quiet --container" ]');
-        assert.equal(answer(), "no");
+        fakeProgram("systemd-detect-virt", '[ "$*" = "--quiet --container" ]');
+        assert.equal(rebootRequired(), "no");
         put("/run/reboot-required");
-        assert.equal(answer(), "yes");
+        assert.equal(rebootRequired(), "yes");
     });
 
     it("is unknown on a machine whose kernel is not its own", () => {
-        assert.equal(answer(), "unknown");
+        assert.equal(rebootRequired(), "unknown");
     });
 });

@@ -17,14 +17,14 @@ describe("the reboot of another installer's host", () => {
     it("queries /readyz with a client certificate if anonymous requests are refused", async () => {
         const respond = (status: number) =>
             host().fake("curl", `[[ $* == *--cert* ]] && printf 'text\\n${status}' || printf 'Unauthorized\\n401'`);
-        const why = () => unreadyApiServer(bashRemote(host), cp1);
+        const whyUnready = () => unreadyApiServer(bashRemote(host), cp1);
         respond(200);
-        assert.equal(await why(), "");
+        assert.equal(await whyUnready(), "");
         assert.match(host().read("/calls"), /ssl\/apiserver-kubelet-client.key .* https:\/\/10.89.0.21:8443\/readyz$/m);
         respond(500);
-        assert.equal(await why(), "/readyz says 500");
+        assert.equal(await whyUnready(), "/readyz says 500");
         respond(403);
-        assert.equal(await why(), "/readyz says 403");
+        assert.equal(await whyUnready(), "/readyz says 403");
         host().fake("systemctl");
         const { code, stderr } = host().run(startApiServerScript(cp1).replace("seconds=120", "seconds=0"));
         assert.equal(code, 1);

@@ -255,13 +255,13 @@ describe("a binary from an archive", () => {
 
 describe("the install step", () => {
     it("installs etcd on control planes without a member, to inspect snapshots, and on no worker", () => {
-        const placed = (role: NodeRole, topology: "stacked" | "external") =>
+        const installedPaths = (role: NodeRole, topology: "stacked" | "external") =>
             renderInstall(role, { ...configWith(), etcd: { ...configWith().etcd, topology } }).body.includes(
                 "place /usr/local/bin/etcd ",
             );
-        assert.equal(placed("control-plane", "external"), true);
-        assert.equal(placed("control-plane", "stacked"), false);
-        assert.equal(placed("worker", "external"), false);
+        assert.equal(installedPaths("control-plane", "external"), true);
+        assert.equal(installedPaths("control-plane", "stacked"), false);
+        assert.equal(installedPaths("worker", "external"), false);
     });
 
     it("fetches from the mirror that is configured", () => {

@@ -82,14 +82,14 @@ export function installStep(
     { role, files, change }: BundleOptions = {},
 ): HostScript {
     const { kubernetes, etcd, containerd } = releaseOf(versions);
-    const printing = (version: string) => `#!/bin/sh\necho ${version}\n`;
+    const versionScript = (version: string) => `#!/bin/sh\necho ${version}\n`;
     const contents = Object.entries({
         "bin/kubeadm": kubeadm(host, kubernetes),
-        "bin/kubelet": printing(kubernetes),
-        "bin/containerd": printing(containerd),
-        "bin/etcdctl": printing(etcd),
-        "bin/etcd": printing(etcd),
-        "cni/bridge": printing("1.9.1"),
+        "bin/kubelet": versionScript(kubernetes),
+        "bin/containerd": versionScript(containerd),
+        "bin/etcdctl": versionScript(etcd),
+        "bin/etcd": versionScript(etcd),
+        "cni/bridge": versionScript("1.9.1"),
         ...files,
     });
     for (const [file, content] of contents) host.write(`/opt/bundle/${file}`, content);

@@ -77,7 +77,7 @@ describe("a staged release @slow", () => {
                 return stdout;
             })
             .join("");
-    const inspected = (word: string) => run(INSPECT).match(new RegExp(`(?<=^${word} ).*`, "gm")) ?? [];
+    const inspectedLines = (word: string) => run(INSPECT).match(new RegExp(`(?<=^${word} ).*`, "gm")) ?? [];
     const callsOf = (pattern: RegExp) => host.calls().filter((call) => pattern.test(call));
 
     before(function () {
@@ -110,14 +110,14 @@ describe("a staged release @slow", () => {
         it(`with ${name} is reported as damaged, and is not prepared`, () => {
             damage();
             const before = inUse();
-            assert.ok(inspected("damaged").some((file) => file === `${STAGED}/files${KUBELET}`));
+            assert.ok(inspectedLines("damaged").some((file) => file === `${STAGED}/files${KUBELET}`));
             assert.match(host.run(PREPARE).stderr, /^damaged: /);
             assert.deepEqual(inUse(), before);
         });
 
     it("with a missing image is reported, and is not prepared", () => {
         host.write("/images", `${IMAGES.slice(1).join("\n")}\n`);
-        assert.deepEqual([...inspected("missing")], [IMAGES[0]]);
+        assert.deepEqual([...inspectedLines("missing")], [IMAGES[0]]);
         assert.equal(host.run(PREPARE).stderr, `the image ${IMAGES[0]} is missing\n`);
     });
 

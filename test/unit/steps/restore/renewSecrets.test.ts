@@ -47,24 +47,24 @@ describe("Secrets that another cluster's key has encrypted @slow", () => {
 
 describe("waiting for new service account tokens @slow", () => {
     const host = bashHost();
-    const waited = () => host().run(WAIT_FOR_TOKENS.replace("seconds=120", "seconds=4"));
+    const waitForTokens = () => host().run(WAIT_FOR_TOKENS.replace("seconds=120", "seconds=4"));
 
     it("finishes when the controller has issued them, also after a failed request", () => {
         const count = host().at("/count");
         host().fake("kubectl", `echo >>"${count}"; case $(wc -l <"${count}") in 1) echo "a/b " ;; 2) exit 1 ;; esac`);
-        const { code, stdout, stderr } = waited();
+        const { code, stdout, stderr } = waitForTokens();
         assert.deepEqual([code, stdout, host().read("/count")], [0, "", "\n\n\n"], stderr);
     });
 
     it("names the Secrets that stay empty", () => {
         host().fake("kubectl", 'printf "a/b c/d "');
-        const { code, stdout } = waited();
+        const { code, stdout } = waitForTokens();
         assert.deepEqual([code, stdout], [0, "a/b c/d "]);
     });
 
     it("fails when the Secrets cannot be listed", () => {
         host().fake("kubectl", "exit 1");
-        const { code, stderr } = waited();
+        const { code, stderr } = waitForTokens();
         assert.notEqual(code, 0);
         assert.match(stderr, /could not be listed/);
     });

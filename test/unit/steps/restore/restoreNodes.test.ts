@@ -15,7 +15,7 @@ describe("nodes of a restored cluster", function () {
             "kubectl",
             `case "$*" in *jsonpath*) echo "${names.join(" ")}" ;; *go-template*) printf '%s' "${described}" ;; esac`,
         );
-    const restored = (beginning: readonly string[], silent: readonly string[] = []) => {
+    const runRestoreNodes = (beginning: readonly string[], silent: readonly string[] = []) => {
         const script = restoreNodesScript("0a", beginning, silent).replace(/^seconds=.*$/m, "seconds=2");
         const { code, stdout, stderr } = host().run(script);
         assert.equal(code, 0, stderr);
@@ -31,7 +31,7 @@ describe("nodes of a restored cluster", function () {
             "label w1 a=b\nlabel w1 new=\nannotate w1 quorate.dev/taints=x=:NoSchedule y=:NoSchedule\nlabel w9 zone=z1\ntaint w9 key=:NoSchedule\n",
         );
         serve(["w1", "w9"], "label w1 a=b\n");
-        assert.deepEqual(restored(["w9"]).changed, [
+        assert.deepEqual(runRestoreNodes(["w9"]).changed, [
             "label node w1 --overwrite new=",
             "annotate node w1 --overwrite quorate.dev/taints=x=:NoSchedule y=:NoSchedule",
             "label node w9 --overwrite zone=z1",
@@ -41,17 +41,17 @@ describe("nodes of a restored cluster", function () {
 
     it("keep the status that the restored cluster has for them", () => {
         host().write(KEPT, "taint w1 node.kubernetes.io/unreachable=:NoExecute\nlabel w1 kubernetes.io/hostname=w1\n");
-        assert.deepEqual(restored([]).changed, []);
+        assert.deepEqual(runRestoreNodes([]).changed, []);
     });
 
     it("do not get a run's taint back, which nothing would remove", () => {
         host().write(KEPT, "taint w1 quorate.dev/reboot-pending=run1:PreferNoSchedule\n");
-        assert.deepEqual(restored([]).changed, []);
+        assert.deepEqual(runRestoreNodes([]).changed, []);
     });
 
     it("are reported, with their labels and taints, if they do not register", () => {
         host().write(KEPT, "label w7 zone=z1\ntaint w7 key=:NoSchedule\nlabel w9 a=b\n");
-        const { changed, stdout } = restored(["w8", "w9"], ["w7"]);
+        const { changed, stdout } = runRestoreNodes(["w8", "w9"], ["w7"]);
         assert.equal(stdout, "absent w7 zone=z1 key=:NoSchedule\nabsent w8\n");
         assert.deepEqual(changed, ["label node w9 --overwrite a=b"]);
     });
@@ -64,5 +64,5 @@ describe("nodes of a restored cluster", function () {
         assert.ok(!host().exists(KEPT));
     });
 
-    it("get none if no API server could report them", () => assert.deepEqual(restored([]).changed, []));
+    it("get none if no API server could report them", () => assert.deepEqual(runRestoreNodes([]).changed, []));
 });

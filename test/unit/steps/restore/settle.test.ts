@@ -76,14 +76,14 @@ describe("a restored cluster", () => {
     });
 
     it("gets the current API server address for kube-proxy and the pod network, if that was ever changed", () => {
-        const applied = () => {
+        const appliedManifests = () => {
             deletedWhen("none");
             return host()
                 .calls()
                 .flatMap((call) => / apply .*--field-manager=(\S+) -f \S*\/(\S+)$/.exec(call)?.slice(1) ?? []);
         };
-        assert.deepEqual(applied(), []);
+        assert.deepEqual(appliedManifests(), []);
         host().write("/etc/kubernetes/quorate/kube-proxy.yaml", "");
-        assert.deepEqual(applied(), ["quorate-kube-proxy", "kube-proxy.yaml", "quorate", "addons.yaml"]);
+        assert.deepEqual(appliedManifests(), ["quorate-kube-proxy", "kube-proxy.yaml", "quorate", "addons.yaml"]);
     });
 });

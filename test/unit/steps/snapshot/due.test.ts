@@ -20,16 +20,16 @@ describe("the time at which a snapshot is due", () => {
         assert.equal(stderr, "");
         return stdout === "due\n";
     }
-    const at = (time: string, series = SERIES) => `${series}-20261128T${time}Z-cp2`;
+    const snapshotAt = (time: string, series = SERIES) => `${series}-20261128T${time}Z-cp2`;
 
     it("is the first check after a full interval, and no other until the next", () => {
         assert.equal(isDue("10:00:20", []), true);
-        assert.equal(isDue("10:59:59", [at("100020")]), false);
+        assert.equal(isDue("10:59:59", [snapshotAt("100020")]), false);
         assert.equal(isDue("11:00:00", []), true);
     });
 
     it("follows the day by UTC, whatever the interval", () => {
-        assert.equal(isDue("11:59:59", [at("060010")], { interval: "6h" }), false);
+        assert.equal(isDue("11:59:59", [snapshotAt("060010")], { interval: "6h" }), false);
         assert.equal(isDue("12:00:01", [], { interval: "6h" }), true);
     });
 
@@ -39,16 +39,17 @@ describe("the time at which a snapshot is due", () => {
         assert.equal(isDue("10:05:00", [], { place: 1, stagger }), true);
         assert.equal(isDue("10:05:00", [], { place: 2, stagger }), false);
         assert.equal(isDue("10:10:00", [], { place: 2, stagger }), true);
-        assert.equal(isDue("10:15:00", [at("100600")], { place: 2, stagger }), false);
+        assert.equal(isDue("10:15:00", [snapshotAt("100600")], { place: 2, stagger }), false);
     });
 
-    it("does not move for an on-demand snapshot", () => assert.ok(isDue("10:00:20", [`${at("100010")}.on-demand`])));
+    it("does not move for an on-demand snapshot", () =>
+        assert.ok(isDue("10:00:20", [`${snapshotAt("100010")}.on-demand`])));
 
     it("is the same for all control planes without a shared store", () =>
         assert.ok(isDue("10:00:20", [], { place: 2 })));
 
     it("ignores a snapshot without a manifest, of an earlier cluster, or from the future", () => {
-        host().write(`/var/backups/quorate/${at("100001")}.tar.zst.age`, "");
-        assert.equal(isDue("10:00:20", [at("100002", "sample-00000000"), at("120000")]), true);
+        host().write(`/var/backups/quorate/${snapshotAt("100001")}.tar.zst.age`, "");
+        assert.equal(isDue("10:00:20", [snapshotAt("100002", "sample-00000000"), snapshotAt("120000")]), true);
     });
 });

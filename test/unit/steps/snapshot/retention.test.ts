@@ -49,13 +49,14 @@ describe("the retention of snapshots @slow", function () {
             "2026-11-24T10:50:00Z",
             "2026-11-24T11:10:00Z",
         ].map((time) => nameAt(Date.parse(time)));
-        const stays = (keep: Keep) => retained(host(), times, { last: 1, hourly: 0, daily: 0, weekly: 0, ...keep });
+        const retainedWith = (keep: Keep) =>
+            retained(host(), times, { last: 1, hourly: 0, daily: 0, weekly: 0, ...keep });
         const [, sunday, monday, , lastOfTen, newest] = times;
-        assert.deepEqual(stays({}), [newest]);
-        assert.deepEqual(stays({ hourly: 2 }), [newest, lastOfTen]);
-        assert.deepEqual(stays({ daily: 3 }), [newest, monday, sunday]);
-        assert.deepEqual(stays({ weekly: 2 }), [newest, sunday]);
-        assert.deepEqual(stays({ last: 3 }), [...times].reverse().slice(0, 3));
+        assert.deepEqual(retainedWith({}), [newest]);
+        assert.deepEqual(retainedWith({ hourly: 2 }), [newest, lastOfTen]);
+        assert.deepEqual(retainedWith({ daily: 3 }), [newest, monday, sunday]);
+        assert.deepEqual(retainedWith({ weekly: 2 }), [newest, sunday]);
+        assert.deepEqual(retainedWith({ last: 3 }), [...times].reverse().slice(0, 3));
     });
 
     it("lets no snapshot that is dated in the future displace others", () => {

@@ -12,7 +12,7 @@ const CLIENTS = [
     { peer: "10.89.0.1:1001", what: "was answered just now", sent: 200, received: 220, ends: "at once" },
     {
         peer: "10.89.0.1:1002",
-        what: "has acknowledged an answer, or asked again",
+        what: "has acknowledged a response, or sent another request",
         sent: 204,
         received: 200,
         ends: "late",
@@ -65,14 +65,14 @@ describe("a load balancer that has released the VIP", () => {
     const directory = mkdtempSync(join(tmpdir(), "quorate-address-"));
     const moving = { address: "10.89.0.10", apiPort: 6443, adminSocket: "/run/x.sock", ingressPorts: [80] };
     let sentCommands: string[] = [];
-    const end = () => {
+    const closeConnections = () => {
         const env = { PATH: `${directory}:${process.env["PATH"]}` };
         return execFileSync("bash", ["-c", endConnectionsScript(moving, 3, 5)], { env, encoding: "utf8" }).trim();
     };
 
     before(() => {
         programs(directory);
-        assert.equal(end(), "0");
+        assert.equal(closeConnections(), "0");
         sentCommands = readFileSync(join(directory, "told"), "utf8").trim().split("\n");
     });
     after(() => rmSync(directory, { recursive: true }));
@@ -90,7 +90,7 @@ describe("a load balancer that has released the VIP", () => {
 
     it("cuts the remaining connections by a restart, and reports how many", () => {
         programs(directory, "0 0 10.89.0.10:80 10.89.0.1:1001\\n");
-        assert.equal(end(), "1");
+        assert.equal(closeConnections(), "1");
         assert.equal(
             readFileSync(join(directory, "units"), "utf8"),
             "reload haproxy\nreload haproxy\nrestart haproxy\n",

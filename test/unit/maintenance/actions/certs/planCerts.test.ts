@@ -65,9 +65,10 @@ describe("the plan of a certificate renewal", () => {
             bootId: node.name,
             ...(node.name === "w1" && { ready: false, cordoned: true }),
         }));
-        const reaching = (bootId: string) => steps(plan({ w1: -1 }, month, [], { nodes, bootIds: { w1: bootId } }));
-        assert.deepEqual(reaching("a later boot"), ["w1"]);
-        assert.match(reaching("w2").join(), /SSH reached the node w2 instead/);
+        const stepsWithBootId = (bootId: string) =>
+            steps(plan({ w1: -1 }, month, [], { nodes, bootIds: { w1: bootId } }));
+        assert.deepEqual(stepsWithBootId("a later boot"), ["w1"]);
+        assert.match(stepsWithBootId("w2").join(), /SSH reached the node w2 instead/);
     });
 
     it("ignores CAs, which it cannot renew", () => {

@@ -11,8 +11,8 @@ describe("a dead host @slow", function () {
     this.timeout(20_000);
     let operator, world;
     const host = (name) => world.hosts.get(name);
-    const tainted = () => [...world.hosts].filter(([, { taintedAt }]) => taintedAt).map(([name]) => name);
-    const dies = (...names) => {
+    const taintedHosts = () => [...world.hosts].filter(([, { taintedAt }]) => taintedAt).map(([name]) => name);
+    const killHosts = (...names) => {
         names.forEach((name) => hang(world, name));
         world.now += 6 * MINUTE;
     };
@@ -39,15 +39,15 @@ describe("a dead host @slow", function () {
 
     describe("and quorate fence", () => {
         it("is turned off and tainted, its pods move, and undrain returns it", async () => {
-            dies("w1");
+            killHosts("w1");
             await changesNothing(0, "fence w1 --dry-run", /Would fence:\nw1 \(worker\): cut its power, force-delete/);
             await changesNothing(2, "fence w1", /--yes: is required without a terminal/);
             await exits(0, "fence w1 --yes --reason PSU", /w1 is off and out of service; `quorate undrain w1`/);
-            assert.deepEqual([tainted(), host("w1").isOff, world.ingress.get("lb1/w1")], [["w1"], true, "maint"]);
+            assert.deepEqual([taintedHosts(), host("w1").isOff, world.ingress.get("lb1/w1")], [["w1"], true, "maint"]);
             assert.ok([...world.pods.values()].every(({ node }) => node !== "w1"));
             await exits(0, "reboot --host w2", /w1 is fenced by .* \(PSU\)/);
             await exits(0, "undrain w1", /turn it on, verify it/);
-            assert.deepEqual([tainted(), world.drains, host("w1").cordonedBy], [[], {}, undefined]);
+            assert.deepEqual([taintedHosts(), world.drains, host("w1").cordonedBy], [[], {}, undefined]);
             assert.equal(world.ingress.get("lb1/w1"), "ready");
         });
 
@@ -64,22 +64,22 @@ describe("a dead host @slow", function () {
             await changesNothing(4, "fence w1 --is-off --yes", /w1 is not off: it responds over SSH/);
             turnOff(world, host("w1"));
             await exits(0, "fence w1 --is-off --yes");
-            assert.deepEqual(tainted(), ["w1"]);
+            assert.deepEqual(taintedHosts(), ["w1"]);
             await exits(1, "undrain w1 --boot-timeout 1m", /turn it on by hand now/);
             boot(world, host("w1"));
             await exits(0, "undrain w1");
         });
 
         it("releases its pods even if the configuration declares it out of service", async () => {
-            dies("w1");
+            killHosts("w1");
             world.inventory.outOfService = ["w1"];
             await changesNothing(2, "repair w1 --yes", /first remove its `outOfService` key/);
             await exits(0, "fence w1 --yes");
-            assert.deepEqual(tainted(), ["w1"]);
+            assert.deepEqual(taintedHosts(), ["w1"]);
         });
 
         it("is not assumed to be off while its verified BMC reports power", async () => {
-            dies("w1");
+            killHosts("w1");
             await changesNothing(4, "fence w1 --is-off --yes", /the fence agent reports that w1 is on/);
         });
 
@@ -98,7 +98,7 @@ describe("a dead host @slow", function () {
         });
 
         it("gets no taint if its BMC is dead, until the operator has turned it off", async () => {
-            dies("w1");
+            killHosts("w1");
             host("w1").hasDeadBmc = true;
             await changesNothing(4, "fence w1 --yes", /timed out after 60s: fix that, or turn w1 off by hand/);
             turnOff(world, host("w1"));
@@ -110,24 +110,24 @@ describe("a dead host @slow", function () {
             ["only claims to have turned it off", () => Promise.resolve()],
         ])
             it(`gets no taint, and does not block other runs, if its BMC ${what}`, async () => {
-                dies("w1");
+                killHosts("w1");
                 operator.inject(({ power }) => (power.off = off));
                 await exits(1, "fence w1 --yes", /its pods are not released: turn w1 off by hand/);
-                assert.deepEqual([tainted(), world.drains.w1.fence.stage], [[], "declared"]);
+                assert.deepEqual([taintedHosts(), world.drains.w1.fence.stage], [[], "declared"]);
                 await exits(0, "reboot --host lb2");
             });
 
         it("gets no taint if unverified settings turn another host off, and that host gets its power back", async () => {
-            dies("w1");
+            killHosts("w1");
             swap("w1", "w2");
             await exits(0, "fence w1 --dry-run", /warning: the power settings of w1 are not verified/);
             await exits(1, "fence w1 --yes", /w2 stopped responding, .*the power is on again/);
             assert.deepEqual(world.violations.splice(0), ["the healthy w2 has lost power"]);
-            assert.deepEqual([tainted(), host("w2").isOff], [[], false]);
+            assert.deepEqual([taintedHosts(), host("w2").isOff], [[], false]);
         });
 
         it("is refused with unverified settings while another host is down", async () => {
-            dies("w1");
+            killHosts("w1");
             swap("w1", "w2");
             turnOff(world, host("w2"));
             await changesNothing(4, "fence w1 --yes", /not verified, and may control w2/);
@@ -135,13 +135,13 @@ describe("a dead host @slow", function () {
 
         it("is refused with unverified settings that may control a host that is out of service", async () => {
             await exits(0, "drain w2");
-            dies("w1");
+            killHosts("w1");
             swap("w1", "w2");
             await changesNothing(4, "fence w1 --yes", /not verified, and may control w2/);
         });
 
         it("is refused with unverified settings that already report a machine as off", async () => {
-            dies("w1");
+            killHosts("w1");
             world.power = {};
             operator.inject(({ power }) => (power.status = async () => "off"));
             await changesNothing(4, "fence w1 --yes", /not verified, so their report that it is off is inconclusive/);
@@ -155,7 +155,7 @@ describe("a dead host @slow", function () {
         });
 
         it("is refused if its node has moved to another address", async () => {
-            dies("w1");
+            killHosts("w1");
             operator.inject(({ nodes }) => {
                 const { node } = nodes;
                 nodes.node = async (name) => ({ ...(await node(name)), address: "192.0.2.99" });
@@ -164,7 +164,7 @@ describe("a dead host @slow", function () {
         });
 
         it("is named in the plan if it is the last load balancer", async () => {
-            dies("lb1", "lb2");
+            killHosts("lb1", "lb2");
             await changesNothing(0, "fence lb2 --dry-run", /warning: no load balancer but lb2 can serve/);
         });
 
@@ -172,26 +172,26 @@ describe("a dead host @slow", function () {
             const [lb1, lb2] = world.inventory.loadBalancers;
             const backends = lb1.backends.filter(({ purpose }) => purpose === "ingress");
             world.inventory = { ...world.inventory, loadBalancers: [{ ...lb1, backends }, lb2] };
-            dies("lb2");
+            killHosts("lb2");
             await changesNothing(0, "fence lb2 --dry-run", /warning: no load balancer but lb2 can serve/);
         });
 
         it("leaves the record of a fenced node that an outdated inventory lacks", async () => {
-            dies("w1", "w3");
+            killHosts("w1", "w3");
             await exits(0, "fence w3 --yes");
             world.inventory = { ...world.inventory, hosts: world.inventory.hosts.filter(({ name }) => name !== "w3") };
             await exits(0, "fence w1 --yes");
-            assert.deepEqual(Object.keys(world.drains).sort(), tainted());
+            assert.deepEqual(Object.keys(world.drains).sort(), taintedHosts());
         });
 
         it("keeps its power while etcd needs its member", async () => {
-            dies("cp1");
+            killHosts("cp1");
             host("cp2").readyAt = Infinity;
             await changesNothing(4, "fence cp2 --yes", /etcd has no quorum without cp2/);
         });
 
         it("keeps its power if it recovers after the plan", async () => {
-            dies("w1");
+            killHosts("w1");
             operator.inject(({ pods }) => {
                 pods.obstacles = async () => (Object.assign(host("w1"), { upAt: 0, readyAt: 0 }), []);
             });
@@ -202,15 +202,15 @@ describe("a dead host @slow", function () {
     describe("and quorate repair", () => {
         for (const name of ["w1", "cp1", "lb1"])
             it(`is power-cycled and returned, with its last kernel log: ${name}`, async () => {
-                dies(name);
+                killHosts(name);
                 host(name).kernelLog = ["Kernel panic - not syncing: \u001b[2Jfatal"];
                 const text = await exits(0, `repair ${name} --yes`, /back in service\n.*ends with:\n {2}Kernel panic/);
                 assert.ok(!text.includes("\u001b"));
-                assert.deepEqual([tainted(), world.drains, host(name).boots], [[], {}, 1]);
+                assert.deepEqual([taintedHosts(), world.drains, host(name).boots], [[], {}, 1]);
             });
 
         it("stays off after a signal, with advice to run the command again", async () => {
-            dies("w1");
+            killHosts("w1");
             operator.inject(({ power }) => {
                 const { off } = power;
                 power.off = (name) => (operator.interrupt(), off(name));
@@ -219,10 +219,10 @@ describe("a dead host @slow", function () {
         });
 
         it("stays out of service if it does not come back, with advice on its replacement", async () => {
-            dies("w1");
+            killHosts("w1");
             host("w1").trouble = "never-back";
             await exits(1, "repair w1 --yes", /did not come back within 600s.*to replace it, remove it from the conf/);
-            assert.deepEqual([tainted(), world.drains.w1.fence.stage], [[], "starting"]);
+            assert.deepEqual([taintedHosts(), world.drains.w1.fence.stage], [[], "starting"]);
             await exits(0, "reboot --host w2");
         });
 
@@ -261,10 +261,10 @@ describe("a dead host @slow", function () {
             await changesNothing(0, TIMER, /no node in service has been NotReady for 300s/);
             world.now += MINUTE;
             await exits(0, TIMER, /w1 is back in service/);
-            dies("w1");
+            killHosts("w1");
             await changesNothing(4, TIMER, /it was already repaired at .*`quorate repair w1`/);
             const { since } = world.unattended.schedules.repair.blocked;
-            dies();
+            killHosts();
             await changesNothing(4, TIMER);
             assert.equal(world.unattended.schedules.repair.blocked.since, since);
             world.now += 24 * 60 * MINUTE;
@@ -299,7 +299,7 @@ describe("a dead host @slow", function () {
             ],
         ])
             it(`is only reported if ${what}`, async () => {
-                dies("w1");
+                killHosts("w1");
                 arrange();
                 await changesNothing(4, TIMER, expected);
                 assert.match(world.unattended.schedules.repair.blocked.reason, expected);
@@ -308,9 +308,9 @@ describe("a dead host @slow", function () {
         it("stays off if an operator has drained it, and does not prevent the repair of another", async () => {
             await exits(0, "drain w1");
             turnOff(world, host("w1"));
-            dies();
+            killHosts();
             await changesNothing(0, TIMER, /w1 is left as it is: it was drained by/);
-            dies("w2");
+            killHosts("w2");
             await exits(0, TIMER, /w2 is back in service/);
             assert.equal(host("w1").isOff, true);
         });
@@ -318,16 +318,16 @@ describe("a dead host @slow", function () {
         it("is repaired after a host whose repair had failed was removed", async () => {
             const entry = { by: "", reason: "", since: "", runId: "", bootId: "", unready: [], downIn: [], notes: {} };
             world.drains = { w9: { ...entry, fence: { stage: "starting", method: "agent", unattended: true } } };
-            dies("w1");
+            killHosts("w1");
             await exits(0, TIMER, /w1 is back in service/);
             assert.deepEqual(world.drains, {});
         });
 
         it("stops all repairs if it does not come back, until an operator takes over", async () => {
-            dies("w1");
+            killHosts("w1");
             host("w1").trouble = "never-back";
             await exits(1, TIMER, /did not come back/);
-            dies("w2");
+            killHosts("w2");
             await changesNothing(4, TIMER, /repair of w1 did not finish, so w2 is not repaired.*`quorate fence w1`/);
             await exits(0, "fence w1 --yes");
             await exits(0, TIMER, /w2 is back in service/);
@@ -335,7 +335,7 @@ describe("a dead host @slow", function () {
     });
 
     describe("and quorate reboot --verify-power", () => {
-        const verified = () => Object.keys(world.power).filter((name) => world.power[name].verified);
+        const verifiedHosts = () => Object.keys(world.power).filter((name) => world.power[name].verified);
         beforeEach(() => void (world.power = {}));
         afterEach(() => assert.ok([...world.hosts.values()].every(({ powerCuts }) => powerCuts === undefined)));
 
@@ -343,7 +343,7 @@ describe("a dead host @slow", function () {
             delete host("lb2").host.power;
             await changesNothing(4, "reboot --host lb2 --verify-power", /lb2 has no power settings/);
             await exits(0, "reboot --verify-power", /the power settings of all hosts of the plan are verified/);
-            assert.deepEqual(verified().sort(), ["cp1", "cp2", "cp3", "lb1", "w1", "w2", "w3"]);
+            assert.deepEqual(verifiedHosts().sort(), ["cp1", "cp2", "cp3", "lb1", "w1", "w2", "w3"]);
             await changesNothing(0, "reboot --verify-power", /Nothing to verify/);
         });
 
@@ -351,7 +351,7 @@ describe("a dead host @slow", function () {
             swap("w1", "w2");
             const expected = /w1 is not verified: the power settings of w2 control w1; w2 is not verified/;
             await exits(4, "reboot --role worker --verify-power", expected);
-            assert.deepEqual(verified(), ["w3"]);
+            assert.deepEqual(verifiedHosts(), ["w3"]);
             assert.ok(["w1", "w2"].every((name) => !host(name).isOff && host(name).cordonedBy === undefined));
         });
 
@@ -360,7 +360,7 @@ describe("a dead host @slow", function () {
             await exits(1, "reboot --host w1 --verify-power", /may be wrong, so turn it on by hand/);
             boot(world, host("w1"));
             await exits(4, "resume", /w1 is not verified: the fence agent did not report w1 as off/);
-            assert.deepEqual(verified(), []);
+            assert.deepEqual(verifiedHosts(), []);
         });
 
         it("is refused for an agent that fails, or reports a running host as off", async () => {

@@ -231,10 +231,10 @@ describe("quorate drill on an existing cluster", () => {
 
     it("finds a Lease's holder by its hostname, and kills no follower instead", async () => {
         const { drill, calls, ports } = existing();
-        const hold = (holder) => (ports.leaders.leases = async () => [{ name: "kube-scheduler", holder }]);
-        hold("machine-7_77");
+        const setLeaseHolder = (holder) => (ports.leaders.leases = async () => [{ name: "kube-scheduler", holder }]);
+        setLeaseHolder("machine-7_77");
         await assert.rejects(drill(["scheduler-leader-killed"]), /it needs the leading kube-scheduler/);
-        hold("CP3.example.org_77");
+        setLeaseHolder("CP3.example.org_77");
         assert.equal(await drill(["scheduler-leader-killed"]), 0);
         assert.deepEqual(calls, ["crash cp3", "clear cp3"]);
     });
@@ -260,7 +260,7 @@ describe("quorate drill on an existing cluster", () => {
 });
 
 describe("two faults in one drill", () => {
-    const shaped = (shape) => simDrill({ ...shapedWorld(shape).inventory, allowDrills: true });
+    const drillOnShape = (shape) => simDrill({ ...shapedWorld(shape).inventory, allowDrills: true });
 
     it("are both injected before either is cleared, and both reactions count", async () => {
         const { drill, results, calls, sources } = simDrill();
@@ -278,7 +278,10 @@ describe("two faults in one drill", () => {
         const { drill, calls } = simDrill();
         await assert.rejects(drill(["etcd-leader-hung+control-plane-reset"]), /1 of 3 voters are healthy/);
         await assert.rejects(drill(["etcd-leader-hung+cpu-pressure"]), /on different hosts/);
-        await assert.rejects(shaped("lb1 lb2 cp1* cp2* cp3* w1+ w2+").drill(["worker-reset+worker-reset"]), /no other/);
+        await assert.rejects(
+            drillOnShape("lb1 lb2 cp1* cp2* cp3* w1+ w2+").drill(["worker-reset+worker-reset"]),
+            /no other/,
+        );
         assert.deepEqual(calls, []);
     });
 

@@ -76,16 +76,16 @@ describe("a drill's verdict", () => {
 
     it("blames a gap only for a failure that it can cause, on a host that it affects", () => {
         const outage = requests("api-read", [10, 30]);
-        const blamed = (name, samples, change = {}, affects = ["w1"]) => {
+        const blamedGaps = (name, samples, change = {}, affects = ["w1"]) => {
             const gaps = ["admin-socket", "readyz-check", "nopreempt", "vip-move"].map((id) => ({ id, affects }));
             return evaluate(name, samples, { gaps, ...change }).gaps?.map(({ id }) => id);
         };
-        assert.deepEqual(blamed("etcd-follower-hung", outage), ["readyz-check"]);
-        assert.deepEqual(blamed("load-balancer-reset", outage), ["nopreempt"]);
-        assert.deepEqual(blamed("haproxy-hung", quiet, { detectedAt: undefined }), ["vip-move"]);
-        assert.equal(blamed("etcd-follower-hung", outage, {}, ["cp1"]), undefined);
-        assert.equal(blamed("etcd-follower-hung", requests("ingress", [10, 30])), undefined);
-        assert.equal(blamed("api-server-hung", outage, { detectedAt: 22_000 }), undefined);
+        assert.deepEqual(blamedGaps("etcd-follower-hung", outage), ["readyz-check"]);
+        assert.deepEqual(blamedGaps("load-balancer-reset", outage), ["nopreempt"]);
+        assert.deepEqual(blamedGaps("haproxy-hung", quiet, { detectedAt: undefined }), ["vip-move"]);
+        assert.equal(blamedGaps("etcd-follower-hung", outage, {}, ["cp1"]), undefined);
+        assert.equal(blamedGaps("etcd-follower-hung", requests("ingress", [10, 30])), undefined);
+        assert.equal(blamedGaps("api-server-hung", outage, { detectedAt: 22_000 }), undefined);
     });
 
     it("names no key of a stack on an existing cluster", () => {

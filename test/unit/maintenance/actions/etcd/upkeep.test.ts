@@ -111,11 +111,11 @@ describe("quorate etcd repair", () => {
         world = new EtcdWorld();
         world.serving!.alarms.push({ host: "cp1", alarm: "NOSPACE" });
     });
-    const done = () => world.changes.filter((change) => /^(defragment|disarm)/.test(change));
+    const maintenanceChanges = () => world.changes.filter((change) => /^(defragment|disarm)/.test(change));
 
     it("continues although etcd still counts what it has compacted", async () => {
         await world.run(repairJob);
-        assert.deepEqual(done(), ["defragment cp2", "defragment cp3", "defragment cp1", "disarm cp2"]);
+        assert.deepEqual(maintenanceChanges(), ["defragment cp2", "defragment cp3", "defragment cp1", "disarm cp2"]);
     });
 
     it("needs no load balancer hook on this machine", async () => {
@@ -128,7 +128,7 @@ describe("quorate etcd repair", () => {
         world.usedShare = 0.99;
         const { code, error } = await world.run(repairJob);
         assert.match(error, /would be full again at once/);
-        assert.deepEqual([code, done(), world.locks], [4, ["defragment cp2"], []]);
+        assert.deepEqual([code, maintenanceChanges(), world.locks], [4, ["defragment cp2"], []]);
     });
 
     it("is advised by a member replacement whose API server could not start", async () => {

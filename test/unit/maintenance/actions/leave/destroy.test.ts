@@ -9,23 +9,23 @@ import { sampleInventory } from "../../../../fakes/sampleCluster";
 const HOSTS = sampleInventory().hosts.map(({ name }) => name);
 
 /** Destroys the cluster, and records the warnings in the fake. */
-async function destroyed(request: DestroyRequest, cluster: LeaveCluster): Promise<void> {
+async function runDestroy(request: DestroyRequest, cluster: LeaveCluster): Promise<void> {
     const write = (text: string) =>
         cluster.warnings.push(...(/^quorate: warning: (?!this run has no)(.*)/.exec(text)?.slice(1) ?? []));
     const { io } = fakeIo({ environment: { XDG_STATE_HOME: "/dev/null" }, stderr: { write } });
     await destroy(request, cluster.teardown, { io, stop: new StopRequest() });
 }
 
-function destroying(cluster: LeaveCluster, { old = false } = {}): Promise<void> {
+function destroyCluster(cluster: LeaveCluster, { old = false } = {}): Promise<void> {
     const hosts = HOSTS.map((name) => cluster.host(name));
-    return destroyed({ purpose: "destroy", hosts, ...(!old && { cluster: cluster.identity }) }, cluster);
+    return runDestroy({ purpose: "destroy", hosts, ...(!old && { cluster: cluster.identity }) }, cluster);
 }
 
 describe("destroying a cluster", () => {
     it("resets every host, load balancers last, with no drain and no gate", async () => {
         const cluster = new LeaveCluster();
         cluster.members = undefined;
-        await destroying(cluster);
+        await destroyCluster(cluster);
         assert.equal(cluster.installed.size, 0);
         assert.deepEqual(
             cluster.changes.slice(0, 6).sort(),
@@ -42,7 +42,7 @@ describe("destroying a cluster", () => {
     it("explains how to reset a worker that is out of service", async () => {
         const cluster = new LeaveCluster();
         const hosts = [cluster.host("cp1")];
-        await destroyed({ purpose: "destroy", hosts, cluster: cluster.identity, outOfService: ["w3"] }, cluster);
+        await runDestroy({ purpose: "destroy", hosts, cluster: cluster.identity, outOfService: ["w3"] }, cluster);
         assert.match(cluster.warnings.join(), /^w3: out of service; skipped; .*quorate\/reset on it$/);
     });
 
@@ -50,7 +50,7 @@ describe("destroying a cluster", () => {
         const cluster = new LeaveCluster();
         cluster.unreachable.add("w1");
         cluster.otherKey.add("lb2");
-        await destroying(cluster);
+        await destroyCluster(cluster);
         assert.deepEqual(cluster.warnings.sort(), [
             "lb2: host key mismatch at 10.89.0.12:22; skipped",
             "w1: cannot connect to SSH at 10.89.0.31:22; skipped",
@@ -61,22 +61,22 @@ describe("destroying a cluster", () => {
         const cluster = new LeaveCluster();
         cluster.failAt = "reset w2";
         await assert.rejects(
-            destroying(cluster),
+            destroyCluster(cluster),
             /^Error: test: reset w2 was interrupted\nexpected every reachable host to be reset/,
         );
         assert.deepEqual([...cluster.installed], ["w2"]);
-        await destroying(cluster);
+        await destroyCluster(cluster);
         assert.equal(cluster.installed.size, 0);
     });
 
     it("is finished by the next attempt, wherever the first one was interrupted", async () => {
         const undisturbed = new LeaveCluster();
-        await destroying(undisturbed);
+        await destroyCluster(undisturbed);
         for (const change of undisturbed.changes) {
             const cluster = new LeaveCluster();
             cluster.failAt = change;
-            await assert.rejects(destroying(cluster));
-            await destroying(cluster);
+            await assert.rejects(destroyCluster(cluster));
+            await destroyCluster(cluster);
             assert.equal(cluster.installed.size, 0, change);
         }
     });
@@ -86,7 +86,7 @@ describe("destroying a cluster", () => {
         cluster.otherTraces.set("w1", { mark: { cluster: "prod", host: "node7", founding: "ff" } });
         cluster.otherTraces.set("w2", { mark: undefined });
         cluster.otherTraces.set("lb1", { mark: { cluster: "sample", host: "lb9", founding: "ff" } });
-        await destroying(cluster);
+        await destroyCluster(cluster);
         assert.deepEqual([...cluster.installed].sort(), ["lb1", "w1", "w2"]);
         assert.ok(!cluster.changes.some((change) => /(w1|w2|lb1)$/.test(change)), cluster.changes.join(", "));
         assert.deepEqual(cluster.warnings.sort(), [
@@ -100,7 +100,7 @@ describe("destroying a cluster", () => {
         const cluster = new LeaveCluster();
         for (const name of HOSTS)
             cluster.otherTraces.set(name, { mark: { cluster: "sample", host: name, founding: "ff" } });
-        await destroying(cluster);
+        await destroyCluster(cluster);
         assert.deepEqual(cluster.changes, []);
         assert.equal(cluster.warnings.length, HOSTS.length);
         assert.match(cluster.warnings[0] ?? "", /founded as ff and not as this one; nothing was done/);
@@ -110,13 +110,13 @@ describe("destroying a cluster", () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("w1", { mark: { cluster: "sample", host: "w1", founding: "" } });
         const identity = { ...cluster.identity, foundingId: "" };
-        await destroyed({ purpose: "destroy", hosts: [cluster.host("w1")], cluster: identity }, cluster);
+        await runDestroy({ purpose: "destroy", hosts: [cluster.host("w1")], cluster: identity }, cluster);
         assert.deepEqual(cluster.changes, []);
     });
 
     it("passes the cluster's name and ID to each reset", async () => {
         const cluster = new LeaveCluster();
-        await destroying(cluster);
+        await destroyCluster(cluster);
         assert.deepEqual([...new Set(cluster.resetMarkers)], [cluster.identity]);
     });
 
@@ -124,14 +124,14 @@ describe("destroying a cluster", () => {
         const cluster = new LeaveCluster();
         for (const name of HOSTS)
             cluster.otherTraces.set(name, { mark: { cluster: "prod", host: name, founding: "ff" } });
-        await destroying(cluster, { old: true });
+        await destroyCluster(cluster, { old: true });
         assert.deepEqual(cluster.changes, []);
     });
 
     it("recognizes a host that was marked after the request by the CA of unmarked control planes", async () => {
         const cluster = new LeaveCluster();
         for (const name of ["cp1", "cp2", "lb1"]) cluster.otherTraces.set(name, { mark: undefined });
-        await destroying(cluster, { old: true });
+        await destroyCluster(cluster, { old: true });
         assert.deepEqual([...cluster.installed], []);
     });
 
@@ -140,7 +140,7 @@ describe("destroying a cluster", () => {
         for (const name of HOSTS) cluster.otherTraces.set(name, { mark: undefined });
         cluster.otherTraces.set("cp3", { mark: undefined, caHash: "sha256:ff" });
         cluster.otherTraces.set("lb2", { mark: undefined, servers: ["10.1.1.1"] });
-        await destroying(cluster, { old: true });
+        await destroyCluster(cluster, { old: true });
         assert.deepEqual([...cluster.installed].sort(), ["cp3", "lb2"]);
     });
 
@@ -148,7 +148,7 @@ describe("destroying a cluster", () => {
         const cluster = new LeaveCluster();
         const found = ["/usr/local/lib/quorate/reset", "/etc/kubernetes/kubelet.conf", "/etc/kubernetes/pki/ca.key"];
         cluster.otherTraces.set("cp1", { mark: undefined, caHash: "sha256:ff", joinedAs: [], found });
-        await destroyed({ purpose: "destroy", hosts: [cluster.host("cp1")] }, cluster);
+        await runDestroy({ purpose: "destroy", hosts: [cluster.host("cp1")] }, cluster);
         assert.deepEqual(cluster.changes, []);
         assert.match(cluster.warnings[0] ?? "", /no control plane could tell this cluster's CA; nothing was done/);
     });
@@ -156,7 +156,7 @@ describe("destroying a cluster", () => {
     it("resets the single control plane that an earlier version bootstrapped", async () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("cp1", { mark: undefined });
-        await destroyed({ purpose: "destroy", hosts: [cluster.host("cp1")] }, cluster);
+        await runDestroy({ purpose: "destroy", hosts: [cluster.host("cp1")] }, cluster);
         assert.deepEqual(cluster.changes, ["reset cp1"]);
     });
 
@@ -165,7 +165,7 @@ describe("destroying a cluster", () => {
         for (const name of HOSTS) cluster.otherTraces.set(name, { mark: undefined });
         cluster.otherTraces.set("w1", { mark: undefined, joinedAs: [] });
         cluster.otherTraces.set("cp3", { mark: undefined, joinedAs: ["worker"] });
-        await destroying(cluster, { old: true });
+        await destroyCluster(cluster, { old: true });
         assert.deepEqual([...cluster.installed].sort(), ["cp3", "w1"]);
         assert.match(cluster.warnings.join("\n"), /w1 .* quorate has not made it a worker; nothing was done/);
     });
@@ -174,7 +174,7 @@ describe("destroying a cluster", () => {
         const cluster = new LeaveCluster();
         for (const name of HOSTS) cluster.otherTraces.set(name, { mark: undefined });
         cluster.unreachable.add("cp1").add("cp2");
-        await destroying(cluster, { old: true });
+        await destroyCluster(cluster, { old: true });
         assert.deepEqual([...cluster.changes].sort(), [
             ...["reset lb1", "reset lb2", "stop keepalived of lb1", "stop keepalived of lb2"],
         ]);

@@ -14,7 +14,7 @@ function without(name: string): ClusterInventory {
     };
 }
 
-function leaving(recorded: ClusterInventory, name: string): ClusterInventory {
+function inventoryForRemoval(recorded: ClusterInventory, name: string): ClusterInventory {
     const cluster = new LeaveCluster();
     return leavingInventory(recorded, {
         purpose: "leave",
@@ -27,7 +27,7 @@ function leaving(recorded: ClusterInventory, name: string): ClusterInventory {
 
 describe("the inventory for a host removal", () => {
     it("contains the host again, but in no load balancer's backends", () => {
-        const { hosts, loadBalancers } = leaving(without("w3"), "w3");
+        const { hosts, loadBalancers } = inventoryForRemoval(without("w3"), "w3");
         assert.deepEqual(
             hosts.map(({ name }) => name).sort(),
             sampleInventory()
@@ -39,7 +39,7 @@ describe("the inventory for a host removal", () => {
     });
 
     it("configures a load balancer that is being removed like the others", () => {
-        const { loadBalancers } = leaving(without("lb1"), "lb1");
+        const { loadBalancers } = inventoryForRemoval(without("lb1"), "lb1");
         const [first, second] = [...loadBalancers].sort((a, b) => a.host.localeCompare(b.host));
         assert.deepEqual(first, { ...second, host: "lb1" });
     });
@@ -47,13 +47,13 @@ describe("the inventory for a host removal", () => {
     it("has the etcd member of a control plane that is being removed, so that leadership is moved off it", () => {
         const sample = sampleInventory();
         const members = sample.etcd.members.filter(({ host }) => host !== "cp3");
-        const { etcd } = leaving({ ...without("cp3"), etcd: { ...sample.etcd, members } }, "cp3");
+        const { etcd } = inventoryForRemoval({ ...without("cp3"), etcd: { ...sample.etcd, members } }, "cp3");
         assert.deepEqual(etcd, sample.etcd);
     });
 
     it("has no member for a removed control plane with external etcd", () => {
         const etcd: ClusterInventory["etcd"] = { topology: "external", members: [] };
-        assert.deepEqual(leaving({ ...without("cp3"), etcd }, "cp3").etcd, etcd);
+        assert.deepEqual(inventoryForRemoval({ ...without("cp3"), etcd }, "cp3").etcd, etcd);
     });
 
     it("has a replaced host in ingress rotation, because no load balancer knows its successor yet", () => {
@@ -71,7 +71,7 @@ describe("the inventory for a host removal", () => {
     });
 
     it("has the host only once, even if the record still names it", () => {
-        const { hosts } = leaving(sampleInventory(), "cp2");
+        const { hosts } = inventoryForRemoval(sampleInventory(), "cp2");
         assert.equal(hosts.filter(({ name }) => name === "cp2").length, 1);
     });
 });

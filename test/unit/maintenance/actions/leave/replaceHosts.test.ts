@@ -12,14 +12,18 @@ describe("the removal of replaced machines", () => {
         removed = [];
     });
 
-    const moved = (name: string) => ({
+    const movedReplacement = (name: string) => ({
         host: cluster.host(name),
         successor: { ...cluster.host(name), address: "10.89.0.99" },
     });
-    const inPlace = (name: string) => ({ host: cluster.host(name), successor: cluster.host(name) });
+    const inPlaceReplacement = (name: string) => ({ host: cluster.host(name), successor: cluster.host(name) });
 
     /** @param state the state of each successor, apart from its ownership marker */
-    function replace(replacements: ReturnType<typeof moved>[], state: Partial<StoredHostState> = {}, status = 0) {
+    function replace(
+        replacements: ReturnType<typeof movedReplacement>[],
+        state: Partial<StoredHostState> = {},
+        status = 0,
+    ) {
         const storedState = async (host: LeavingHost): Promise<StoredHostState> => {
             if (!replacements.some(({ successor }) => successor === host)) return cluster.looks.storedState(host);
             const mark = { cluster: "sample", host: host.name, founding: cluster.identity.foundingId };
@@ -33,7 +37,7 @@ describe("the removal of replaced machines", () => {
     }
 
     it("contacts a machine at its previous address, unless its successor has that address", async () => {
-        await replace([inPlace("cp2"), moved("cp3")]);
+        await replace([inPlaceReplacement("cp2"), movedReplacement("cp3")]);
         assert.deepEqual(
             removed.map(({ host, gone, successor }) => [host.address, gone, successor]),
             [
@@ -44,10 +48,12 @@ describe("the removal of replaced machines", () => {
     });
 
     it("does not use an SSH address that has moved to the successor", async () => {
-        const at = (host: LeavingHost, address: string) => ({ ...host, ssh: { ...host.ssh, address } });
-        const { host, successor } = moved("w3");
+        const withSshAddress = (host: LeavingHost, address: string) => ({ ...host, ssh: { ...host.ssh, address } });
+        const { host, successor } = movedReplacement("w3");
         for (const address of ["w3.example", "new.example"])
-            await replace([{ host: at(host, "w3.example"), successor: at(successor, address) }]);
+            await replace([
+                { host: withSshAddress(host, "w3.example"), successor: withSshAddress(successor, address) },
+            ]);
         assert.deepEqual(
             removed.map(({ host }) => host.ssh.address),
             [undefined, "w3.example"],
@@ -56,7 +62,7 @@ describe("the removal of replaced machines", () => {
 
     it("starts with dead machines, which would block the others, and finishes with load balancers", async () => {
         cluster.unreachable.add("cp3");
-        await replace([moved("lb1"), moved("cp2"), moved("cp3")]);
+        await replace([movedReplacement("lb1"), movedReplacement("cp2"), movedReplacement("cp3")]);
         assert.deepEqual(
             removed.map(({ host }) => host.name),
             ["cp3", "cp2", "lb1"],
@@ -64,17 +70,20 @@ describe("the removal of replaced machines", () => {
     });
 
     it("removes nothing unless every successor has passed its preflight checks", async () => {
-        await assert.rejects(replace([moved("w3")], { mark: undefined }), /has not passed the preflight checks/);
+        await assert.rejects(
+            replace([movedReplacement("w3")], { mark: undefined }),
+            /has not passed the preflight checks/,
+        );
         assert.deepEqual(removed, []);
     });
 
     it("keeps a member that runs at the same address: it is the successor's, or only the key has changed", async () => {
-        await replace([inPlace("cp2"), inPlace("cp3")], { found: ["/var/lib/etcd/member"] });
+        await replace([inPlaceReplacement("cp2"), inPlaceReplacement("cp3")], { found: ["/var/lib/etcd/member"] });
         assert.deepEqual(removed, []);
     });
 
     it("stops at the first removal that fails", async () => {
-        assert.equal(await replace([moved("w2"), moved("w3")], {}, 4), 4);
+        assert.equal(await replace([movedReplacement("w2"), movedReplacement("w3")], {}, 4), 4);
         assert.equal(removed.length, 1);
     });
 });

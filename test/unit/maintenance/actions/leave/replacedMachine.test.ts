@@ -15,7 +15,7 @@ describe("a removed host whose address now belongs to another machine", () => {
             }),
     };
     for (const [how, takeAddress] of Object.entries(newcomers)) {
-        const replaced = (name: string) => {
+        const clusterWithReplaced = (name: string) => {
             const cluster = new LeaveCluster();
             takeAddress(cluster, name);
             cluster.notReady.add(name);
@@ -24,22 +24,22 @@ describe("a removed host whose address now belongs to another machine", () => {
 
         it(`${how} is removed as a dead host, and the new machine is not contacted for it`, async () => {
             for (const old of [false, true]) {
-                const cluster = replaced("w3");
+                const cluster = clusterWithReplaced("w3");
                 assert.deepEqual(await planRemoval(cluster, "w3", { old }), ["delete-node"]);
                 assert.equal(cluster.reached?.isOurs, false);
-                assert.deepEqual(await planRemoval(replaced("cp3"), "cp3", { old }), DEAD_CONTROL_PLANE);
-                assert.deepEqual(await planRemoval(replaced("lb2"), "lb2", { old }), []);
+                assert.deepEqual(await planRemoval(clusterWithReplaced("cp3"), "cp3", { old }), DEAD_CONTROL_PLANE);
+                assert.deepEqual(await planRemoval(clusterWithReplaced("lb2"), "lb2", { old }), []);
             }
         });
 
         it(`${how} is refused while its kubelet reports`, async () => {
-            const cluster = replaced("w3");
+            const cluster = clusterWithReplaced("w3");
             cluster.notReady.clear();
             await assert.rejects(planRemoval(cluster, "w3"), /w3 is unreachable over SSH, but its kubelet reports/);
         });
 
         it(`${how} leaves the new machine's etcd member alone`, async () => {
-            const cluster = replaced("cp3");
+            const cluster = clusterWithReplaced("cp3");
             cluster.memberNames.set("cp3", "new");
             assert.deepEqual(await planRemoval(cluster, "cp3"), ["move-leases", "delete-node"]);
         });

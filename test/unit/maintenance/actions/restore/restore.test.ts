@@ -120,17 +120,17 @@ describe("a restore", () => {
         });
 
     describe("with v1.36.3 declared", () => {
-        const all = (version: string) => ({ cp1: version, cp2: version, cp3: version });
+        const onAllControlPlanes = (version: string) => ({ cp1: version, cp2: version, cp3: version });
         for (const [snapshot, running, expected] of [
-            ["v1.36.3", all("1.36.3"), "accepted"],
-            ["v1.35.4", all("1.36.3"), "accepted with a hint"],
-            ["v1.36.1", all("1.36.3"), "accepted with a hint"],
-            ["v1.34.3", all("1.36.3"), "refused"],
-            ["v1.37.0", all("1.36.3"), "refused"],
-            ["v1.35.4", all("1.35.4"), "accepted"],
-            ["v1.34.3", all("1.35.4"), "accepted with a hint"],
-            ["v1.36.3", all("1.35.4"), "refused"],
-            ["v1.34.3", { ...all("1.35.4"), cp2: "1.36.3" }, "refused"],
+            ["v1.36.3", onAllControlPlanes("1.36.3"), "accepted"],
+            ["v1.35.4", onAllControlPlanes("1.36.3"), "accepted with a hint"],
+            ["v1.36.1", onAllControlPlanes("1.36.3"), "accepted with a hint"],
+            ["v1.34.3", onAllControlPlanes("1.36.3"), "refused"],
+            ["v1.37.0", onAllControlPlanes("1.36.3"), "refused"],
+            ["v1.35.4", onAllControlPlanes("1.35.4"), "accepted"],
+            ["v1.34.3", onAllControlPlanes("1.35.4"), "accepted with a hint"],
+            ["v1.36.3", onAllControlPlanes("1.35.4"), "refused"],
+            ["v1.34.3", { ...onAllControlPlanes("1.35.4"), cp2: "1.36.3" }, "refused"],
             ["v1.35.4", { cp3: "1.35.4" }, "accepted"],
             ["v1.34.3", {}, "refused"],
         ] as const)

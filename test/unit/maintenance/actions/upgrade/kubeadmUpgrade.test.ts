@@ -38,7 +38,7 @@ function cluster({ from = OLD, to = NEW, shape = "lb1 lb2 cp1* cp2* cp3* w1+ w2+
     return { world, ...releases };
 }
 
-function runs(host, release, services = Object.keys(host.running)): void {
+function setRelease(host, release, services = Object.keys(host.running)): void {
     host.files = release;
     for (const service of services) host.running[service] = release;
 }
@@ -131,8 +131,8 @@ describe("the upgrade of a kubeadm cluster", () => {
 
     it("finishes an upgrade that was started by hand", async () => {
         const { world, hosts } = cluster();
-        runs(hosts.cp1, NEW);
-        runs(hosts.cp2, NEW, ["etcd", "control-plane"]);
+        setRelease(hosts.cp1, NEW);
+        setRelease(hosts.cp2, NEW, ["etcd", "control-plane"]);
         world.releases.recorded = { kubernetes: NEW.kubernetes };
         assert.equal((await (await upgradeOf(world)).run()).kind, "finished");
         await assertUpgraded(world);
@@ -141,7 +141,7 @@ describe("the upgrade of a kubeadm cluster", () => {
 
     it("lets a worker catch up that is two minor versions behind", async () => {
         const { world, hosts } = cluster({ from: NEW, to: OLD });
-        runs(hosts.w1, packagedRelease("1.34.3"));
+        setRelease(hosts.w1, packagedRelease("1.34.3"));
         assert.equal((await (await upgradeOf(world, { selected: ["w1"] })).run()).kind, "finished");
         assert.deepEqual([hostsWith(world, OLD), world.releases.recorded.kubernetes], [["w1"], NEW.kubernetes]);
     });
@@ -246,7 +246,7 @@ describe("the upgrade of a kubeadm cluster", () => {
 
     it("does not advise a pinned etcd tag once a member has a newer one", async () => {
         const { world, hosts } = cluster({ from: packagedRelease("1.35.4", "3.5.21") });
-        runs(hosts.cp1, NEW);
+        setRelease(hosts.cp1, NEW);
         assert.match(await refusalOf(world), /on cp2, cp3\): set the image tag to 3.5.26-0 in \S+etcd.yaml/);
     });
 

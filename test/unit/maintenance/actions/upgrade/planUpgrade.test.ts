@@ -45,10 +45,10 @@ const onHost = (name, change) => (facts) => ({
     ...facts,
     hosts: facts.hosts.map((each) => (each.host.name === name ? { ...each, ...change(each) } : each)),
 });
-const reporting = (name, found) => onHost(name, ({ releases }) => ({ releases: { ...releases, ...found } }));
+const withReportedReleases = (name, found) => onHost(name, ({ releases }) => ({ releases: { ...releases, ...found } }));
 
 describe("the plan of an upgrade after earlier package updates", () => {
-    const left = (state, options = {}) => {
+    const planAfterUpdates = (state, options = {}) => {
         const needsReboot = options.reboot !== "never";
         const edit = onHost("lb1", () => ({ needsReboot, packageState: { ...CLEAN_PACKAGES, ...state } }));
         return plan({ options, edit });
@@ -56,10 +56,10 @@ describe("the plan of an upgrade after earlier package updates", () => {
     const KERNEL = { unconfigured: ["linux-image-6"], bootFaults: ["linux-image-6 is half-configured"] };
 
     it("names the services that map a deleted library, in a warning if their host is not rebooted", async () => {
-        const rebooting = await left({ staleServices: ["haproxy"] });
+        const rebooting = await planAfterUpdates({ staleServices: ["haproxy"] });
         assert.match(upgradeText(rebooting.plan), /^lb1:\n {2}services with deleted libraries: haproxy\n {2}reboot$/m);
         assert.doesNotMatch(rebooting.warnings.join(), /haproxy/);
-        const { warnings } = await left({ staleServices: ["haproxy"] }, { reboot: "never" });
+        const { warnings } = await planAfterUpdates({ staleServices: ["haproxy"] }, { reboot: "never" });
         assert.match(warnings.join(), /^lb1: a deleted library is still mapped by haproxy/);
     });
 
@@ -69,8 +69,10 @@ describe("the plan of an upgrade after earlier package updates", () => {
     });
 
     it("reports a repository once for all hosts that cannot use it", async () => {
-        const skipping = (name) => onHost(name, () => ({ updateWarnings: ["expired key"] }));
-        const { warnings } = await plan({ edit: (facts) => skipping("w1")(skipping("w3")(facts)) });
+        const withSkippedRepository = (name) => onHost(name, () => ({ updateWarnings: ["expired key"] }));
+        const { warnings } = await plan({
+            edit: (facts) => withSkippedRepository("w1")(withSkippedRepository("w3")(facts)),
+        });
         assert.deepEqual(warnings, ["w1, w3: expired key"]);
         const world = worldOf({});
         for (const name of ["w1", "w3"]) world.releases.hosts[name].sourceFault = "refresh";
@@ -79,21 +81,30 @@ describe("the plan of an upgrade after earlier package updates", () => {
     });
 
     it("refuses a reboot into a half-configured kernel, unless --packages finishes its installation first", async () => {
-        assert.match((await left(KERNEL)).blockers.join(), /^lb1: its next boot may fail: linux-image-6 is half/);
-        assert.match((await left(KERNEL, { reboot: "never" })).warnings.join(), /^lb1: its next boot may fail/);
+        assert.match(
+            (await planAfterUpdates(KERNEL)).blockers.join(),
+            /^lb1: its next boot may fail: linux-image-6 is half/,
+        );
+        assert.match(
+            (await planAfterUpdates(KERNEL, { reboot: "never" })).warnings.join(),
+            /^lb1: its next boot may fail/,
+        );
         for (const reboot of ["required", "never"]) {
-            const planned = await left(KERNEL, { packages: "security", reboot });
+            const planned = await planAfterUpdates(KERNEL, { packages: "security", reboot });
             assert.equal(planned.upgrade.hosts.lb1.packages, "security");
             assert.deepEqual(planned.plan.hosts[0].packages, ["linux-image-6"]);
         }
-        const withoutInitramfs = await left({ bootFaults: ["kernel 6 has no initramfs"] }, { packages: "all" });
+        const withoutInitramfs = await planAfterUpdates(
+            { bootFaults: ["kernel 6 has no initramfs"] },
+            { packages: "all" },
+        );
         assert.equal(withoutInitramfs.kind, "refused");
     });
 });
 
 describe("the plan of an upgrade", () => {
     it("drains only the hosts with staged kubelet fields, and names those", async () => {
-        const edit = reporting("w2", { stagedKubeletFields: ["maxPods", "systemReserved"] });
+        const edit = withReportedReleases("w2", { stagedKubeletFields: ["maxPods", "systemReserved"] });
         const planned = await plan({ edit });
         assert.equal(order(planned.plan), "w2");
         assert.match(upgradeText(planned.plan), /^w2:\n {2}kubelet fields: maxPods, systemReserved\n/m);
@@ -163,15 +174,20 @@ describe("the plan of an upgrade", () => {
         [/^containerd 2.2.3 skips a minor/, { from: { containerd: "2.0.11" }, to: { containerd: "2.2.3" } }],
         [/takes no snapshots.*--no-snapshot/, { to: PATCH, inventory: { ...STACKED, snapshotPolicy: null } }],
         [/^w1 has not recorded its active release/, { to: PATCH, edit: onHost("w1", () => ({ from: undefined })) }],
-        [/not staged on w1: .*::w1-prepare'`$/, { to: PATCH, edit: reporting("w1", { staged: undefined }) }],
-        [/not staged on w1/, { to: PATCH, edit: reporting("w1", { staged: OLD_RELEASE }) }],
-        [/^kubelet on w1 is damaged/, { to: PATCH, edit: reporting("w1", { damaged: ["kubelet"] }) }],
-        [/^w1 lacks the image pause: .*w1-runtime/, { to: PATCH, edit: reporting("w1", { missingImages: ["pause"] }) }],
+        [/not staged on w1: .*::w1-prepare'`$/, { to: PATCH, edit: withReportedReleases("w1", { staged: undefined }) }],
+        [/not staged on w1/, { to: PATCH, edit: withReportedReleases("w1", { staged: OLD_RELEASE }) }],
+        [/^kubelet on w1 is damaged/, { to: PATCH, edit: withReportedReleases("w1", { damaged: ["kubelet"] }) }],
+        [
+            /^w1 lacks the image pause: .*w1-runtime/,
+            { to: PATCH, edit: withReportedReleases("w1", { missingImages: ["pause"] }) },
+        ],
         [
             /^the staged kubeadm on w1 is 1.35.4, not 1.35.5/,
             {
                 to: PATCH,
-                edit: reporting("w1", { binaries: [{ component: "kubeadm", key: "kubernetes", version: "1.35.4" }] }),
+                edit: withReportedReleases("w1", {
+                    binaries: [{ component: "kubeadm", key: "kubernetes", version: "1.35.4" }],
+                }),
             },
         ],
     ])
@@ -185,7 +201,7 @@ describe("the plan of an upgrade", () => {
         const to = { kubernetes: "1.37.1", containerd: "2.4.3" };
         const world = worldOf({ to, inventory: { ...STACKED, snapshotPolicy: null } });
         world.hosts.get("w3").upAt = Infinity;
-        const { blockers } = await planIn(world, {}, reporting("w1", { damaged: ["kubelet"] }));
+        const { blockers } = await planIn(world, {}, withReportedReleases("w1", { damaged: ["kubelet"] }));
         for (const part of [
             "w3: no response",
             "Kubernetes 1.37.1",
@@ -198,14 +214,14 @@ describe("the plan of an upgrade", () => {
     });
 
     it("marks only the member that completes a new etcd minor version as irreversible", async () => {
-        const marked = async (given) =>
+        const irreversibleHosts = async (given) =>
             Object.entries((await plan(given)).upgrade.hosts).flatMap(([name, work]) =>
                 work.isIrreversible ? [name] : [],
             );
-        assert.deepEqual(await marked({ to: { etcd: "3.7.5" } }), ["cp1"]);
-        assert.deepEqual(await marked({ to: { etcd: "3.7.5" }, inventory: EXTERNAL }), ["e1"]);
-        assert.deepEqual(await marked({ to: { etcd: "3.7.5" }, options: { selected: ["cp1", "cp2"] } }), []);
-        assert.deepEqual(await marked({ to: { etcd: "3.6.13" } }), []);
+        assert.deepEqual(await irreversibleHosts({ to: { etcd: "3.7.5" } }), ["cp1"]);
+        assert.deepEqual(await irreversibleHosts({ to: { etcd: "3.7.5" }, inventory: EXTERNAL }), ["e1"]);
+        assert.deepEqual(await irreversibleHosts({ to: { etcd: "3.7.5" }, options: { selected: ["cp1", "cp2"] } }), []);
+        assert.deepEqual(await irreversibleHosts({ to: { etcd: "3.6.13" } }), []);
     });
 
     it("warns of a containerd that is older than recommended", () => {
@@ -246,7 +262,7 @@ describe("the plan of an upgrade", () => {
         it("has the steps, each change once, and the diff of the manifests that are replaced", async () => {
             const manifestDiff = ["etcd.yaml + --initial-cluster-state", "kube-apiserver.yaml + image: new"];
             const planned = await plan({
-                ...{ to: PATCH, updates: ["lb1"], edit: reporting("cp2", { manifestDiff }) },
+                ...{ to: PATCH, updates: ["lb1"], edit: withReportedReleases("cp2", { manifestDiff }) },
                 options: { packages: "all", selected: ["cp1", "cp2", "cp3", "lb1"] },
             });
             assert.deepEqual(upgradeText(planned.plan).split("\n"), [

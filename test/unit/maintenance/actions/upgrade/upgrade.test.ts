@@ -11,7 +11,7 @@ import { SETTINGS } from "../../engine/simulation/simSession";
 import { assertConsistent, hostsWith, planIn, upgradeOf } from "../../engine/simulation/simUpgrade";
 import { idleWorld } from "../../engine/simulation/world";
 
-function staged(change: Partial<Release>) {
+function worldWithStaged(change: Partial<Release>) {
     const world = idleWorld(sampleInventory());
     return { world, ...stage(world, OLD_RELEASE, { ...OLD_RELEASE, ...change }) };
 }
@@ -22,7 +22,7 @@ const isPhase = (phase: string, state: string) => (entry: JournalEntry) =>
 describe("an upgrade", () => {
     for (const fault of ["activation", "restart"] as const)
         it(`rolls a host back whose ${fault} fails, and stops`, async () => {
-            const { world, hosts, staged: to } = staged(NEXT_MINOR);
+            const { world, hosts, staged: to } = worldWithStaged(NEXT_MINOR);
             hosts.cp2!.fault = fault;
             assert.equal((await (await upgradeOf(world)).run()).kind, "failed");
             assertConsistent(world);
@@ -35,7 +35,7 @@ describe("an upgrade", () => {
         ["w1", NEXT_MINOR],
     ] as const)
         it(`stages the fields again with which the kubelet of ${name} fails, ${change === NEXT_MINOR ? "with" : "without"} a release`, async () => {
-            const { world, hosts } = staged(change);
+            const { world, hosts } = worldWithStaged(change);
             for (const each of [name, "w3"]) hosts[each]!.kubelet = { fields: ["maxPods"] };
             hosts[name]!.fault = "kubelet settings";
             assert.equal((await (await upgradeOf(world)).run()).kind, "failed");
@@ -47,7 +47,7 @@ describe("an upgrade", () => {
         });
 
     it("rolls a worker back whose pod network fails with new CNI plugins", async () => {
-        const { world, hosts, staged: to } = staged({ cniPlugins: "1.9.9" });
+        const { world, hosts, staged: to } = worldWithStaged({ cniPlugins: "1.9.9" });
         hosts.w1!.fault = "pod network";
         assert.equal((await (await upgradeOf(world)).run()).kind, "failed");
         assertConsistent(world);
@@ -55,7 +55,7 @@ describe("an upgrade", () => {
     });
 
     it("keeps a worker cordoned whose pod network still fails after the rollback", async () => {
-        const { world, hosts } = staged({ cniPlugins: "1.9.9" });
+        const { world, hosts } = worldWithStaged({ cniPlugins: "1.9.9" });
         hosts.w1!.fault = "firewall";
         const upgrade = await upgradeOf(world);
         await assert.rejects(upgrade.run(), /w1 failed in phase undo-cordon: .*the pod network of w1/);
@@ -65,7 +65,7 @@ describe("an upgrade", () => {
     });
 
     it("takes an API server out of rotation again before a resumed run rolls it back", async () => {
-        const { world, hosts, staged: to } = staged({ kubernetes: "1.35.5" });
+        const { world, hosts, staged: to } = worldWithStaged({ kubernetes: "1.35.5" });
         const { run } = await upgradeOf(world);
         await assert.rejects(run({ killedAfter: isPhase("restore-api", "finished") }));
         hosts.cp2!.fault = "canary";
@@ -76,7 +76,7 @@ describe("an upgrade", () => {
 
     for (const state of ["started", "finished"])
         it(`does not roll back a node whose uncordon had ${state} before the run was resumed`, async () => {
-            const { world, hosts, staged: to } = staged(NEXT_MINOR);
+            const { world, hosts, staged: to } = worldWithStaged(NEXT_MINOR);
             const { run } = await upgradeOf(world);
             const killedAt = (entry) =>
                 entry.host === "w1" &&
@@ -95,14 +95,14 @@ describe("an upgrade", () => {
         ["canary", "failed"],
     ] as const)
         it(`stops an unchanged etcd pod before a kubelet of another minor version starts, in a ${outcome} run`, async () => {
-            const { world, hosts } = staged({ ...NEXT_MINOR, etcd: OLD_RELEASE.etcd });
+            const { world, hosts } = worldWithStaged({ ...NEXT_MINOR, etcd: OLD_RELEASE.etcd });
             hosts.cp2!.fault = fault;
             assert.equal((await (await upgradeOf(world)).run()).kind, outcome);
             assertConsistent(world);
         });
 
     it("transfers etcd leadership before a rollback restarts the member", async () => {
-        const { world, hosts } = staged(NEXT_MINOR);
+        const { world, hosts } = worldWithStaged(NEXT_MINOR);
         hosts.cp2!.fault = "canary";
         const onEntry = (entry: JournalEntry) => void (isPhase("restart", "finished")(entry) && (world.leader = "cp2"));
         assert.equal((await (await upgradeOf(world)).run({ onEntry })).kind, "failed");
@@ -111,7 +111,7 @@ describe("an upgrade", () => {
 
     for (const fault of ["canary", "restart"] as const)
         it(`does not roll back the last member of a new etcd minor version after a ${fault} failure`, async () => {
-            const { world, hosts, staged: to } = staged({ etcd: "3.7.5" });
+            const { world, hosts, staged: to } = worldWithStaged({ etcd: "3.7.5" });
             const onEntry = (entry: JournalEntry) => {
                 if (isPhase("activate-release", "finished")(entry) && entry.host === "cp1") hosts.cp1!.fault = fault;
             };
@@ -121,7 +121,7 @@ describe("an upgrade", () => {
 
     const ADDON_CHANGES = { kubernetes: "1.35.5", flannel: "0.99.0", coredns: "1.99.0" };
     function withBroken(addon, isStale = false) {
-        const all = staged(ADDON_CHANGES);
+        const all = worldWithStaged(ADDON_CHANGES);
         all.world.releases!.brokenImage = { image: addonImage(all.staged, addon), isStale };
         return all;
     }
@@ -169,14 +169,14 @@ describe("an upgrade", () => {
             }).timeout(0);
 
     it("leaves out an add-on that the operator has removed", async () => {
-        const { world, images } = staged({ kubernetes: "1.35.5" });
+        const { world, images } = worldWithStaged({ kubernetes: "1.35.5" });
         delete images["kube-proxy"];
         assert.equal((await (await upgradeOf(world)).run()).kind, "finished");
         assert.equal(world.releases!.snapshots, 1);
     });
 
     it("reads from its journal the settings that it has written", async () => {
-        const { world, hosts } = staged(NEXT_MINOR);
+        const { world, hosts } = worldWithStaged(NEXT_MINOR);
         hosts.lb1!.updates = ["haproxy"];
         const { upgrade } = await planIn(world, { packages: "security" });
         const settings = { ...SETTINGS, window: "Sat 02:00-04:00", hookAfter: "true", upgrade };

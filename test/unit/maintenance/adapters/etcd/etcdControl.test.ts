@@ -37,8 +37,8 @@ class FakeEtcd implements Etcd {
     }
     healthAt(_on: RemoteHost, clientUrls: readonly string[]) {
         const unhealthy = members.find(({ name }) => name === this.slowMember)?.clientUrls[0];
-        const answer = (url: string) => ({ healthy: url !== unhealthy, reason: url === unhealthy ? "too slow" : "" });
-        return Promise.resolve(new Map(clientUrls.map((url) => [url, answer(url)])));
+        const healthOf = (url: string) => ({ healthy: url !== unhealthy, reason: url === unhealthy ? "too slow" : "" });
+        return Promise.resolve(new Map(clientUrls.map((url) => [url, healthOf(url)])));
     }
     alarms() {
         return Promise.resolve([{ memberId: "id-cp3", alarm: "NOSPACE" }]);

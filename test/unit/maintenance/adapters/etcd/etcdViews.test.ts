@@ -36,13 +36,13 @@ describe("listing etcd members", function () {
     });
 
     it("queries the host that it should avoid only if all others fail, even if that host responds first", async () => {
-        const slowly = (isUp: boolean) => async (host: string) => {
+        const slowQuery = (isUp: boolean) => async (host: string) => {
             if (host === "cp1") return [];
             await new Promise(setImmediate);
             if (host === "cp3" && isUp) return [];
             throw new Error("no SSH");
         };
-        assert.equal((await viewsWith(slowly(true)).views.list("cp1")).on.name, "cp3");
-        assert.equal((await viewsWith(slowly(false)).views.list("cp1")).on.name, "cp1");
+        assert.equal((await viewsWith(slowQuery(true)).views.list("cp1")).on.name, "cp3");
+        assert.equal((await viewsWith(slowQuery(false)).views.list("cp1")).on.name, "cp1");
     });
 });

@@ -12,21 +12,21 @@ const metrics = (buckets: readonly number[], sum: number) =>
         `etcd_disk_wal_fsync_duration_seconds_sum ${sum}`,
         `etcd_disk_wal_fsync_duration_seconds_count ${buckets.at(-1) ?? 0}`,
     ].join("\n");
-const answer = (...readings: readonly string[]) => ["room  1000 4000", ...readings].join("\nlook\n");
+const scriptOutput = (...readings: readonly string[]) => ["room  1000 4000", ...readings].join("\nlook\n");
 
 describe("the disk of an etcd member", () => {
     it("has its free space, its usual write latency and its current one", () => {
-        const disk = parseDisk(answer(metrics([980, 998, 998], 4), metrics([980, 1000, 1000], 5)));
+        const disk = parseDisk(scriptOutput(metrics([980, 998, 998], 4), metrics([980, 1000, 1000], 5)));
         assert.deepEqual(disk, { freeBytes: 1000, totalBytes: 4000, usualSeconds: 0.012, nowSeconds: 0.5 });
     });
 
     it("has no known latency without writes, after few writes, or while the member is down", () => {
         const idle = metrics([1000, 1000, 1000], 2);
-        assert.equal(parseDisk(answer(idle, idle)).nowSeconds, undefined);
-        assert.equal(parseDisk(answer(idle, idle)).usualSeconds, 0.00792);
+        assert.equal(parseDisk(scriptOutput(idle, idle)).nowSeconds, undefined);
+        assert.equal(parseDisk(scriptOutput(idle, idle)).usualSeconds, 0.00792);
         const young = metrics([100, 900, 999], 2);
-        assert.equal(parseDisk(answer(young, young)).usualSeconds, undefined);
-        const down = parseDisk(answer("", ""));
+        assert.equal(parseDisk(scriptOutput(young, young)).usualSeconds, undefined);
+        const down = parseDisk(scriptOutput("", ""));
         assert.deepEqual([down.usualSeconds, down.nowSeconds], [undefined, undefined]);
     });
 

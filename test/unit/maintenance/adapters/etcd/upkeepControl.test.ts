@@ -19,13 +19,13 @@ describe("a slow defragmentation", function () {
      * @param seconds new values for the script's `NAME_seconds` variables
      */
     function defragment(seconds: Readonly<Record<string, number>>): Promise<void> {
-        const shortened = (script: string) =>
+        const withShortTimings = (script: string) =>
             script.replace(/^(\w+)_seconds=.*$/gm, (line, name: string) =>
                 name in seconds ? `${name}_seconds=${seconds[name]}` : line,
             );
         const remote: Remote = {
             exec(_, command) {
-                const { code, ...output } = host().run(shortened(command));
+                const { code, ...output } = host().run(withShortTimings(command));
                 return Promise.resolve({ code: code ?? 1, ...output });
             },
             close: () => undefined,

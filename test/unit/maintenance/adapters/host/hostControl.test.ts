@@ -28,11 +28,11 @@ const apiWith = (pods: readonly V1Pod[]) =>
     ({ call: () => Promise.resolve(Buffer.from(JSON.stringify({ items: pods }))) }) as unknown as ApiCaller;
 const open = (remote: Remote, pods: readonly V1Pod[] = []) =>
     openHostControl(remote, { inventory, route: undefined, api: apiWith(pods) });
-const scripted = (script: Script) => open(new FakeRemote(script));
+const openScripted = (script: Script) => open(new FakeRemote(script));
 
 describe("hosts over SSH", () => {
     it("reads the boot id", async () => {
-        assert.equal(await scripted({ boot_id: { stdout: "6f1c-1\n" } }).bootId("w1"), "6f1c-1");
+        assert.equal(await openScripted({ boot_id: { stdout: "6f1c-1\n" } }).bootId("w1"), "6f1c-1");
     });
 
     it("applies --timeout to the boot ID query, and does not report a slow host as lost", async () => {
@@ -75,7 +75,7 @@ describe("hosts over SSH", () => {
 
     it("reports whether a host needs a reboot, if the host can detect that", async () => {
         const answers = ["yes\n", "no\n", "unknown\n"].map((stdout) =>
-            scripted({ "reboot-required": { stdout } }).rebootRequired("w1"),
+            openScripted({ "reboot-required": { stdout } }).rebootRequired("w1"),
         );
         assert.deepEqual(await Promise.all(answers), [true, false, undefined]);
     });
@@ -88,9 +88,9 @@ describe("hosts over SSH", () => {
                 "/readyz says 500: etcd failed: reason withheld",
         };
         for (const [stdout, unready] of Object.entries(answers))
-            assert.equal(await scripted({ "127.0.0.1:6443/readyz": { stdout } }).unreadyApiServer("cp1"), unready);
+            assert.equal(await openScripted({ "127.0.0.1:6443/readyz": { stdout } }).unreadyApiServer("cp1"), unready);
         const refused = { code: 7, stdout: "\n000", stderr: "curl: (7) Failed to connect to 127.0.0.1 port 6443" };
-        await assert.rejects(scripted({ readyz: refused }).unreadyApiServer("cp1"), /Failed to connect to 127/);
+        await assert.rejects(openScripted({ readyz: refused }).unreadyApiServer("cp1"), /Failed to connect to 127/);
     });
 
     it("requests a reboot that survives the connection", async () => {
@@ -110,7 +110,7 @@ describe("hosts over SSH", () => {
         );
         await assert.rejects(open(failing(new UnreachableError("w1", "no SSH"))).reboot("w1"), /no SSH/);
         await assert.rejects(open(failing(new HostKeyError("w1", "another key"))).reboot("w1"), /another key/);
-        await assert.rejects(scripted({ reboot: { code: 1, stderr: "denied" } }).reboot("w1"), /denied/);
+        await assert.rejects(openScripted({ reboot: { code: 1, stderr: "denied" } }).reboot("w1"), /denied/);
     });
 
     it("stops and starts the API server in systemd units, once, even if the connection breaks", async () => {
@@ -124,11 +124,11 @@ describe("hosts over SSH", () => {
 
     it("reports its last observation if the host dies while the API server stops or starts", async () => {
         const inner = new FakeRemote({ "end_servers kube-apiserver": {}, readyz: {} });
-        const dying = () => open(new DetachedHost(inner, { clock: fakeClock(), faults: ["unreachable"] }));
+        const openDyingHost = () => open(new DetachedHost(inner, { clock: fakeClock(), faults: ["unreachable"] }));
         const reports: string[] = [];
         const report = (line: string) => void reports.push(line);
-        await dying().stopApiServer("cp1", { withIngress: true, report });
-        await dying().startApiServer("cp1", report);
+        await openDyingHost().stopApiServer("cp1", { withIngress: true, report });
+        await openDyingHost().startApiServer("cp1", report);
         assert.deepEqual(reports, [
             "stopping the API server: cannot connect to SSH at 10.89.0.21:22; retrying",
             "starting the API server: cannot connect to SSH at 10.89.0.21:22; retrying",
@@ -153,7 +153,7 @@ describe("hosts over SSH", () => {
     });
 
     it("rejects a host that is not in the inventory", async () => {
-        await assert.rejects(scripted({}).bootId("w9"), /no host w9 in the inventory; expected one of lb1, lb2/);
+        await assert.rejects(openScripted({}).bootId("w9"), /no host w9 in the inventory; expected one of lb1, lb2/);
     });
 });
 

@@ -8,7 +8,7 @@ import { StoredFormatError } from "../../../../../model/storedFormat";
 import { releaseLines } from "../../../../../steps/release/declaredRelease";
 import { NEXT_MINOR, OLD_RELEASE } from "../../../../fakes/sampleReleases";
 
-const printed = (which: string, release = OLD_RELEASE) =>
+const releaseOutputOf = (which: string, release = OLD_RELEASE) =>
     releaseLines(release)
         .map((line) => `${which} ${line}`)
         .join("\n");
@@ -22,8 +22,8 @@ describe("the output of the release scripts", () => {
     it("has both releases, and what is wrong with the staged one", () => {
         const staged = { ...OLD_RELEASE, ...NEXT_MINOR };
         const output = [
-            printed("active"),
-            printed("staged", staged),
+            releaseOutputOf("active"),
+            releaseOutputOf("staged", staged),
             "kubelet-field maxPods",
             "damaged /staged/files/kubelet",
             "binary kubernetes v1.36.3",
@@ -54,7 +54,7 @@ describe("the output of the release scripts", () => {
     ])
         it(`is refused for a release file ${title}`, () =>
             assert.throws(
-                () => parseReleases(printed("active").replace(from, to), "cp1"),
+                () => parseReleases(releaseOutputOf("active").replace(from, to), "cp1"),
                 (error) => error instanceof StoredFormatError && /active release of cp1/.test(error.message),
             ));
 

@@ -27,7 +27,7 @@ function manifests({ kubernetes, etcd }, edits: Record<string, string[]> = {}): 
     return Object.fromEntries(COMPONENTS.map((name) => [name, manifest(name)]));
 }
 
-const shown = (files: Record<string, string>): string =>
+const fileLines = (files: Record<string, string>): string =>
     Object.entries(files)
         .map(([name, text]) => `file ${name}.yaml ${btoa(text)}\n`)
         .join("");
@@ -41,8 +41,8 @@ function node({ live = manifests(OLD), more = "", progress = "", failure = undef
     const output = (script: string, command: string, stdin: string): string => {
         if (script === "show-upgrade-progress") return progress;
         if (failure) throw failure;
-        if (script === "show-kubeadm-node") return shown(live) + more;
-        if (script === "render-manifests") return shown(manifests(stdin.includes(NEW.kubernetes) ? NEW : OLD));
+        if (script === "show-kubeadm-node") return fileLines(live) + more;
+        if (script === "render-manifests") return fileLines(manifests(stdin.includes(NEW.kubernetes) ? NEW : OLD));
         changes.push(script);
         sent.set(script, { command, stdin });
         return "";
@@ -58,7 +58,7 @@ function node({ live = manifests(OLD), more = "", progress = "", failure = undef
     };
     const read = async () => ({ data: { ClusterConfiguration: CONFIGURATION } });
     const releases = kubeadmReleases({}, { remote, inventory, read, packages });
-    const prepared = () => {
+    const preparedInput = () => {
         const [configuration, ...lines] = sent.get("prepare-release").stdin.replace(/\n$/, "").split("\n");
         const files = lines
             .map((line) => line.split(" "))
@@ -66,15 +66,15 @@ function node({ live = manifests(OLD), more = "", progress = "", failure = undef
         assert.match(sent.get("prepare-release").command, new RegExp(`^manifest_count=${files.length}$`, "m"));
         return { configuration: atob(configuration), files };
     };
-    return { releases, live, changes, sent, prepared };
+    return { releases, live, changes, sent, preparedInput };
 }
 
 describe("the preparation of a kubeadm node", () => {
     it("sends each new manifest with its edits and the live file's checksum, then installs kubeadm", async () => {
         const edits = { "kube-apiserver": ["--default=1.35.4", "--audit-log-maxage=30"] };
-        const { releases, live, changes, prepared } = node({ live: manifests(OLD, edits) });
+        const { releases, live, changes, preparedInput } = node({ live: manifests(OLD, edits) });
         await releases.prepare("cp1", CHANGE, REPORTER);
-        const { configuration, files } = prepared();
+        const { configuration, files } = preparedInput();
         assert.deepEqual(changes, ["prepare-release", "install kubeadm v1.36.3"]);
         assert.match(configuration, /imageTag: 3\.6\.8-0/);
         assert.match(configuration, /kubernetesVersion: v1\.36\.3/);
@@ -111,21 +111,21 @@ describe("the preparation of a kubeadm node", () => {
     });
 
     it("leaves etcd's manifest alone unless the run restarts etcd", async () => {
-        const { releases, prepared } = node();
+        const { releases, preparedInput } = node();
         await releases.prepare("cp1", { ...CHANGE, restarts: ["control-plane"] }, REPORTER);
         assert.deepEqual(
-            prepared().files.map(({ path }) => /([\w-]+)\.yaml$/.exec(path)[1]),
+            preparedInput().files.map(({ path }) => /([\w-]+)\.yaml$/.exec(path)[1]),
             COMPONENTS.slice(1),
         );
     });
 
     it("leaves a manifest alone that is upgraded already", async () => {
-        const { releases, prepared } = node({
+        const { releases, preparedInput } = node({
             live: { ...manifests(OLD), "kube-scheduler": manifests(NEW)["kube-scheduler"] },
         });
         await releases.prepare("cp1", CHANGE, REPORTER);
         assert.deepEqual(
-            prepared().files.map(({ path }) => /([\w-]+)\.yaml$/.exec(path)[1]),
+            preparedInput().files.map(({ path }) => /([\w-]+)\.yaml$/.exec(path)[1]),
             COMPONENTS.slice(0, -1),
         );
     });
@@ -137,9 +137,9 @@ describe("the preparation of a kubeadm node", () => {
     });
 
     it("sends a worker neither manifests nor the cluster's configuration", async () => {
-        const { releases, prepared } = node();
+        const { releases, preparedInput } = node();
         await releases.prepare("w1", CHANGE, REPORTER);
-        assert.deepEqual(prepared(), { configuration: "", files: [] });
+        assert.deepEqual(preparedInput(), { configuration: "", files: [] });
     });
 
     it("prepares the files once, and again after a rollback", async () => {

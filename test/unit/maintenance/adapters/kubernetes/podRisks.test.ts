@@ -80,12 +80,15 @@ describe("the risks of evicting a pod", () => {
             assert.equal((await risksOf({}, { annotations: { [key]: value } })).doNotEvict, expected));
 
     describe("name a volume whose data is lost", () => {
-        const mounting = (...mounts: object[]) => ({
+        const containerMounting = (...mounts: object[]) => ({
             name: "app",
             volumeMounts: mounts.map((mount) => ({ name: "data", mountPath: "/data", ...mount })),
         });
-        const volumes = async (volume: object, spec: object = { containers: [mounting({})] }, annotations = {}) =>
-            (await risksOf({ volumes: [{ name: "data", ...volume }], ...spec }, { annotations })).localVolumes;
+        const volumes = async (
+            volume: object,
+            spec: object = { containers: [containerMounting({})] },
+            annotations = {},
+        ) => (await risksOf({ volumes: [{ name: "data", ...volume }], ...spec }, { annotations })).localVolumes;
         const EMPTY_DIR = [{ text: "emptyDir data", staysOnNode: false }];
 
         for (const [volume, expected] of [
@@ -99,18 +102,21 @@ describe("the risks of evicting a pod", () => {
             it(`for ${JSON.stringify(volume)}`, async () => assert.deepEqual(await volumes(volume), expected));
 
         for (const [how, spec, expected] of [
-            ["read-only", { containers: [mounting({ readOnly: true })] }, []],
-            ["at /tmp", { containers: [mounting({ mountPath: "/tmp" })] }, []],
-            ["below /tmp", { containers: [mounting({ mountPath: "/tmp/kafka-logs" })] }, EMPTY_DIR],
-            ["by no running container", { initContainers: [mounting({})] }, EMPTY_DIR],
+            ["read-only", { containers: [containerMounting({ readOnly: true })] }, []],
+            ["at /tmp", { containers: [containerMounting({ mountPath: "/tmp" })] }, []],
+            ["below /tmp", { containers: [containerMounting({ mountPath: "/tmp/kafka-logs" })] }, EMPTY_DIR],
+            ["by no running container", { initContainers: [containerMounting({})] }, EMPTY_DIR],
             [
                 "writable by an init container only",
-                { initContainers: [mounting({})], containers: [mounting({ readOnly: true })] },
+                { initContainers: [containerMounting({})], containers: [containerMounting({ readOnly: true })] },
                 [],
             ],
             [
                 "writable by a native sidecar only",
-                { initContainers: [sidecar(mounting({}))], containers: [mounting({ readOnly: true })] },
+                {
+                    initContainers: [sidecar(containerMounting({}))],
+                    containers: [containerMounting({ readOnly: true })],
+                },
                 EMPTY_DIR,
             ],
         ] as const)

@@ -12,14 +12,14 @@ describe("shared reads", () => {
     let pods = [pod("a", "w1")];
     let requests: string[] = [];
     let failures = 0;
-    const answer = (resource: string, where: ListFilter = {}) => {
+    const fakeList = (resource: string, where: ListFilter = {}) => {
         requests.push([resource, ...Object.values(where)].join(" "));
         return failures-- > 0 ? Promise.reject(new Error("no answer")) : Promise.resolve(pods);
     };
     const fresh = {
-        list: answer,
-        listMetadata: answer,
-        read: (resource: string, name: string) => answer(resource, { name }).then(([first]) => first),
+        list: fakeList,
+        listMetadata: fakeList,
+        read: (resource: string, name: string) => fakeList(resource, { name }).then(([first]) => first),
     } as unknown as ClusterReads;
 
     beforeEach(() => {

@@ -51,7 +51,7 @@ describe("preflight findings for an upgrade", () => {
                 ],
             },
         });
-        const served = (...carts: object[]) => ({
+        const responsesWith = (...carts: object[]) => ({
             "/apis/shop.test": {
                 body: { versions: [{ groupVersion: "shop.test/v1beta1" }, { groupVersion: "shop.test/v1" }] },
             },
@@ -76,7 +76,7 @@ describe("preflight findings for an upgrade", () => {
         });
 
         it("names five objects and their managers, without a request in the removed version", async () => {
-            const api = await open(served(cart("new", "v1"), ...[..."abcdefg"].map((name) => cart(name))));
+            const api = await open(responsesWith(cart("new", "v1"), ...[..."abcdefg"].map((name) => cart(name))));
             const names = [..."abcde"].map((name) => `shop/${name} (field manager helm)`).join(", ");
             const [finding, ...others] = await removedApisInUse(api, [], TARGET, TABLE);
             assert.ok(finding!.includes(`carts, but it was used to write ${names} and 2 more: migrate`), finding);
@@ -85,7 +85,7 @@ describe("preflight findings for an upgrade", () => {
 
         it("lists in the removed version if no other serves the resource", async () => {
             const api = await open({
-                ...served(),
+                ...responsesWith(),
                 "/apis/shop.test/v1": { body: { resources: [{ name: "orders" }] } },
                 "/apis/shop.test/v1beta1/carts": list(cart("a")),
             });
@@ -93,7 +93,7 @@ describe("preflight findings for an upgrade", () => {
         });
 
         it("joins clients and objects, and takes the release from the table if the metric has none", async () => {
-            const api = await open(served(cart("a")));
+            const api = await open(responsesWith(cart("a")));
             const blockers = await removedApisInUse(
                 api,
                 [metrics(sample("carts", ""))],
@@ -105,20 +105,20 @@ describe("preflight findings for an upgrade", () => {
         });
 
         it("accepts an API that the target still serves, that is unused, or that is not served today", async () => {
-            const used = await open(served(cart("a")));
+            const used = await open(responsesWith(cart("a")));
             assert.deepEqual(
                 await removedApisInUse(used, [metrics(sample("carts", "1.37"))], Version.parse("1.36.9"), TABLE),
                 [],
             );
-            const unused = await open(served(cart("a", "v1")));
+            const unused = await open(responsesWith(cart("a", "v1")));
             assert.deepEqual(await removedApisInUse(unused, [], TARGET, TABLE), []);
-            const disabled = await open({ ...served(cart("a")), "/apis/shop.test/v1beta1": MISSING });
+            const disabled = await open({ ...responsesWith(cart("a")), "/apis/shop.test/v1beta1": MISSING });
             assert.deepEqual(await removedApisInUse(disabled, [], TARGET, TABLE), []);
         });
 
         for (const path of ["/apis/shop.test/v1beta1", "/apis/shop.test/v1/carts"]) {
             it(`fails if ${path} cannot be read`, async () => {
-                const api = await open({ ...served(), [path]: FORBIDDEN });
+                const api = await open({ ...responsesWith(), [path]: FORBIDDEN });
                 await assert.rejects(removedApisInUse(api, [], TARGET, TABLE), /403/);
             });
         }

@@ -12,7 +12,7 @@ import type { ClusterInventory } from "../../../../../model/inventory";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 
 /** In place of a status: the connection is closed without a response. */
-export const SILENCE = 0;
+export const NO_RESPONSE = 0;
 
 /** An ingress controller's status code for a host and path. */
 export type Routes = (host: string, path: string) => number;
@@ -28,7 +28,7 @@ export class Proxies {
         private readonly tls?: { readonly cert: string; readonly key: string },
     ) {}
 
-    async prove(ingresses: readonly V1Ingress[], route?: IngressRoute) {
+    async verify(ingresses: readonly V1Ingress[], route?: IngressRoute) {
         const options = { inventory: await this.inventory(), route, api: apiWith(ingresses) };
         return ingressCheck(LOCAL_SHELL, options, "cp2");
     }
@@ -64,7 +64,7 @@ export class Proxies {
             const host = this.tls === undefined ? headers.host : (socket as TLSSocket).servername;
             this.requests.push(`${name} ${url}`);
             const status = this.routes[name](String(host), url);
-            if (status === SILENCE) return void socket.destroy();
+            if (status === NO_RESPONSE) return void socket.destroy();
             response.statusCode = status;
             response.end();
         };

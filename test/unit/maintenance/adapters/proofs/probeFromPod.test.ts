@@ -82,13 +82,13 @@ describe("the network check from a pod", () => {
         });
 
     it("excuses what a policy denies on every node, and warns if that is everything", async () => {
-        const denied = (output, options) =>
+        const verifyWithDenied = (output, options) =>
             cluster({ ...options, fromPods: { w1: output, cp1: output, w3: output } }).verify();
-        const some = await denied(POD, { mode: "none" });
+        const some = await verifyWithDenied(POD, { mode: "none" });
         assert.deepEqual([some.passed, some.whyInconclusive], [true, undefined]);
         for (const options of [{ mode: "none" }, { isolated: ["kube-system", "default", "kube-public"] }])
-            assert.match((await denied(ALL, options)).whyInconclusive, /only the host was verified/);
-        assert.equal((await denied(ALL, { isolated: ["kube-system"] })).passed, false);
+            assert.match((await verifyWithDenied(ALL, options)).whyInconclusive, /only the host was verified/);
+        assert.equal((await verifyWithDenied(ALL, { isolated: ["kube-system"] })).passed, false);
     });
 
     it("does not mistake an error for a policy or a refusal", async () => {

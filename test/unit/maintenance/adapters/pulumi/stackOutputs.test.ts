@@ -111,9 +111,9 @@ describe("reading outputs from Pulumi", () => {
 
     for (const [what, expected, next] of [
         ["there is no such stack", "no stack named 'lab' found", /`pulumi stack ls`/],
-        ["nobody has logged in", "PULUMI_ACCESS_TOKEN must be set for login during", /`pulumi login`/],
+        ["the user is not logged in", "PULUMI_ACCESS_TOKEN must be set for login during", /`pulumi login`/],
         ["a kill has left a sidecar empty", "failed to load checkpoint: EOF", /run: find \.pulumi .* -delete$/],
-        ["the folder is no project", "if you're using the --stack flag, pass the fully qualified name", /--cwd$/],
+        ["the directory is not a project", "if you're using the --stack flag, pass the fully qualified name", /--cwd$/],
     ] as const) {
         it(`reports Pulumi's error when ${what}, and what to do`, async () => {
             pulumi(`echo "error: ${expected}" >&2; exit 255`);

@@ -54,11 +54,11 @@ describe("a detached step (F50)", () => {
     });
 
     const survived: Readonly<Record<string, readonly Fault[]>> = {
-        "before the host was told to begin": ["before"],
-        "while the host does not answer for a moment": ["unreachable", "unreachable"],
+        "before the host has received the start command": ["before"],
+        "while the host is briefly unreachable": ["unreachable", "unreachable"],
         "while it is waited for": ["during"],
         "again and again": ["before", "during", "unreachable", "during", "during"],
-        "just when it ends": ["answer"],
+        "just as the step finishes": ["answer"],
         "for a while in the middle": ["during", "away"],
         "by the end of the shell that waits": ["shell"],
     };
@@ -114,7 +114,7 @@ describe("a detached step (F50)", () => {
 
     for (const [when, command, faults] of [
         ["before it is ordered", 1, []],
-        ["past its deadline, and the connection has broken meanwhile", 2, ["answer"]],
+        ["past its deadline, and the connection has broken during the stall", 2, ["answer"]],
     ] as const) {
         it(`finishes if the quorate process is stalled ${when}`, async () => {
             const { remote, clock } = host({ faults });

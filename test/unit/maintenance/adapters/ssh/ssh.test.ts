@@ -26,7 +26,7 @@ let dropConnections = () => undefined as void;
 /** The commands that the server has received. */
 let received: string[] = [];
 
-const answer: CommandHandler = async (command, channel, stdin) => {
+const handleCommand: CommandHandler = async (command, channel, stdin) => {
     received.push(command);
     if (command === "hang") return;
     if (command === "break") return dropConnections();
@@ -59,7 +59,7 @@ describe("the SSH port", () => {
     const open = closingRemotes();
 
     beforeEach(async () => {
-        server = await startSshServer({ clientKey, onCommand: answer });
+        server = await startSshServer({ clientKey, onCommand: handleCommand });
         dropConnections = server.dropConnections;
         received = [];
     });
@@ -175,7 +175,7 @@ describe("the SSH port", () => {
     });
 
     it("accepts a pinned key of another type than ed25519", async () => {
-        const other = await startSshServer({ clientKey, hostKey: otherTypeKey(), onCommand: answer });
+        const other = await startSshServer({ clientKey, hostKey: otherTypeKey(), onCommand: handleCommand });
         try {
             assert.equal((await open().exec(other.asHost("cp1"), "id")).code, 0);
         } finally {
@@ -232,7 +232,7 @@ describe("the SSH port", () => {
         await server.close();
         const pending = open().exec(server.asHost("cp1", { port, hostKey: hostKey.publicLine }), "id");
         await new Promise((resolve) => setTimeout(resolve, 100));
-        server = await startSshServer({ clientKey, hostKey, port, onCommand: answer });
+        server = await startSshServer({ clientKey, hostKey, port, onCommand: handleCommand });
         assert.equal((await pending).code, 0);
     });
 
@@ -245,7 +245,7 @@ describe("the SSH port", () => {
             const pending = open().exec(server.asHost("cp1", { port, hostKey: hostKey.publicLine }), "id");
             Date.now = () => now() + 3_600_000;
             await new Promise((resolve) => setTimeout(resolve, 100));
-            server = await startSshServer({ clientKey, hostKey, port, onCommand: answer });
+            server = await startSshServer({ clientKey, hostKey, port, onCommand: handleCommand });
             assert.equal((await pending).code, 0);
         } finally {
             Date.now = now;

@@ -26,9 +26,9 @@ describe("a sudo password for 30 hosts", () => {
 
     it("is rejected only twice in total after it has changed, and a host that needs none stays usable", async () => {
         await onAllHosts((host) => (host === "w9" ? "not asked" : "accepted"));
-        const changed = (host) => (host === "w9" ? "not asked" : "rejected");
-        assert.equal((await onAllHosts(changed)).rejections, 2);
-        const { rejections, passed } = await onAllHosts(changed);
+        const afterPasswordChange = (host) => (host === "w9" ? "not asked" : "rejected");
+        assert.equal((await onAllHosts(afterPasswordChange)).rejections, 2);
+        const { rejections, passed } = await onAllHosts(afterPasswordChange);
         assert.deepEqual({ rejections, passed }, { rejections: 0, passed: 2 });
     });
 

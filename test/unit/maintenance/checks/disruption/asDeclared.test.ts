@@ -10,7 +10,7 @@ const unknownMember: EtcdView = {
     ...ETCD,
     members: ETCD.members.map((member) => (member.host === "cp3" ? { ...member, host: "" } : member)),
 };
-const without = (gone: string): Partial<DisruptionFacts> => ({
+const withoutServer = (gone: string): Partial<DisruptionFacts> => ({
     balancers: sampleDisruptionFacts().balancers.map((view) => ({
         ...view,
         servers: view.servers.filter(({ backend, host }) => `${backend}/${host}` !== gone),
@@ -34,7 +34,7 @@ const CASES: readonly (readonly [title: string, change: Partial<DisruptionFacts>
         /cp3: etcd has no member cp3 at .*: run `quorate etcd replace cp3`/,
     ],
     [
-        "an address that nobody has",
+        "a VIP without an owner",
         { addressOwners: [] },
         /address 10.89.0.10: no load balancer owns it: read `journalctl -u keepalived`/,
     ],
@@ -44,8 +44,8 @@ const CASES: readonly (readonly [title: string, change: Partial<DisruptionFacts>
         /address 10.89.0.10: lb1 and lb2 own it at once: allow VRRP \(protocol 112\)/,
     ],
     [
-        "a balancer that lacks a server of the inventory",
-        without("k8s-api/cp2"),
+        "a load balancer that lacks a server of the inventory",
+        withoutServer("k8s-api/cp2"),
         /lb1: HAProxy has no server k8s-api\/cp2: run `pulumi up`/,
     ],
 ];
@@ -60,7 +60,7 @@ describe("a cluster that differs from its inventory", () => {
 
     it("drift on the load balancer being rebooted does not block, because it reloads its configuration at boot", () => {
         const [lb1, lb2] = sampleDisruptionFacts().balancers;
-        const [, old] = without("k8s-api/cp2").balancers!;
+        const [, old] = withoutServer("k8s-api/cp2").balancers!;
         assert.deepEqual(
             reasons(DISRUPTION, {
                 ...sampleDisruptionFacts({ balancers: [lb1!, old!] }),

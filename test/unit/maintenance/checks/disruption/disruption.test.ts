@@ -110,7 +110,7 @@ const CASES: readonly (readonly [title: string, change: Partial<DisruptionFacts>
             /lb2: HAProxy's servers are unknown \(no socket\)/,
         ],
         [
-            "no other balancer",
+            "no other load balancer",
             { balancers: sampleDisruptionFacts().balancers.slice(0, 1) },
             "lb1",
             /lb1 is the only load balancer that serves/,
@@ -179,12 +179,12 @@ const CASES: readonly (readonly [title: string, change: Partial<DisruptionFacts>
 describe("the checks before a host is taken down", () => {
     it("find capacity on the last of a hundred nodes, and block when that node is full too", () => {
         const full = Array.from({ length: 99 }, (_, index) => sampleNode(`full${index}`, { freePodSlots: 0 }));
-        const against = (freePodSlots: number) => {
+        const reasonsWithSlots = (freePodSlots: number) => {
             const change = { nodes: [...full, sampleNode("last", { freePodSlots })], pods: [samplePod("w1", "a")] };
             return reasons([capacity], { ...sampleDisruptionFacts(), ...change, goingDown: ["w1"], runId: "" });
         };
-        assert.deepEqual(against(1), []);
-        assert.match(against(0).join(), /the other nodes take 0 more/);
+        assert.deepEqual(reasonsWithSlots(1), []);
+        assert.match(reasonsWithSlots(0).join(), /the other nodes take 0 more/);
     });
 
     it("pass in a healthy cluster", () => {

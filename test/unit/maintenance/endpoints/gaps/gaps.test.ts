@@ -10,7 +10,7 @@ import { balancerInventory, balancersSchema } from "../../../../../model/cluster
 import { parseInventory } from "../../../../../model/inventory";
 import { SHOW_KEEPALIVED } from "../../../../../steps/handWritten/handWrittenScripts";
 import { discoverReadableBalancers } from "../../../../fakes/discoveredFile";
-import { edited, printedGaps } from "../../../../fakes/printedGaps";
+import { applyEdit, printedGaps } from "../../../../fakes/printedGaps";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { bashHost } from "../../../steps/bashHost";
 import { sampleDisruptionFacts } from "../../checks/disruption/sampleDisruptionFacts";
@@ -143,10 +143,10 @@ describe("the load balancers of a cluster file", () => {
 describe("availability gaps", () => {
     it("name a tcp port with busy connections that a run would cut, the hosts behind it, and what to set", async () => {
         const { files, gaps } = cluster({ lb1: "listens\t6 *:5432\nbusy\t5432 3" });
-        const found = async () => (await gaps()).filter(({ id }) => id === "connection-age");
-        assert.deepEqual(await found(), []);
+        const connectionAgeGaps = async () => (await gaps()).filter(({ id }) => id === "connection-age");
+        assert.deepEqual(await connectionAgeGaps(), []);
         files[HAPROXY] += "global\n    stats socket /run/haproxy.sock level admin\n";
-        const [{ hosts, affects, problem, next }, ...others] = await found();
+        const [{ hosts, affects, problem, next }, ...others] = await connectionAgeGaps();
         assert.deepEqual([hosts, affects, others], [["lb1"], ["lb1", WORKER.name], []]);
         assert.match(problem, /^port 5432 has 3 busy connections older than 30s/);
         assert.match(next, /Traefik: `\S+keepAliveMaxTime=10s`/);
@@ -160,7 +160,7 @@ describe("availability gaps", () => {
             printed.map(({ id, hosts }) => `${id} ${hosts.join()}`),
             ["admin-socket lb1,lb2", "readyz-check lb1,lb2", "nopreempt lb1,lb2", "shutdown-delay cp1,cp2,cp3"],
         );
-        for (const edit of printed.flatMap(({ edits }) => edits)) files[edit.file] = edited(files[edit.file]!, edit);
+        for (const edit of printed.flatMap(({ edits }) => edits)) files[edit.file] = applyEdit(files[edit.file]!, edit);
         assert.deepEqual(await gaps(balancers), []);
         assert.doesNotMatch(files[KEEPALIVED]!, /MASTER/);
         // Longer than the 20 s that these health checks take.
@@ -171,13 +171,14 @@ describe("availability gaps", () => {
     it("include a node's server that HAProxy has and the cluster file lacks", async () => {
         const { files, discover, gaps } = cluster();
         const balancers = await discover();
-        const unlisted = async (file: unknown) => (await gaps(file)).filter(({ id }) => id === "unlisted-server");
+        const unlistedServerGaps = async (file: unknown) =>
+            (await gaps(file)).filter(({ id }) => id === "unlisted-server");
         files[HAPROXY] +=
             `listen shop\n    bind :81\n    server a ${WORKER.address}:30081\n    server b 203.0.113.9:81\n`;
-        const [gap, ...others] = await unlisted(balancers);
+        const [gap, ...others] = await unlistedServerGaps(balancers);
         assert.deepEqual([gap?.hosts, gap?.affects, others], [["lb1", "lb2"], [WORKER.name], []]);
         assert.match(gap!.problem, /backend shop/);
-        assert.deepEqual(await unlisted(await discover()), []);
+        assert.deepEqual(await unlistedServerGaps(await discover()), []);
     });
 
     it("include such a server that HAProxy names by a DNS name", async () => {
@@ -216,15 +217,15 @@ describe("availability gaps", () => {
     it("keep a weighted check, and level the priorities in place of nopreempt", async () => {
         const { files, gaps } = cluster();
         files[`lb2:${KEEPALIVED}`] = FILES[KEEPALIVED]!.replace("MASTER", "BACKUP").replace("101", "100");
-        const preempting = async () => (await gaps()).filter(({ id }) => id === "nopreempt");
-        const found = await preempting();
+        const preemptionGaps = async () => (await gaps()).filter(({ id }) => id === "nopreempt");
+        const found = await preemptionGaps();
         assert.deepEqual(
             found.map(({ hosts }) => hosts),
             [["lb1"]],
         );
-        files[KEEPALIVED] = found[0]!.edits.reduce(edited, files[KEEPALIVED]!);
+        files[KEEPALIVED] = found[0]!.edits.reduce(applyEdit, files[KEEPALIVED]!);
         assert.equal(files[KEEPALIVED], files[`lb2:${KEEPALIVED}`]);
-        assert.deepEqual(await preempting(), []);
+        assert.deepEqual(await preemptionGaps(), []);
     });
 
     it("include a nopreempt that state MASTER disables", async () => {
@@ -253,7 +254,7 @@ describe("availability gaps", () => {
         const { files, gaps } = cluster();
         files[KEEPALIVED] = UNWEIGHTED.replace("VI_1 {", "VI_1\n{");
         for (const edit of (await gaps()).find(({ id }) => id === "nopreempt")!.edits)
-            files[KEEPALIVED] = edited(files[KEEPALIVED]!, edit);
+            files[KEEPALIVED] = applyEdit(files[KEEPALIVED]!, edit);
         assert.match(files[KEEPALIVED]!, /VI_1\n\{\n +state BACKUP\n +nopreempt\n +priority 101/);
     });
 

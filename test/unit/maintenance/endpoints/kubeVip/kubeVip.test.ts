@@ -113,15 +113,15 @@ describe("kube-vip's settings", () => {
 });
 
 describe("the gate for kube-vip's VIP", () => {
-    const others = (shown) => ({ shown: { cp1: shownKubeVip("cp1"), cp2: shown("cp2"), cp3: shown("cp3") } });
+    const withFollowers = (shown) => ({ shown: { cp1: shownKubeVip("cp1"), cp2: shown("cp2"), cp3: shown("cp3") } });
 
     for (const [fault, expected] of [
         [{ holders: { [LEASE]: "cp2" } }, /cp1 has the VIP, but cp2 holds Lease/],
         [{ shown: {} }, /runs no kube-vip/],
         [{ shown: { cp1: shownKubeVip("cp1", {}, "supervisor\tunit kube-vip") } }, /does not run in a pod/],
-        [others(() => ""), /no control plane except cp1/],
-        [others((host) => shownKubeVip(host, { vip_leasename: "other" })), /runs kube-vip with Lease/],
-        [others((host) => shownKubeVip(host, {}, `peer\t${VIP}:6443`)), /only through the VIP/],
+        [withFollowers(() => ""), /no control plane except cp1/],
+        [withFollowers((host) => shownKubeVip(host, { vip_leasename: "other" })), /runs kube-vip with Lease/],
+        [withFollowers((host) => shownKubeVip(host, {}, `peer\t${VIP}:6443`)), /only through the VIP/],
         [{ unready: "cp3" }, /cp3 could get the VIP, but its API server is not ready/],
         [{ unreachable: "cp3" }, /state is unknown/],
     ])

@@ -6,7 +6,12 @@ import { unlock } from "../../../../../maintenance/engine/lock/unlock";
 import { isUpRun } from "../../../../../maintenance/cluster/upRun";
 import { ANN, BOB, keepAlive, setUp } from "./lockInMemory";
 
-const leaving = (host: string, pid = 9): LockHolder => ({ user: "ci", machine: "runner", pid, runId: `leave-${host}` });
+const removalHolder = (host: string, pid = 9): LockHolder => ({
+    user: "ci",
+    machine: "runner",
+    pid,
+    runId: `leave-${host}`,
+});
 
 /** A run of the operator Ann has stopped halfway, and a host removal borrows its lock. */
 async function lentToRemoval() {
@@ -14,9 +19,9 @@ async function lentToRemoval() {
     const claim = (holder: LockHolder, change: Partial<LockOptions> = {}) =>
         RunLock.acquire(options(holder, { hasEnded: isUpRun, ...change }));
     await (await claim(ANN)).guard(() => Promise.resolve());
-    const departure = await claim(leaving("w1"), { borrows: true });
+    const departure = await claim(removalHolder("w1"), { borrows: true });
     await departure.guard(() => Promise.resolve());
-    assert.equal(store.record?.holder, holderText(leaving("w1")));
+    assert.equal(store.record?.holder, holderText(removalHolder("w1")));
     return { store, clock, claim, departure };
 }
 
@@ -30,7 +35,7 @@ describe("the lock of a stopped run, while another command borrows it", () => {
 
     it("is lent again after a killed borrower, and finally returns to the run", async () => {
         const { claim, store } = await lentToRemoval();
-        const next = await claim(leaving("w2", 10), { borrows: true });
+        const next = await claim(removalHolder("w2", 10), { borrows: true });
         assert.equal(store.record?.lender, holderText(ANN));
         await next.release();
         assert.deepEqual([store.record?.holder, store.record?.lender], [holderText(ANN), ""]);
@@ -40,13 +45,13 @@ describe("the lock of a stopped run, while another command borrows it", () => {
         const { claim, clock, departure } = await lentToRemoval();
         keepAlive(clock, departure);
         await assert.rejects(claim({ ...ANN, pid: 4712 }), /by ci@runner pid 9 run leave-w1/);
-        await assert.rejects(claim(leaving("w2", 10), { borrows: true }), /by ci@runner pid 9 run leave-w1/);
+        await assert.rejects(claim(removalHolder("w2", 10), { borrows: true }), /by ci@runner pid 9 run leave-w1/);
     });
 
     it("is free once the run is unlocked, and returns to the run once the borrower is unlocked", async () => {
         for (const [runId, taken, left] of [
             [ANN.runId, ANN, ""],
-            ["leave-w1", leaving("w1"), holderText(ANN)],
+            ["leave-w1", removalHolder("w1"), holderText(ANN)],
         ] as const) {
             const { store, clock } = await lentToRemoval();
             const reported: string[] = [];

@@ -143,7 +143,7 @@ describe("the host lock", () => {
         beforeEach(() => (home = mkdtempSync(join(tmpdir(), "state-"))));
         afterEach(() => rmSync(home, { recursive: true }));
 
-        function rolling() {
+        function rollingRun() {
             const hosts = idleWorld(sampleInventory());
             const ports = simPorts(hosts, random(1), () => undefined);
             ports.hosts.hostLock = (name) => Promise.resolve(world.host(name).lock);
@@ -153,7 +153,7 @@ describe("the host lock", () => {
 
         it("refuses a reboot, and names the command that finishes the restore", async () => {
             await killAt(world, restore, /^settle/);
-            const { hosts, reboot } = rolling();
+            const { hosts, reboot } = rollingRun();
             await assert.rejects(
                 reboot(),
                 /`quorate restore sample-\S+` was interrupted: finish it with `quorate resume`/,
@@ -162,7 +162,7 @@ describe("the host lock", () => {
         });
 
         it("stops a reboot at its next gate", async () => {
-            const { hosts, ports, reboot } = rolling();
+            const { hosts, ports, reboot } = rollingRun();
             const { create } = ports.lease;
             ports.lease.create = (record) => ((world.host("cp2").lock = lockOf(ELSEWHERE)), create(record));
             assert.equal(await reboot(), 4);
@@ -170,7 +170,7 @@ describe("the host lock", () => {
         });
 
         it("makes resume finish the restore, not an older stopped reboot", async () => {
-            const { hosts, io, reboot } = rolling();
+            const { hosts, io, reboot } = rollingRun();
             hosts.hosts.get("w1")!.trouble = "never-back";
             await assert.rejects(reboot(), /failed in phase reboot/);
             await killAt(world, restore, /^settle/);

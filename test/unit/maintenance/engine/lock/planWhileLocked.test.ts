@@ -16,7 +16,7 @@ function heldBy(holder, ageSeconds = 0) {
     return async () => ({ holder, lender: "", acquiredAt: renewedAt, renewedAt, durationSeconds: 60 });
 }
 
-async function planned(kind, read, plan, ask?) {
+async function runPlanning(kind, read, plan, ask?) {
     const { io, printed } = fakeIo({ ask });
     const ports = {
         survey: async () => ({ storedState: new Map(), failures: new Map() }),
@@ -32,21 +32,21 @@ describe("a plan that is computed without the lock", () => {
 
     for (const kind of ["lease", "transient", "hosts"]) {
         it(`warns of a live run, and is still shown (${kind})`, async () => {
-            const { code, out, err } = await planned(kind, heldBy(ANN), propose);
+            const { code, out, err } = await runPlanning(kind, heldBy(ANN), propose);
             assert.deepEqual([code, out], [0, "the plan\n"]);
             assert.match(err, /warning: the cluster is under maintenance by ann@elsewhere/);
         });
 
         it(`advises only to wait if it is refused during a live run (${kind})`, () =>
-            assert.rejects(planned(kind, heldBy(ANN), refuse), waits));
+            assert.rejects(runPlanning(kind, heldBy(ANN), refuse), waits));
     }
 
     it("advises only to wait before a prompt, too", () =>
-        assert.rejects(planned("hosts", heldBy(ANN), refuse, assert.fail), waits));
+        assert.rejects(runPlanning("hosts", heldBy(ANN), refuse, assert.fail), waits));
 
     it("keeps its reasons if the Lease is free, expired, unreadable, or held by a dead process", async () => {
         const dead = `ann@${machineName()} pid ${2 ** 30} run run-0`;
         for (const read of [heldBy(""), heldBy(ANN, 600), () => Promise.reject(new Error("down")), heldBy(dead)])
-            await assert.rejects(planned("lease", read, refuse), REFUSAL);
+            await assert.rejects(runPlanning("lease", read, refuse), REFUSAL);
     });
 });

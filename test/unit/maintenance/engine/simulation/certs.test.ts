@@ -59,10 +59,10 @@ describe("a simulated renewal of certificates @simulation", () => {
         assertAllRenewed(world, plan);
     });
 
-    const alone = () => idleWorld(sampleInventory({ isAlone: true }));
+    const singleControlPlaneWorld = () => idleWorld(sampleInventory({ isAlone: true }));
     for (const [action, makeWorld, where] of [
         [CERTS, randomWorld, ""],
-        [CERTS_IN_PLACE, alone, ", on the only control plane, too"],
+        [CERTS_IN_PLACE, singleControlPlaneWorld, ", on the only control plane, too"],
         [CERTS, () => idleWorld(inventoryWithPound()), ", also where load balancers have some"],
     ] as const)
         it(`is resumed or rolled back after a kill at every entry of its journal${where}`, async function () {

@@ -72,7 +72,7 @@ function assertGone(world: World, name: string): void {
 }
 
 describe("a simulated host removal @simulation", () => {
-    eachSeed("takes a host out whole and breaks nothing, however often it is killed", RUNS, async (seed) => {
+    eachSeed("removes a host completely and breaks nothing, however often it is killed", RUNS, async (seed) => {
         const rng = random(seed);
         const world = randomWorld(rng);
         const { name } = rng.pick(world.inventory.hosts);

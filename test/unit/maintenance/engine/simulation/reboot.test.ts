@@ -50,18 +50,22 @@ describe("a simulated rolling reboot @simulation", () => {
         },
     );
 
-    eachSeed("does so behind a hand-written HAProxy, with or without an admin socket", FEW, async (seed) => {
-        const rng = random(seed);
-        const world = handWrittenWorld(rng);
-        const plan = await planAll(world, rng, rng.between(1, 4));
-        const faultPlans = () =>
-            rng.chance(0.7) ? { killedAt: { entry: rng.between(0, 60), written: rng.chance(0.5) } } : {};
-        const betweenAttempts = () => void (rng.chance(0.2) && anHourLater(world, rng));
-        await runToCompletion(world, rng, { plan, faultPlans, betweenAttempts });
-        assertNothingBroken(world);
-        assertNothingLeft(world);
-        assertAllBooted(world, plan);
-    });
+    eachSeed(
+        "reboots every host safely behind a hand-written HAProxy, with or without an admin socket",
+        FEW,
+        async (seed) => {
+            const rng = random(seed);
+            const world = handWrittenWorld(rng);
+            const plan = await planAll(world, rng, rng.between(1, 4));
+            const faultPlans = () =>
+                rng.chance(0.7) ? { killedAt: { entry: rng.between(0, 60), written: rng.chance(0.5) } } : {};
+            const betweenAttempts = () => void (rng.chance(0.2) && anHourLater(world, rng));
+            await runToCompletion(world, rng, { plan, faultPlans, betweenAttempts });
+            assertNothingBroken(world);
+            assertNothingLeft(world);
+            assertAllBooted(world, plan);
+        },
+    );
 
     eachSeed("leaves no kubelet paused, after whichever change it is killed", FEW, async (seed) => {
         const rng = random(seed);
@@ -87,7 +91,7 @@ describe("a simulated rolling reboot @simulation", () => {
         assertAllBooted(world, plan);
     });
 
-    eachSeed("makes the only pod of a Deployment anew once a batch, and never evicts it", FEW, async (seed) => {
+    eachSeed("surges a Deployment's only pod once per batch, and never evicts it", FEW, async (seed) => {
         const rng = random(seed);
         const world = { ...randomWorld(rng), surge: true };
         const plan = await planAll(world, rng, 3);
@@ -101,35 +105,39 @@ describe("a simulated rolling reboot @simulation", () => {
         }
     });
 
-    eachSeed("reboots no host on answers of hours ago, when it was killed right before (F46)", FEW, async (seed) => {
-        const rng = random(seed);
-        const world = randomWorld(rng);
-        const plan = await planAll(world, rng, 3);
-        const step = rng.pick(plan.steps);
-        const victim = rng.pick(step.hosts);
-        const entries: JournalEntry[] = [];
-        const killedAfter = (entry: JournalEntry) =>
-            entry.kind === "host" && entry.host === victim && entry.state === "back";
-        const killed = await openSession(world, rng, entries, { pid: 100, faultPlan: { killedAfter } });
-        await assert.rejects(killed.run(plan), Killed);
-        repairHosts(world);
-        anHourLater(world, rng);
-        const role = step.role === "worker" ? "control-plane" : step.role;
-        const others = [...world.hosts.values()].filter(({ host }) => host.role === role && host.name !== victim);
-        takeDown(world, rng, rng.pick(others));
-        const resumed = await openSession(world, rng, entries, { pid: 101 });
-        await assert.rejects(
-            resumed.run(plan),
-            (error) => error instanceof HostRunFailed && /fix this, then run `quorate resume`/.test(error.message),
-        );
-        assert.equal(world.hosts.get(victim)!.boots, 0);
-        repairHosts(world);
-        anHourLater(world, rng);
-        await runToCompletion(world, rng, { plan, entries, faultPlans: () => ({}) });
-        assertNothingBroken(world);
-        assertNothingLeft(world);
-        assertAllBooted(world, plan);
-    });
+    eachSeed(
+        "reboots no host based on hours-old checks if it was killed right before the reboot (F46)",
+        FEW,
+        async (seed) => {
+            const rng = random(seed);
+            const world = randomWorld(rng);
+            const plan = await planAll(world, rng, 3);
+            const step = rng.pick(plan.steps);
+            const victim = rng.pick(step.hosts);
+            const entries: JournalEntry[] = [];
+            const killedAfter = (entry: JournalEntry) =>
+                entry.kind === "host" && entry.host === victim && entry.state === "back";
+            const killed = await openSession(world, rng, entries, { pid: 100, faultPlan: { killedAfter } });
+            await assert.rejects(killed.run(plan), Killed);
+            repairHosts(world);
+            anHourLater(world, rng);
+            const role = step.role === "worker" ? "control-plane" : step.role;
+            const others = [...world.hosts.values()].filter(({ host }) => host.role === role && host.name !== victim);
+            takeDown(world, rng, rng.pick(others));
+            const resumed = await openSession(world, rng, entries, { pid: 101 });
+            await assert.rejects(
+                resumed.run(plan),
+                (error) => error instanceof HostRunFailed && /fix this, then run `quorate resume`/.test(error.message),
+            );
+            assert.equal(world.hosts.get(victim)!.boots, 0);
+            repairHosts(world);
+            anHourLater(world, rng);
+            await runToCompletion(world, rng, { plan, entries, faultPlans: () => ({}) });
+            assertNothingBroken(world);
+            assertNothingLeft(world);
+            assertAllBooted(world, plan);
+        },
+    );
 
     eachSeed("changes nothing more once its lock is lost (F48)", FEW, async (seed) => {
         const rng = random(seed);
@@ -159,7 +167,7 @@ describe("a simulated rolling reboot @simulation", () => {
     });
 
     eachSeed(
-        "ends well, or can be resumed, when its driver is stopped for two minutes again and again",
+        "succeeds, or can be resumed, when the quorate process is repeatedly paused for two minutes",
         FEW,
         async (seed) => {
             const rng = random(seed);
@@ -176,7 +184,7 @@ describe("a simulated rolling reboot @simulation", () => {
     );
 
     eachSeed(
-        "puts back or finishes the hosts under way when it is interrupted, and can be resumed",
+        "rolls back or finishes the hosts in progress when it is interrupted, and can be resumed",
         FEW,
         async (seed) => {
             const rng = random(seed);
@@ -201,7 +209,7 @@ describe("a simulated rolling reboot @simulation", () => {
         },
     );
 
-    eachSeed("is put back by abort, wherever it was killed", FEW, async (seed) => {
+    eachSeed("is rolled back by abort, wherever it was killed", FEW, async (seed) => {
         const rng = random(seed);
         const world = randomWorld(rng);
         const plan = await planAll(world, rng, 3);
@@ -215,8 +223,8 @@ describe("a simulated rolling reboot @simulation", () => {
         if (!wasKilled) return;
         if (rng.chance(0.5)) anHourLater(world, rng);
         if (rng.chance(0.3)) takeDown(world, rng, rng.pick([...world.hosts.values()]));
-        const booted = () => [...world.hosts.values()].filter(({ boots }) => boots > 0).length;
-        const [before, requested] = [booted(), hostsIn(entries, ["back"]).length];
+        const bootedCount = () => [...world.hosts.values()].filter(({ boots }) => boots > 0).length;
+        const [before, requested] = [bootedCount(), hostsIn(entries, ["back"]).length];
         const abort = async (pid: number) => (await openSession(world, rng, entries, { pid })).abort(plan);
         await abort(101).catch((error: unknown) => {
             if (!(error instanceof HostRunFailed)) throw error;
@@ -225,7 +233,7 @@ describe("a simulated rolling reboot @simulation", () => {
         });
         assertNothingBroken(world);
         assertNothingLeft(world);
-        assert.ok(booted() - before <= requested, "abort reboots nobody who had not been told to");
+        assert.ok(bootedCount() - before <= requested, "abort reboots nobody who had not been told to");
     });
 
     eachSeed("touches no other host after one that does not come back (F52, F53)", FEW, async (seed) => {

@@ -21,8 +21,11 @@ export function shapedWorld(shape: string): World {
         const [name, prefix] = /^([a-z]+)\d+/.exec(word)!;
         return { ...sample.hosts[0]!, name, role: ROLES[prefix!]!, ingress: word.includes("+") };
     });
-    const preferring = (wanted: string) =>
-        hosts.filter(({ role }) => role === (hosts.some((host) => host.role === wanted) ? wanted : "control-plane"));
+    const hostsOrControlPlanes = (preferredRole: string) =>
+        hosts.filter(
+            ({ role }) =>
+                role === (hosts.some((host) => host.role === preferredRole) ? preferredRole : "control-plane"),
+        );
     const backends = sample.loadBalancers[0]!.backends.map((backend) => ({
         ...backend,
         servers: hosts
@@ -32,7 +35,7 @@ export function shapedWorld(shape: string): World {
     const world = idleWorld({
         ...sample,
         hosts,
-        loadBalancers: preferring("load-balancer").map(({ name }) => ({
+        loadBalancers: hostsOrControlPlanes("load-balancer").map(({ name }) => ({
             ...sample.loadBalancers[0]!,
             host: name,
             backends,
@@ -40,7 +43,7 @@ export function shapedWorld(shape: string): World {
         etcd: { topology: "stacked", members: hosts.filter((_, index) => words[index]!.includes("*")).map(memberOn) },
     });
     for (const index of [0, -1]) {
-        const [uid, node] = [`app${index}`, preferring("worker").at(index)!.name];
+        const [uid, node] = [`app${index}`, hostsOrControlPlanes("worker").at(index)!.name];
         world.pods.set(uid, { uid, owner: "app", storage: false, node, readyAt: 0 });
     }
     return { ...world, hasOutages: true };

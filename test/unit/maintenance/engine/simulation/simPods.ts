@@ -25,7 +25,7 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
         requests: POD_REQUESTS,
     });
     const budgetOf = (owner: string) => world.budgets.find((budget) => budget.owner === owner);
-    const allowed = (owner: string) => healthyPods(world, owner) - (budgetOf(owner)?.minAvailable ?? 0);
+    const allowedDisruptions = (owner: string) => healthyPods(world, owner) - (budgetOf(owner)?.minAvailable ?? 0);
     const podsOn = (names: readonly string[]) => {
         settle(world);
         return [...world.pods.values()].filter(({ node }) => node !== undefined && names.includes(node));
@@ -49,7 +49,7 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
             ...world.budgets.map(({ owner }) => ({
                 namespace: "default",
                 name: owner,
-                disruptionsAllowed: Math.max(0, allowed(owner)),
+                disruptionsAllowed: Math.max(0, allowedDisruptions(owner)),
                 pods: [...world.pods.values()].filter((pod) => pod.owner === owner).map(({ uid }) => uid),
             })),
         ]),
@@ -80,7 +80,7 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
             settle(world);
             const pod = world.pods.get(uid);
             if (pod === undefined || pod.node !== node) return { kind: "gone" } as const;
-            if (budgetOf(pod.owner) !== undefined && allowed(pod.owner) < 1) {
+            if (budgetOf(pod.owner) !== undefined && allowedDisruptions(pod.owner) < 1) {
                 return { kind: "blocked", budget: `default/${pod.owner}`, reason: "no disruption allowed" } as const;
             }
             const guard = pod.domain && world.rook?.budgets().find((budget) => budget.pods.includes(uid));

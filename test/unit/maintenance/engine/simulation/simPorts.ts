@@ -221,30 +221,30 @@ function balancers(world: World, request: Request): ClusterPorts["balancers"] {
         up: purpose === "api" ? isReady(world, server) : isIngressReady(world, server),
         sessions: 0,
     });
-    const servers = (balancer: string) => (world.handWritten?.hasSocket === false ? [] : declared(balancer));
-    const declared = (balancer: string) => [
+    const servers = (balancer: string) => (world.handWritten?.hasSocket === false ? [] : declaredServers(balancer));
+    const declaredServers = (balancer: string) => [
         ...controlPlanes(world).map((server) => view(balancer, server, "api")),
         ...[...world.hosts.values()]
             .filter(({ host }) => host.ingress)
             .map((server) => view(balancer, server, "ingress")),
     ];
-    const running = () => world.inventory.loadBalancers.map(({ host }) => host);
+    const balancerHosts = () => world.inventory.loadBalancers.map(({ host }) => host);
     return {
         observe: request(() =>
-            running().map((balancer) => {
+            balancerHosts().map((balancer) => {
                 const up = isBalancing(world, world.hosts.get(balancer)!);
                 return { balancer, unreachable: up ? "" : "no answer", servers: up ? servers(balancer) : [] };
             }),
         ),
         ingressServers: request((name: string) =>
-            running().flatMap((balancer) =>
+            balancerHosts().flatMap((balancer) =>
                 servers(balancer).filter((server) => server.host === name && server.purpose === "ingress"),
             ),
         ),
         setIngress: request((name: string, state: "ready" | "drain" | "maint") => {
             if (state === "ready" && world.now < world.hosts.get(name)!.ingressReadyAt)
                 world.violations.push(`users are sent to the ingress of ${name} before it answers`);
-            for (const balancer of running()) {
+            for (const balancer of balancerHosts()) {
                 if (world.ingress.has(`${balancer}/${name}`)) world.ingress.set(`${balancer}/${name}`, state);
             }
         }),

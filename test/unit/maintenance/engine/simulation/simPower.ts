@@ -53,7 +53,7 @@ export const INGRESS_MILLISECONDS = 2000;
 /** Fence agents. A host's settings control the host that their `ip` names. */
 export function power(world: World, request: Request) {
     const addressOf = (name: string) => world.hosts.get(name)!.host.power!.options.ip!;
-    const controlled = (name: string) => {
+    const controlledHost = (name: string) => {
         const host = world.hosts.get(addressOf(name));
         if (host === undefined || host.hasDeadBmc) throw new PowerError("fence_ipmilan status timed out after 60s");
         return host;
@@ -62,15 +62,15 @@ export function power(world: World, request: Request) {
         read: request(() => world.power ?? {}),
         write: request((record) => void (world.power = powerRecordSchema.parse(record))),
         settingsHash: async (name: string) => addressOf(name),
-        status: request((name: string) => (controlled(name).isOff ? "off" : "on")),
+        status: request((name: string) => (controlledHost(name).isOff ? "off" : "on")),
         off: request((name: string) => {
-            const host = controlled(name);
+            const host = controlledHost(name);
             if (isUp(world, host) && world.now >= host.readyAt)
                 world.violations.push(`the healthy ${host.host.name} has lost power`);
             host.powerCuts = (host.powerCuts ?? 0) + Number(!host.isOff);
             turnOff(world, host);
         }),
-        on: request((name: string) => void (controlled(name).isOff && boot(world, controlled(name)))),
+        on: request((name: string) => void (controlledHost(name).isOff && boot(world, controlledHost(name)))),
         respondsTo: request((name: string, peer: string) => {
             if (!isUp(world, world.hosts.get(peer)!)) throw new Error(`${peer}: no answer`);
             return isUp(world, world.hosts.get(name)!);

@@ -205,7 +205,7 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
                 if (!isUp(world, world.hosts.get(name)!)) throw new RemoteError(name, "no response");
                 return work(releases.hosts[name]!, name, ...args);
             })();
-    const failed = (name: string, what: string) => new RemoteError(name, `${what} failed with exit status 1`, 1);
+    const remoteFailure = (name: string, what: string) => new RemoteError(name, `${what} failed with exit status 1`, 1);
     const switchTo = (name: string, release: Release, services: readonly Service[]) => {
         releases.hosts[name]!.files = release;
         if (!services.includes("containerd")) return;
@@ -266,7 +266,7 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
                     broken(`the previous kubelet of ${name} started with the next one's configuration`);
                 if (before.apiStoppedAt !== undefined) startServices(world, name, ["kubelet", "control-plane"]);
                 const { readyAt } = world.hosts.get(name)!;
-                if (readyAt === Infinity) throw failed(name, "starting the API server");
+                if (readyAt === Infinity) throw remoteFailure(name, "starting the API server");
                 world.now = Math.max(world.now, readyAt);
             }),
         },
@@ -287,14 +287,14 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
             activate: script((own, name, change) => {
                 const { restarts } = change;
                 const host = world.hosts.get(name)!;
-                if (!own.isPrepared) throw failed(name, "activating an unprepared release");
+                if (!own.isPrepared) throw remoteFailure(name, "activating an unprepared release");
                 if (restarts.includes("control-plane") && !isApiStopped(world, host) && own.files !== releases.staged)
                     broken(`manifests of ${name} replaced while its kubelet runs`);
                 // The timer that starts kubelet is cancelled.
                 if (isApiStopped(world, host)) host.apiStoppedAt = Infinity;
                 own.isBypassing = bypassesLocalBalancer(world.inventory, host.host, change);
                 switchTo(name, releases.staged, restarts);
-                if (own.fault === "activation") throw failed(name, "activating the release");
+                if (own.fault === "activation") throw remoteFailure(name, "activating the release");
             }),
             activateKubelet: script(({ kubelet }, name) => {
                 if ([...world.pods.values()].some(({ node }) => node === name))
@@ -307,7 +307,7 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
                 restart(world, name, ["kubelet"]);
             }),
             restart: script((own, name, services) => {
-                if (own.fault === "restart") throw failed(name, "restarting services");
+                if (own.fault === "restart") throw remoteFailure(name, "restarting services");
                 restart(world, name, services);
             }),
             useLocalBalancer: script((own, name) => {
@@ -328,10 +328,10 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
             }),
             canary: script((_own, name) => {
                 if (!isReady(world, world.hosts.get(name)!) || hasFault(world, name, "canary"))
-                    throw failed(name, "verifying its API server");
+                    throw remoteFailure(name, "verifying its API server");
             }),
             verifyLeaders: script((_own, name) => {
-                if (hasFault(world, name, "leader")) throw failed(name, "verifying the leaders");
+                if (hasFault(world, name, "leader")) throw remoteFailure(name, "verifying the leaders");
             }),
         },
         packages: {
@@ -376,7 +376,7 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
                 releases.recorded = clusterObjects(world, files).recorded;
             }),
             setImage: script((_own, name, addon: Addon, image: string) => {
-                if (releases.images[addon] === undefined) throw failed(name, `setting the image of ${addon}`);
+                if (releases.images[addon] === undefined) throw remoteFailure(name, `setting the image of ${addon}`);
                 if (ADDONS[addon] === "daemonset" && image === releases.brokenImage?.image)
                     broken(`${image} reached every node`);
                 if (releases.images[addon] !== image) delete releases.canaries[addon];

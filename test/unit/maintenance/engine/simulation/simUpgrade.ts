@@ -53,12 +53,12 @@ export async function planIn(world: World, more: Partial<UpgradeOptions> = {}, e
 export async function upgradeOf(world: World, options: Partial<UpgradeOptions> = {}, rng = random(1)) {
     const planned = await planIn(world, options);
     assert.ok(planned.kind === "plan", JSON.stringify(planned));
-    const stored = (value: unknown) => JSON.parse(JSON.stringify(value));
+    const throughJson = (value: unknown) => JSON.parse(JSON.stringify(value));
     const settings = { ...SETTINGS, deadlines: { ...SETTINGS.deadlines, ready: READY }, upgrade: planned.upgrade };
     const drive = {
         action: UPGRADE,
-        plan: readPlan(stored(planned.plan)),
-        settings: UPGRADE.journal.read(stored(UPGRADE.journal.write(settings))),
+        plan: readPlan(throughJson(planned.plan)),
+        settings: UPGRADE.journal.read(throughJson(UPGRADE.journal.write(settings))),
         entries: [] as JournalEntry[],
     };
     let pid = 10;

@@ -27,7 +27,7 @@ const CHANGES = [
     },
 ];
 
-function begins(entry: JournalEntry, phase: string): boolean {
+function isStartOf(entry: JournalEntry, phase: string): boolean {
     return entry.kind === "phase" && entry.phase === phase && entry.state === "started";
 }
 
@@ -37,7 +37,7 @@ function begins(entry: JournalEntry, phase: string): boolean {
  */
 async function runPausing(world: World, action: Action, phase: string, duringStall: () => void) {
     const onEntry = (entry: JournalEntry) => {
-        if (!begins(entry, phase)) return;
+        if (!isStartOf(entry, phase)) return;
         world.now += 300_000;
         duringStall();
     };
@@ -54,7 +54,7 @@ describe("a certificate renewal whose preparation takes minutes", () => {
             const world = idleWorld(action === CERTS ? inventoryWithPound() : sampleInventory({ isAlone: true }));
             let times = 0;
             const onEntry = (entry: JournalEntry) => {
-                if (!begins(entry, "prepare-certificates")) return;
+                if (!isStartOf(entry, "prepare-certificates")) return;
                 world.now += 300_000;
                 times++;
             };
@@ -75,7 +75,7 @@ describe("a certificate renewal that stalls after kubelet has got its new certif
         await (
             await openSession(world, random(1), entries, { pid: 100, faultPlan: { onEntry }, action: CERTS })
         ).run(PLAN);
-        const times = (phase: string) => entries.filter((entry) => begins(entry, phase)).length;
+        const times = (phase: string) => entries.filter((entry) => isStartOf(entry, phase)).length;
         assert.deepEqual([times("gate-again"), times("prepare-certificates")], [2, 1]);
     });
 });

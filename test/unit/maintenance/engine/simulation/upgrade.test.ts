@@ -150,25 +150,33 @@ describe("an upgrade", () => {
 describe("a simulated upgrade @simulation", function () {
     this.timeout(0);
 
-    eachSeed("ends with one release everywhere and breaks nothing, however often it is killed", FEW, async (seed) => {
-        const rng = random(seed);
-        const world = randomWorld(rng);
-        const scenario = Object.values(SCENARIOS)[seed % Object.keys(SCENARIOS).length]!;
-        prepare(world, scenario);
-        const { drive } = await upgradeOf(world, { ...scenario.options, maxParallelWorkers: rng.between(1, 4) }, rng);
-        world.denials = rng.chance(0.3) ? 0.2 : 0;
-        const onEntry = () => void (rng.chance(0.02) && electLeader(world, rng));
-        const faultPlans = () => ({
-            ...(rng.chance(0.8) && rng.pick(Object.values(FATES))(rng.between(0, 80))),
-            onEntry,
-        });
-        const betweenAttempts = () => {
-            if (rng.chance(0.2)) world.now += HOUR;
-            electLeader(world, rng);
-        };
-        await runToCompletion(world, rng, { ...drive, faultPlans, betweenAttempts });
-        await assertUpgraded(world, scenario);
-    });
+    eachSeed(
+        "finishes with one release everywhere and breaks nothing, however often it is killed",
+        FEW,
+        async (seed) => {
+            const rng = random(seed);
+            const world = randomWorld(rng);
+            const scenario = Object.values(SCENARIOS)[seed % Object.keys(SCENARIOS).length]!;
+            prepare(world, scenario);
+            const { drive } = await upgradeOf(
+                world,
+                { ...scenario.options, maxParallelWorkers: rng.between(1, 4) },
+                rng,
+            );
+            world.denials = rng.chance(0.3) ? 0.2 : 0;
+            const onEntry = () => void (rng.chance(0.02) && electLeader(world, rng));
+            const faultPlans = () => ({
+                ...(rng.chance(0.8) && rng.pick(Object.values(FATES))(rng.between(0, 80))),
+                onEntry,
+            });
+            const betweenAttempts = () => {
+                if (rng.chance(0.2)) world.now += HOUR;
+                electLeader(world, rng);
+            };
+            await runToCompletion(world, rng, { ...drive, faultPlans, betweenAttempts });
+            await assertUpgraded(world, scenario);
+        },
+    );
 
     for (const topology of ["stacked", "external"] as const)
         for (const [index, [title, scenario]] of Object.entries(SCENARIOS).entries()) {

@@ -250,7 +250,7 @@ function randomInventory(random: Random): ClusterInventory {
         role,
         ingress,
     });
-    const named = (prefix: string, count: number) =>
+    const numberedNames = (prefix: string, count: number) =>
         Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`);
     const backends = (hosts: readonly InventoryHost[]) =>
         first!.backends.map((backend) => ({
@@ -259,17 +259,17 @@ function randomInventory(random: Random): ClusterInventory {
                 .filter(({ role, ingress }) => (backend.purpose === "api" ? role === "control-plane" : ingress))
                 .map(({ name, address }) => ({ name, address, port: 0 })),
         }));
-    const members = random.chance(0.3) ? named("e", random.pick([3, 3, 5])) : [];
+    const members = random.chance(0.3) ? numberedNames("e", random.pick([3, 3, 5])) : [];
     const controlPlanes = members.length > 0 ? random.between(2, 4) : random.pick([3, 3, 5, 7]);
-    const balancers = random.chance(0.3) ? [] : named("lb", random.between(2, 3));
+    const balancers = random.chance(0.3) ? [] : numberedNames("lb", random.between(2, 3));
     const workerIngress = size >= 2 && random.chance(0.5);
     return {
         ...sample,
         hosts: [
             ...balancers.map((name) => host(name, "load-balancer", false)),
             ...members.map((name) => host(name, "etcd", false)),
-            ...named("cp", controlPlanes).map((name) => host(name, "control-plane", !workerIngress)),
-            ...named("w", size).map((name, index) => host(name, "worker", workerIngress && index < 3)),
+            ...numberedNames("cp", controlPlanes).map((name) => host(name, "control-plane", !workerIngress)),
+            ...numberedNames("w", size).map((name, index) => host(name, "worker", workerIngress && index < 3)),
         ],
         get loadBalancers() {
             const role = balancers.length > 0 ? "load-balancer" : "control-plane";

@@ -111,7 +111,7 @@ describe("the gate before a host is touched", () => {
 
 describe("the gate after a host's drain", () => {
     const again = gate("gate-again", { afterDrain: true });
-    const late = (node: string): SimPod => ({ uid: "late", owner: "app", storage: false, node, readyAt: 0 });
+    const latePod = (node: string): SimPod => ({ uid: "late", owner: "app", storage: false, node, readyAt: 0 });
     /** A host that is cordoned and empty. */
     const drained = (name: string, policy?: DrainPolicy) => {
         const found = setUp(name, policy);
@@ -141,7 +141,7 @@ describe("the gate after a host's drain", () => {
 
     it("waits for a pod that came after the drain, and is blocked by one that stays", async () => {
         const { world, ports, scope } = drained("w1");
-        world.pods.set("late", late("w1"));
+        world.pods.set("late", latePod("w1"));
         const end = world.now + 30_000;
         const evictable = ports.pods.evictable;
         ports.pods.evictable = async (names) => (await evictable(names), world.now < end ? evictable(names) : []);
@@ -156,7 +156,7 @@ describe("the gate after a host's drain", () => {
 
     it("continues with policy force, and reports that", async () => {
         const { world, scope, warnings } = drained("w1", "force");
-        world.pods.set("late", late("w1"));
+        world.pods.set("late", latePod("w1"));
         const before = world.now;
         await again.run(scope);
         assert.deepEqual(warnings, ["continuing although pod default/late arrived on w1 after the drain"]);
@@ -190,14 +190,14 @@ describe("the gate after a host's drain", () => {
             const pollResult = pollResults.shift()!;
             return pollResult instanceof Error ? Promise.reject(pollResult) : Promise.resolve(pollResult);
         };
-        const noted = () => JSON.parse(notes.get("own-work") ?? "null") as unknown;
+        const recordedPods = () => JSON.parse(notes.get("own-work") ?? "null") as unknown;
         await again.run(scope);
-        assert.deepEqual(noted(), work("c-1"));
+        assert.deepEqual(recordedPods(), work("c-1"));
         await again.run(scope);
-        assert.deepEqual(noted(), work("c-2"));
+        assert.deepEqual(recordedPods(), work("c-2"));
         notes.set("boot-id", "b-1");
         await again.run(scope);
-        assert.deepEqual([noted(), pollResults.length], [work("c-2"), 1]);
+        assert.deepEqual([recordedPods(), pollResults.length], [work("c-2"), 1]);
     });
 
     it("also checks the cluster", async () => {

@@ -10,16 +10,16 @@ function replacing(hosts: readonly RebootingHost[], missing: Readonly<Record<str
     const least: Record<string, number> = {};
     const evictedAt: { readonly owner: string; readonly time: number }[] = [];
     const now = () => hosts[0]!.clock.monotonic();
-    const away = (owner: string) =>
+    const missingReplicas = (owner: string) =>
         (missing[owner] ?? 0) +
         evictedAt.filter((one) => one.owner === owner && now() < one.time + START_MILLISECONDS).length;
     for (const host of hosts) {
         host.clock = hosts[0]!.clock;
         host.ownerTurns = hosts[0]!.ownerTurns;
-        host.lacking = ({ owner }) => (away(owner) > 0 ? [`${owner} lacks ${away(owner)}`] : []);
+        host.lacking = ({ owner }) => (missingReplicas(owner) > 0 ? [`${owner} lacks ${missingReplicas(owner)}`] : []);
         host.evictions = ({ owner, serves }) => {
             if (serves) evictedAt.push({ owner, time: now() });
-            least[owner] = Math.max(least[owner] ?? 0, away(owner));
+            least[owner] = Math.max(least[owner] ?? 0, missingReplicas(owner));
             return { kind: "evicted" };
         };
     }

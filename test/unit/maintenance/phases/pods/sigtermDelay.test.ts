@@ -98,7 +98,7 @@ describe("the SIGTERM of an evicted pod without a preStop sleep", () => {
     });
 
     for (const [hook, sleepSeconds] of [
-        ["may fail or return at once", 0],
+        ["may fail or return immediately", 0],
         ["sleeps for less than the delay", 2],
     ])
         it(`is delayed if its hook ${hook}`, async () =>

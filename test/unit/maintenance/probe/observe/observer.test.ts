@@ -24,7 +24,7 @@ class ManualClock {
 
     async pass(milliseconds: number): Promise<void> {
         for (const end = this.time + milliseconds; ;) {
-            await settled();
+            await flushPromises();
             const next = Math.min(...this.waiting.map(({ at }) => at));
             if (next > end) return void (this.time = end);
             this.time = next;
@@ -35,7 +35,7 @@ class ManualClock {
     }
 }
 
-const settled = () => new Promise((resolve) => setImmediate(resolve));
+const flushPromises = () => new Promise((resolve) => setImmediate(resolve));
 
 /** Builds a lane query that returns the current value of `state`. */
 function laneQuery(state: () => Promise<string>, subjects = ["w1"]): LaneQuery {
@@ -108,7 +108,7 @@ describe("the observer of a run", () => {
         let polls = 0;
         const late = laneQuery(() => (polls++, new Promise((resolve) => (answer.give = resolve))));
         const end = observeLanes([late], time, (event) => events.push(event));
-        await settled();
+        await flushPromises();
         end();
         answer.give?.("Ready");
         await time.pass(10_000);
@@ -191,11 +191,11 @@ describe("the lane queries of a run", () => {
             },
             { balancer: "lb2", unreachable: "no SSH", servers: [] },
         ]);
-        const of = (subject: string) => values.find((one) => one.subject === subject)?.value;
-        assert.equal(of("lb1/ingress-http/cp1"), "maint");
-        assert.equal(of("lb1/ingress-http/cp2"), "down");
-        assert.equal(of("lb1/ingress-http/cp3"), "absent");
-        assert.equal(of("lb2/ingress-http/cp1"), "no answer");
+        const laneValue = (subject: string) => values.find((one) => one.subject === subject)?.value;
+        assert.equal(laneValue("lb1/ingress-http/cp1"), "maint");
+        assert.equal(laneValue("lb1/ingress-http/cp2"), "down");
+        assert.equal(laneValue("lb1/ingress-http/cp3"), "absent");
+        assert.equal(laneValue("lb2/ingress-http/cp1"), "no answer");
     });
 
     it("report nodes that are cordoned, not ready or missing", () => {
