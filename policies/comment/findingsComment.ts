@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from "node:util";
 import type { Rule } from "../rules/rule";
 
 interface PolicyEvent {
@@ -6,6 +7,15 @@ interface PolicyEvent {
     /** The rule's description on the first line, and the finding below. */
     readonly message: string;
 }
+
+interface EngineEvent {
+    readonly policyEvent?: PolicyEvent;
+    readonly diagnosticEvent?: { readonly severity: string; readonly message: string };
+    readonly summaryEvent?: object;
+}
+
+/** Does not quote the error, which may contain a secret. */
+const INCOMPLETE = "The preview failed before every rule was checked. Fix the error in the log of the preview.";
 
 /** Headings by enforcement level, in the order of the comment. */
 const SECTIONS: readonly { readonly level: string; readonly heading: string }[] = [
@@ -19,14 +29,16 @@ const SECTIONS: readonly { readonly level: string; readonly heading: string }[] 
  * @param rules the pack's rules, for links to their sources
  */
 export function findingsComment(eventLog: string, rules: readonly Rule[]): string {
-    const findings = policyEvents(eventLog);
+    const events = engineEvents(eventLog);
+    const findings = events.flatMap(({ policyEvent }) => policyEvent ?? []);
     const listed = SECTIONS.map((section) => ({
         ...section,
         found: findings.filter(({ enforcementLevel }) => enforcementLevel === section.level),
     })).filter(({ found }) => found.length > 0);
     const counts = listed.map(({ level, found }) => `${found.length} ${level}`).join(", ");
+    const total = `${counts === "" ? "no" : counts} finding${findings.length === 1 ? "" : "s"}`;
     return [
-        `### Policy pack quorate-ha: ${counts === "" ? "no" : counts} finding${findings.length === 1 ? "" : "s"}`,
+        `### Policy pack quorate-ha: ${isComplete(events) ? total : `incomplete check\n\n${INCOMPLETE}`}`,
         ...listed.flatMap(({ heading, found }) => [
             "",
             `**${heading}**`,
@@ -37,19 +49,30 @@ export function findingsComment(eventLog: string, rules: readonly Rule[]): strin
     ].join("\n");
 }
 
-function policyEvents(eventLog: string): readonly PolicyEvent[] {
-    const lines = eventLog.split("\n").filter((line) => line.includes('"policyEvent"'));
-    return lines
-        .map((line) => (JSON.parse(line) as { policyEvent?: PolicyEvent }).policyEvent)
-        .filter((event) => event !== undefined);
+function engineEvents(eventLog: string): readonly EngineEvent[] {
+    const lines = eventLog.split("\n").filter((line) => /"(policy|diagnostic|summary)Event"/.test(line));
+    return lines.map((line) => JSON.parse(line) as EngineEvent);
+}
+
+/** Whether the preview finished without an error, other than the one with which it reports a mandatory finding. */
+function isComplete(events: readonly EngineEvent[]): boolean {
+    const isBlocked = events.some(({ policyEvent }) => policyEvent?.enforcementLevel === "mandatory");
+    const errors = events
+        .flatMap(({ diagnosticEvent }) => diagnosticEvent ?? [])
+        .filter(({ severity }) => severity === "error");
+    return (
+        events.some(({ summaryEvent }) => summaryEvent !== undefined) &&
+        errors.every(({ message }) => isBlocked && withoutColours(message).trim() === "preview failed")
+    );
+}
+
+function withoutColours(message: string): string {
+    return stripVTControlCharacters(message).replace(/<\{%.*?%\}>/g, "");
 }
 
 /** The finding, without the rule's description and the engine's colour markers. */
 function findingText({ message }: PolicyEvent): string {
-    const [, ...found] = message
-        .replace(/<\{%.*?%\}>/g, "")
-        .trim()
-        .split("\n");
+    const [, ...found] = withoutColours(message).trim().split("\n");
     return found.length === 0 ? message.trim() : found.join(" ");
 }
 

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { promisify } from "node:util";
 import { parse } from "yaml";
 import { findingsComment } from "../../../policies/comment/findingsComment";
 import { RULES } from "../../../policies/rules/rules";
@@ -8,10 +10,13 @@ import { RULES } from "../../../policies/rules/rules";
 const root = path.resolve(__dirname, "../../..");
 const event = (policyName: string, enforcementLevel: string, message: string) =>
     JSON.stringify({ sequence: 1, policyEvent: { policyName, enforcementLevel, message } });
+const diagnostic = (severity: string, message: string) => JSON.stringify({ diagnosticEvent: { severity, message } });
+const SUMMARY = '{"sequence":2,"summaryEvent":{"isPreview":true}}';
+const FAILED = diagnostic("error", "preview failed\n");
 
 describe("comment on a pull request", () => {
     it("states that nothing was found", () => {
-        const log = '{"sequence":0,"preludeEvent":{"config":{}}}\n{"sequence":1,"cancelEvent":{}}\n';
+        const log = `{"sequence":0,"preludeEvent":{"config":{}}}\n${diagnostic("warning", "old")}\n${SUMMARY}\n`;
         assert.equal(findingsComment(log, RULES), "### Policy pack quorate-ha: no findings\n");
     });
 
@@ -20,6 +25,8 @@ describe("comment on a pull request", () => {
             event("replicas", "advisory", "Two.\nDeployment shop/web: has 1 replica\n"),
             event("image-tag", "mandatory", "Named.\n<{%fg 1%}>Deployment shop/web: image web<{%reset%}>\n"),
             event("of-another-pack", "mandatory", "alone"),
+            FAILED,
+            SUMMARY,
         ].join("\n");
         assert.equal(
             findingsComment(log, RULES),
@@ -35,6 +42,30 @@ describe("comment on a pull request", () => {
 - Deployment shop/web: has 1 replica ([replicas](https://github.com/kubernetes/kubernetes/issues/48307))
 `,
         );
+    });
+
+    for (const [failure, lines] of Object.entries({
+        "the program throws": [diagnostic("error", "Error: s3cret"), SUMMARY],
+        "the preview fails without a mandatory finding": [FAILED, SUMMARY],
+        "pulumi is killed before its summary": [diagnostic("debug", "Registering resource")],
+    })) {
+        it(`says that the check is incomplete if ${failure}`, () => {
+            const comment = findingsComment(lines.join("\n"), RULES);
+            assert.match(comment, /^### Policy pack quorate-ha: incomplete check\n\nThe preview failed.*log/);
+            assert.doesNotMatch(comment, /no findings|s3cret/);
+        });
+    }
+
+    it("lists the findings of an incomplete check", () => {
+        const log = [event("image-tag", "mandatory", "x\nweb"), diagnostic("error", "oops"), FAILED, SUMMARY];
+        assert.match(findingsComment(log.join("\n"), RULES), /^[^\n]*incomplete check\n[^]*fixed\*\*\n\n- web /);
+    });
+
+    it("says that the check is incomplete if pulumi wrote no event log @slow", async () => {
+        const args = ["--require", "./test/runner/loader.cjs", "policies/comment/main.ts", "missing.ndjson"];
+        const { stdout, stderr } = await promisify(execFile)(process.execPath, args, { cwd: root });
+        assert.match(stdout, /incomplete check/);
+        assert.match(stderr, /^missing.ndjson does not exist/);
     });
 
     it("lets no finding add formatting, links or mentions", () => {
