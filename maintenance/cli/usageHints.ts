@@ -23,6 +23,8 @@ const HINTS: readonly (readonly [error: RegExp, hint: string, needs?: string])[]
 export function withUsageHint(command: Command, error: string): string {
     const hints = HINTS.filter(
         ([pattern, , needs]) => pattern.test(error) && (!needs || command.options.some(({ long }) => long === needs)),
-    );
-    return hints.length === 0 ? error : `${error.split("\n")[0]}\n(${hints.map(([, hint]) => hint).join("; ")})\n`;
+    ).map(([, hint]) => hint);
+    const missing = command.options.find(({ flags }) => error.startsWith(`error: required option '${flags}'`));
+    if (missing?.envVar !== undefined) hints.push(`pass it, or set ${missing.envVar}`);
+    return hints.length === 0 ? error : `${error.split("\n")[0]}\n(${hints.join("; ")})\n`;
 }

@@ -17,6 +17,7 @@ const KEEP_BODY = [307, 308];
 const HINTS: readonly (readonly [failure: RegExp, hint: string])[] = [
     [/^30\d$/, "a redirect; use the final URL"],
     [/^(40[1345]|410)$/, "check its URL"],
+    [/^EPROTO$/, "the TLS handshake failed; check the port, and whether the URL should start with http://"],
     [/SELF_SIGNED|UNABLE_TO_(VERIFY|GET_ISSUER)/, "name its CA's file in NODE_EXTRA_CA_CERTS"],
 ];
 

@@ -209,5 +209,5 @@ export function addHostArguments(command: Command): void {
  */
 function webAddress(text: string): string {
     if (URL.canParse(text) && /^https?:$/.test(new URL(text).protocol)) return text;
-    throw new InvalidArgumentError("expected an address, for example https://hooks.example.org/quorate");
+    throw new InvalidArgumentError("expected a URL that starts with https:// or http://");
 }

@@ -134,6 +134,16 @@ describe("a usage error", () => {
         await assertHidden(["drill"], /'--notify <url>' value from env 'QUORATE_NOTIFY' is invalid\. expected/);
     });
 
+    it("names the variable of a required option", async () => {
+        await assertHidden(["notify"], /'--url <url>' not specified\n\(pass it, or set QUORATE_NOTIFY\)/);
+        await assertHidden(["bundle", "create", "out"], /\(pass it, or set QUORATE_STACK\)/);
+        assert.doesNotMatch((await quorate("pause")).err, /or set/);
+    });
+
+    it("says that a webhook's URL needs its scheme", async () => {
+        await assertHidden(["notify", "--url", "hooks.example.org/s3cret"], /starts with https:\/\/ or http:\/\//);
+    });
+
     it("does not repeat the value of an unknown or misplaced option", async () => {
         await assertHidden(["reboot", `--notfy=${URL}`], /unknown option '--notfy=\.\.\.'/);
         await assertHidden(["status", `--notify=${URL}`], /unknown option '--notify=\.\.\.'/);

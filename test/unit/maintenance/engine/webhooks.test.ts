@@ -152,6 +152,10 @@ describe("notifications", () => {
         assert.match(await send(urlOf("/307/?again")), /redirect/);
     });
 
+    it("suggest http:// if the webhook's port has no TLS", async () => {
+        assert.match(await send(`https://${hostOf(webhook)}/s3cret`), /EPROTO; .*http:\/\//);
+    });
+
     it("use the proxy of the URL's scheme, with its login", async () => {
         const address = `ann:s3cret@${hostOf(proxy)}`;
         assert.equal(await send(urlOf("/hook"), { http_proxy: `http://${address}` }), "");
