@@ -26,7 +26,7 @@ export const budgetPresent = stackRule({
             .filter((workload) => budgets.every((budget) => selects(budget, workload) === "no"))
             .map(({ resource }) => ({
                 resource,
-                message: `${nameOf(resource)}: no PodDisruptionBudget in this stack selects its pods; add one with maxUnavailable: 1`,
+                message: `${nameOf(resource)}: no PodDisruptionBudget in this stack selects its pods; add one with maxUnavailable: 1 and unhealthyPodEvictionPolicy: AlwaysAllow`,
             }));
     },
 });

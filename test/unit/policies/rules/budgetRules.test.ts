@@ -15,6 +15,10 @@ describe("budget-present", () => {
         assertFindings(budgetPresent, [web, budget("other")], [/Deployment shop\/web: no PodDisruptionBudget in this/]);
     });
 
+    it("names the field that budget-unhealthy-pods requires of the new PDB", () => {
+        assertFindings(budgetPresent, [web], [/unhealthyPodEvictionPolicy: AlwaysAllow/]);
+    });
+
     it("accepts a PDB, a PDB whose selector may match, a single replica, and a chart that may include a PDB", () => {
         assertFindings(budgetPresent, [web, budget("web")], []);
         assertFindings(budgetPresent, [web, budget("web", { selector: UNKNOWN })], []);
