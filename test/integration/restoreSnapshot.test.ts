@@ -157,9 +157,9 @@ describe("a snapshot that is to be restored", function () {
 
     const damages: Readonly<Record<string, (bytes: Buffer) => Buffer>> = {
         "is empty": () => Buffer.alloc(0),
-        "is cut short": (bytes) => bytes.subarray(0, bytes.length / 2),
-        "has bytes behind its end": (bytes) => Buffer.concat([bytes, Buffer.alloc(512)]),
-        "has another bit": (bytes) => {
+        "is truncated": (bytes) => bytes.subarray(0, bytes.length / 2),
+        "has trailing bytes": (bytes) => Buffer.concat([bytes, Buffer.alloc(512)]),
+        "has a flipped bit": (bytes) => {
             const changed = Buffer.from(bytes);
             changed[bytes.length - 100]! ^= 1;
             return changed;

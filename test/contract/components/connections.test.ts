@@ -77,7 +77,7 @@ describe("steps", () => {
 
     for (const [what, stdout, message] of [
         ["another command that sshd forces", "Hello\n", /cp1-test: succeeded, but printed 6 characters/],
-        ["a step of which only the beginning came", "\nquorate:answer\nsha256:", /earlier version of quorate/],
+        ["a truncated step", "\nquorate:answer\nsha256:", /earlier version of quorate/],
     ] as const) {
         it(`have no result after ${what}`, async () => {
             const result = await resultAfter({ stdout });

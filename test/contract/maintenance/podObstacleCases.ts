@@ -83,9 +83,9 @@ const tainted = node("cp1", { taints: [{ key: "node-role.kubernetes.io/control-p
  * finding that blocks a drain.
  */
 export const CASES: readonly (readonly [title: string, around: Responses, expected: readonly RegExp[]])[] = [
-    ["nothing of a plain pod", { pods: list(pod()) }, []],
+    ["nothing for an ordinary pod", { pods: list(pod()) }, []],
     [
-        "nothing of a pod for its node alone that tolerates the cordon, and so comes back",
+        "nothing for a node-bound pod that tolerates the cordon, and so comes back",
         {
             pods: list(
                 pod({}, { nodeSelector: { "kubernetes.io/hostname": "w1" }, tolerations: [{ operator: "Exists" }] }),
@@ -94,24 +94,24 @@ export const CASES: readonly (readonly [title: string, around: Responses, expect
         [],
     ],
     [
-        "nothing of a pod that is ending in its time",
+        "nothing for a pod that is terminating within its grace period",
         { pods: list(pod({ deletionTimestamp: ago(-60), finalizers: ["a/b"] })) },
         [],
     ],
     [
-        "a finalizer that has kept a pod for an hour",
+        "a finalizer that has blocked a pod's deletion for an hour",
         { pods: list(pod({ deletionTimestamp: ago(60), finalizers: ["example.org/guard"] })) },
         [
             /^! has been terminating for \d+ min past its grace period, held by the finalizer example.org\/guard: wait for its controller/,
         ],
     ],
     [
-        "a pod that does not end",
+        "a pod that is stuck terminating",
         { pods: list(pod({ deletionTimestamp: ago(5) })) },
         [/^! has been terminating for \d+ min past its grace period: check `kubectl describe pod`/],
     ],
     [
-        "a finalizer that may keep a pod",
+        "a finalizer that may block a pod's deletion",
         { pods: list(pod({ finalizers: ["example.org/guard"] })) },
         [/^leaves its node only when its finalizer example.org\/guard is removed/],
     ],
@@ -125,9 +125,9 @@ export const CASES: readonly (readonly [title: string, around: Responses, expect
         { pods: list(held), namespaces: list({ metadata: { name: "shop", deletionTimestamp: ago(1) } }) },
         [/held by the finalizer a\/b, which blocks the deletion of its namespace: /],
     ],
-    ["nothing of a DaemonSet's pod without volumes", { pods: list(pod(ofDaemonSet)) }, []],
+    ["nothing for a DaemonSet's pod without volumes", { pods: list(pod(ofDaemonSet)) }, []],
     [
-        "that a DaemonSet's pod keeps its volumes",
+        "the volumes that a DaemonSet's pod keeps attached",
         { pods: list(pod(ofDaemonSet, claimed)), persistentvolumes: volume("w1") },
         [
             /^belongs to DaemonSet logs and is not evicted, so the host reboots with the volume of shop\/data-web-1 attached: /,
@@ -139,12 +139,12 @@ export const CASES: readonly (readonly [title: string, around: Responses, expect
         [/^! has the volume pv-1, which no other node can reach: move its data/],
     ],
     [
-        "nothing of a volume that another node can reach",
+        "nothing for a volume that another node can reach",
         { pods: list(pod({}, claimed)), persistentvolumes: volume("w2") },
         [],
     ],
     [
-        "nothing of a volume that an earlier claim of the same name has left on the node",
+        "nothing for a volume that an earlier PVC of the same name has left on the node",
         { pods: list(pod({}, claimed)), persistentvolumes: list(...itemsOf(volume("w2")), released) },
         [],
     ],
@@ -169,7 +169,7 @@ export const CASES: readonly (readonly [title: string, around: Responses, expect
         [/^! may run on no other node by its node selector or affinity/],
     ],
     [
-        "taints of all other nodes, apart from those that pass and those that it tolerates",
+        "taints on all other nodes, except temporary and tolerated taints",
         {
             pods: list(pod({}, { tolerations: [{ key: "mine", operator: "Exists" }] })),
             nodes: list(
@@ -189,19 +189,19 @@ export const CASES: readonly (readonly [title: string, around: Responses, expect
         ],
     ],
     [
-        "an anti-affinity where every node has a replica, or does not take the pod",
+        "an anti-affinity where every node has a replica, or cannot run the pod",
         { pods: replicas(withAntiAffinity(), "w2"), nodes: list(node("w1"), node("w2"), tainted) },
         [
             /^! cannot be scheduled next to its other replicas \(required podAntiAffinity\), which run on every other eligible node: add a worker/,
         ],
     ],
     [
-        "nothing of an anti-affinity where a node is free",
+        "nothing for an anti-affinity where a node is free",
         { pods: replicas(withAntiAffinity(), "w2"), nodes: list(node("w1"), node("w2"), node("w3")) },
         [],
     ],
     [
-        "nothing of an anti-affinity to other pods",
+        "nothing for an anti-affinity to other pods",
         { pods: replicas(withAntiAffinity({ labelSelector: { matchLabels: { app: "batch" } } }), "w2") },
         [],
     ],
@@ -211,7 +211,7 @@ export const CASES: readonly (readonly [title: string, around: Responses, expect
         [],
     ],
     [
-        "nothing of an anti-affinity to a replica that is ending",
+        "nothing for an anti-affinity to a terminating replica",
         {
             pods: list(
                 pod({ labels: { app: "web" } }, withAntiAffinity()),
@@ -222,18 +222,18 @@ export const CASES: readonly (readonly [title: string, around: Responses, expect
     ],
     ["a host port that a replica has on every other node", { pods: replicas(hostPort, "w2") }, [/\(host port 80\)/]],
     [
-        "a spread for which the drained node stays the emptiest",
+        "a topology spread in which the drained node stays the emptiest",
         { pods: replicas(spread(), "w2") },
         [/\(topologySpreadConstraints without `nodeTaintsPolicy: Honor`\)/],
     ],
     ["nothing for a topology spread with spare capacity", { pods: replicas(spread({ maxSkew: 2 }), "w2") }, []],
     [
-        "nothing of a spread that is a wish",
+        "nothing for a soft topology spread",
         { pods: replicas(spread({ whenUnsatisfiable: "ScheduleAnyway" }), "w2") },
         [],
     ],
     [
-        "nothing of a spread that leaves cordoned nodes out",
+        "nothing for a topology spread that ignores cordoned nodes",
         { pods: replicas(spread({ nodeTaintsPolicy: "Honor" }), "w2") },
         [],
     ],
@@ -243,7 +243,7 @@ export const CASES: readonly (readonly [title: string, around: Responses, expect
         [/^! would not be replaced: ResourceQuota q is exceeded \(2500m of 2 cpu\): raise the quota/],
     ],
     [
-        "nothing of a quota for what no pod takes",
+        "nothing for a quota on a resource that pods do not use",
         {
             pods: list(pod()),
             resourcequotas: list({
@@ -253,19 +253,19 @@ export const CASES: readonly (readonly [title: string, around: Responses, expect
         },
         [],
     ],
-    ["nothing of a quota at its limit", { pods: list(pod()), resourcequotas: quota("2", "2") }, []],
+    ["nothing for a quota at its limit", { pods: list(pod()), resourcequotas: quota("2", "2") }, []],
     [
         "a Job without retries",
         { pods: list(pod(ofJob, { nodeSelector: { gpu: "yes" } })), jobs: job({ backoffLimit: 0 }) },
         [/^is the last attempt of Job copy \(backoffLimit 0\), which fails with it: wait for the Job to complete/],
     ],
     [
-        "a Job that has used its retries up",
+        "a Job that has exhausted its retries",
         { pods: list(pod(ofJob)), jobs: job({ backoffLimit: 2 }, { failed: 2 }) },
         [/^is the last attempt of Job copy \(backoffLimit 2\)/],
     ],
     [
-        "a Job that never tries an index again",
+        "a Job that never retries an index",
         { pods: list(pod(ofJob)), jobs: job({ backoffLimit: 2 ** 31 - 1, backoffLimitPerIndex: 0 }) },
         [/^is the last attempt of its index of Job copy \(backoffLimitPerIndex 0\), which fails with it: wait/],
     ],
@@ -278,7 +278,7 @@ export const CASES: readonly (readonly [title: string, around: Responses, expect
         [/\(backoffLimitPerIndex 1\)/],
     ],
     [
-        "nothing of a Job that tries the pod's index again, though others have failed",
+        "nothing for a Job that retries the pod's index, although other indexes have failed",
         {
             pods: list(pod(ofJob)),
             jobs: job({ backoffLimit: 2 ** 31 - 1, backoffLimitPerIndex: 1 }, { failed: 3 }),
@@ -286,7 +286,7 @@ export const CASES: readonly (readonly [title: string, around: Responses, expect
         [],
     ],
     [
-        "nothing of a Job that disregards disruptions, or may try again",
+        "nothing for a Job that ignores disruptions, or has retries left",
         {
             pods: list(pod(ofJob)),
             jobs: job({
@@ -299,7 +299,7 @@ export const CASES: readonly (readonly [title: string, around: Responses, expect
         [],
     ],
     [
-        "a Job with retries that gives up at the first disruption",
+        "a Job with retries that fails at the first disruption",
         {
             pods: list(pod(ofJob)),
             jobs: job({
@@ -313,7 +313,7 @@ export const CASES: readonly (readonly [title: string, around: Responses, expect
         ],
     ],
     [
-        "a Job of which an index gives up at the first disruption",
+        "a Job whose index fails at the first disruption",
         {
             pods: list(pod(ofJob)),
             jobs: job({
@@ -323,5 +323,5 @@ export const CASES: readonly (readonly [title: string, around: Responses, expect
         },
         [/^belongs to an index of Job copy, which fails at the first disruption/],
     ],
-    ["nothing of a Job with retries", { pods: list(pod(ofJob)), jobs: job({}) }, []],
+    ["nothing for a Job with retries", { pods: list(pod(ofJob)), jobs: job({}) }, []],
 ];

@@ -155,8 +155,8 @@ describe("quorate probe", function () {
 
     for (const [what, args, message] of [
         ["nothing to probe", ["--no-api"], /--ingress-url: is missing and --no-api is set/],
-        ["an address that is none", ["--ingress-url", "10.89.0.10"], /--ingress-url: is not a valid URL/],
-        ["a rate of nothing", ["--rate", "0"], /expected a number, more than 0/],
+        ["an invalid address", ["--ingress-url", "10.89.0.10"], /--ingress-url: is not a valid URL/],
+        ["a rate of zero", ["--rate", "0"], /expected a number, more than 0/],
         ["a share above 1", ["--min-rate", "2"], /expected a number, 0 or more and at most 1/],
         ["a budget that is not a number", ["--budget-failed", "1.5"], /expected a whole number, 0 or more/],
     ] as const) {

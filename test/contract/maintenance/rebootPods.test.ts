@@ -118,7 +118,7 @@ describe("pods over the Kubernetes API", () => {
     });
 
     const refusals: readonly (readonly [title: string, code: number, words: string])[] = [
-        ["a request that an admission plugin finds wrong", 400, "admission webhook says: not on Fridays"],
+        ["a request that an admission plugin rejects as invalid", 400, "admission webhook says: not on Fridays"],
         [
             "a namespace that is being deleted",
             403,
@@ -127,11 +127,7 @@ describe("pods over the Kubernetes API", () => {
         ["an admission webhook that denies", 403, 'admission webhook "guard.example.org" denied the request: busy'],
         ["a conflict that is not about the pod's identity", 409, "please apply your changes to the latest version"],
         ["a conflict about a pod that is called druid", 409, 'Operation cannot be fulfilled on pods "druid-0": retry'],
-        [
-            "a webhook that denies as if nothing were there",
-            404,
-            'admission webhook "a.b" denied the request: no ticket',
-        ],
+        ["a webhook that denies with Not Found", 404, 'admission webhook "a.b" denied the request: no ticket'],
         [
             "an admission policy with the reason Unauthorized",
             401,
@@ -141,7 +137,7 @@ describe("pods over the Kubernetes API", () => {
         ["a server that is rate limiting", 429, "too many requests, please try again later"],
         ["an admission webhook that fails", 500, 'failed calling webhook "guard.example.org": connection refused'],
         ["an admission webhook without endpoints", 503, 'no endpoints available for service "guard"'],
-        ["a server that is late", 504, "the server was unable to return a response in the time allotted"],
+        ["a server that times out", 504, "the server was unable to return a response in the time allotted"],
     ];
     for (const [title, code, words] of refusals) {
         it(`treats ${title} as temporary, with the server's message (${code})`, async () => {

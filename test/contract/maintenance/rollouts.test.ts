@@ -49,10 +49,10 @@ describe("single-replica Deployments over the Kubernetes API", () => {
     const claim = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] };
     const rollingStrategy = (rollingUpdate: object) => ({ strategy: { type: "RollingUpdate", rollingUpdate } });
     const cases: readonly (readonly [title: string, obstacle: string, change: Change, modes?: readonly string[]])[] = [
-        ["as it is by default", "", {}],
+        ["with the default settings", "", {}],
         ["with a small share as surge, which is rounded up", "", { spec: rollingStrategy({ maxSurge: "1%" }) }],
         ["with a volume that many nodes can use", "", { pod: claim }, ["ReadWriteOnce", "ReadWriteMany"]],
-        ["with a port of its host", "", { pod: { containers: [{ name: "c", ports: [{ hostPort: 80 }] }] } }],
+        ["with a host port", "", { pod: { containers: [{ name: "c", ports: [{ hostPort: 80 }] }] } }],
         ["without surge", "allows no surge", { spec: rollingStrategy({ maxSurge: 0, maxUnavailable: 1 }) }],
         ["with no share as surge", "allows no surge", { spec: rollingStrategy({ maxSurge: "0%" }) }],
         [

@@ -28,22 +28,30 @@ describe("the pods that serve on a node", () => {
     const terminating = { conditions: { ready: false, serving: true, terminating: true } };
     for (const [title, cluster, expected] of [
         ["a DaemonSet's", {}, {}],
-        ["a terminating one", { own: terminating }, {}],
-        ["one with a UDP port", { port: { protocol: "UDP" } }, { servesUdp: true }],
+        ["a terminating pod", { own: terminating }, {}],
+        ["a pod with a UDP port", { port: { protocol: "UDP" } }, { servesUdp: true }],
         [
-            "one with a health check port",
+            "a pod with a health check port",
             { port: { protocol: "UDP" }, spec: { externalTrafficPolicy: "Local", healthCheckNodePort: 30000 } },
             {},
         ],
-        ["one behind a node-local NodePort", { spec: { externalTrafficPolicy: "Local" } }, { hasLocalNodePort: true }],
         [
-            "a node-local one with clients outside the cluster",
+            "a pod behind a node-local NodePort",
+            { spec: { externalTrafficPolicy: "Local" } },
+            { hasLocalNodePort: true },
+        ],
+        [
+            "a node-local pod with clients outside the cluster",
             { spec: { internalTrafficPolicy: "Local", type: "NodePort" } },
             { isReplaceable: false },
         ],
-        ["one that is published when unready", { spec: { publishNotReadyAddresses: true } }, { isReplaceable: false }],
-        ["the last ready one", { other: terminating }, { isReplaceable: false }],
-        ["one whose sibling is on the same node", { other: { nodeName: "w1" } }, { isReplaceable: false }],
+        [
+            "a pod that is published when unready",
+            { spec: { publishNotReadyAddresses: true } },
+            { isReplaceable: false },
+        ],
+        ["the last ready pod", { other: terminating }, { isReplaceable: false }],
+        ["a pod whose sibling is on the same node", { other: { nodeName: "w1" } }, { isReplaceable: false }],
     ])
         it(`include ${title}`, async () =>
             assert.deepEqual(await listServingPods(cluster), [
@@ -51,9 +59,9 @@ describe("the pods that serve on a node", () => {
             ]));
 
     for (const [title, cluster] of [
-        ["an unready one", { own: { conditions: { ready: false, serving: false } } }],
-        ["one that is only scraped", { port: { name: "http-metrics" } }],
-        ["one whose clients stop with its node", { spec: { internalTrafficPolicy: "Local", type: "ClusterIP" } }],
+        ["an unready pod", { own: { conditions: { ready: false, serving: false } } }],
+        ["a pod that is only scraped", { port: { name: "http-metrics" } }],
+        ["a pod whose clients stop with its node", { spec: { internalTrafficPolicy: "Local", type: "ClusterIP" } }],
     ])
         it(`exclude ${title}`, async () => assert.deepEqual(await listServingPods(cluster), []));
 

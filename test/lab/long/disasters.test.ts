@@ -119,7 +119,7 @@ describe("each recovery command in each state of a cluster", function () {
             refused: { recover: "quorate etcd replace cp2", repair: "quorate etcd replace cp2" },
             cures: ["replace", "restore"],
         },
-        "a stopped reboot's lock still there": {
+        "a leftover lock of a stopped reboot": {
             async cause() {
                 const run = await HeldRun.start(lab, "w1");
                 await untilPrinted(

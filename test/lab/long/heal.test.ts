@@ -116,7 +116,7 @@ function unhealthyMemberCases(lab: ClusterLab): void {
 
     const losses = {
         "has lost its data (F12)": { host: "cp2", loss: "rm -rf /var/lib/etcd/member" },
-        "has half a log (F13)": {
+        "has a truncated log (F13)": {
             host: "cp3",
             loss: 'for log in /var/lib/etcd/member/wal/*.wal; do truncate --size 100 "$log"; done',
         },

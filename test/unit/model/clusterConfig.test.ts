@@ -62,7 +62,7 @@ describe("a field of a cluster's configuration", () => {
         ["a name that ends in a dash", ["name"], "prod-", /is not a name/],
         ["a version of two parts", ["versions", "kubernetes"], "1.36", /is not a version; write for example v1\.36\.3/],
         ["a version that YAML read as a number", ["versions", "kubernetes"], 1.36, /is not a full version/],
-        ["a version of a part", ["versions", "etcd"], "three", /"three" is not a version; write for example/],
+        ["an invalid component version", ["versions", "etcd"], "three", /"three" is not a version; write for example/],
         ["an address that is a name", ["hosts", 0, "address"], "lb1", /"lb1" is not an IPv4 address; write four/],
         [
             "an unknown role",
@@ -72,7 +72,7 @@ describe("a field of a cluster's configuration", () => {
         ],
         ["a host key without its type", ["hosts", 1, "hostKey"], "AAAAC3", /write the line that `ssh-keyscan HOST`/],
         ["a port beyond 65535", ["endpoint", "port"], 65536, /65535/],
-        ["a port that is no number", ["endpoint", "port"], "https", /is text; write a number/],
+        ["a port that is not a number", ["endpoint", "port"], "https", /is text; write a number/],
         ["an endpoint that is a name", ["endpoint", "address"], "api.example", /is not an IPv4 address; write/],
         ["an unknown kind of endpoint", ["endpoint", "kind"], "f5", /one of haproxy, pound, external/],
         ["a router id beyond 255", ["endpoint", "virtualRouterId"], 256, /255/],
@@ -103,7 +103,7 @@ describe("a field of a cluster's configuration", () => {
             /start it with "\/"/,
         ],
         [
-            "a bundle checksum that is none",
+            "an invalid bundle checksum",
             ["artifacts"],
             { source: "bundle", directory: "/b", sha256sums: "A".repeat(64) },
             /is not a sha256; write 64 lower-case hex digits/,

@@ -18,15 +18,20 @@ describe("ports", () => {
         ["the API on SSH's port", apiPort(22), "endpoint.port", /22 is in use on the load balancers/],
         ["ingress on SSH's port", ingress({ port: 22, targetPort: 80 }), "endpoint.ingress[0].port", /22 is in use/],
         [
-            "an ingress proxy on the API server's port",
+            "an ingress controller on the API server's port",
             ingress({ port: 80, targetPort: 6443 }),
             target,
             /6443 is in use/,
         ],
-        ["an ingress proxy on the kubelet's port", ingress({ port: 80, targetPort: 10250 }), target, /10250 is in use/],
-        ["an ingress proxy on SSH's port", ingress({ port: 80, targetPort: 22 }), target, /22 is in use on cp1/],
         [
-            "an ingress proxy on a port of etcd, by its frontend's port",
+            "an ingress controller on the kubelet's port",
+            ingress({ port: 80, targetPort: 10250 }),
+            target,
+            /10250 is in use/,
+        ],
+        ["an ingress controller on SSH's port", ingress({ port: 80, targetPort: 22 }), target, /22 is in use on cp1/],
+        [
+            "an ingress controller on a port of etcd, by its frontend's port",
             ingress({ port: 2379 }),
             "endpoint.ingress[0].port",
             /2379 is in use on cp1.*write targetPort/,
@@ -38,13 +43,13 @@ describe("ports", () => {
             /10250 is in use on cp1, by/,
         ],
         [
-            "a node's own load balancer on the kubelet's port",
+            "a node-local load balancer on kubelet's port",
             (input) => Object.assign(input.endpoint, { localBalancer: true, localBalancerPort: 10250 }),
             "endpoint.localBalancerPort",
             /10250 is in use on cp1/,
         ],
         [
-            "an ingress proxy on the port of its node's load balancer",
+            "an ingress controller on the node-local load balancer's port",
             (input) => {
                 ingress({ port: 80, targetPort: 7443 })(input);
                 input.endpoint.localBalancer = true;
@@ -80,7 +85,7 @@ describe("ports", () => {
             /8443 is a port of the load balancers/,
         ],
         [
-            "a node's own load balancer on the port of the others, where they run on nodes",
+            "a node-local load balancer on the main load balancers' port, if they run on nodes",
             compact((input) => Object.assign(input.endpoint, { localBalancer: true, localBalancerPort: 8443 })),
             "endpoint.localBalancerPort",
             /8443 is in use on cp1, by .*another load balancer; write another port/,
@@ -120,10 +125,15 @@ describe("addresses", () => {
         (input) =>
             (input.endpoint.address = address);
     refusals([
-        ["a host on the network's own", host("10.89.0.0"), "hosts[0].address", /10\.89\.0\.0 is the first .*; use/],
-        ["a host on the broadcast's", host("10.89.0.255"), "hosts[0].address", /10\.89\.0\.255 is the last .*; use/],
-        ["the endpoint on the network's own", endpoint("10.89.0.0"), "endpoint.address", new RegExp(network)],
-        ["the endpoint on the broadcast's", endpoint("10.89.0.255"), "endpoint.address", new RegExp(network)],
+        ["a host at the network address", host("10.89.0.0"), "hosts[0].address", /10\.89\.0\.0 is the first .*; use/],
+        [
+            "a host at the broadcast address",
+            host("10.89.0.255"),
+            "hosts[0].address",
+            /10\.89\.0\.255 is the last .*; use/,
+        ],
+        ["the endpoint at the network address", endpoint("10.89.0.0"), "endpoint.address", new RegExp(network)],
+        ["the endpoint at the broadcast address", endpoint("10.89.0.255"), "endpoint.address", new RegExp(network)],
     ]);
 
     const ownBalancer =
@@ -173,7 +183,7 @@ describe("the endpoint's name", () => {
     const path = "endpoint.name";
     refusals([
         [
-            "an address in its place",
+            "an IP address as the name",
             withName("10.89.0.10"),
             path,
             /"10\.89\.0\.10" is an IP address; set it as endpoint\.ad/,
@@ -204,14 +214,14 @@ describe("HAProxy's check path", () => {
     const path = "endpoint.ingress[0].checkPath";
     refusals([
         [
-            "a check path with a line end",
+            "a check path with a newline",
             check("/up\n    server evil 1.2.3.4:80"),
             path,
             /is not a URL path; start it with/,
         ],
         ["a check path with a space", check("/up HTTP/1.1"), path, /is not a URL path; start it with/],
         ["a check path with a comment", check("/up#1"), path, /is not a URL path; start it with/],
-        ["a check path with half an escape", check("/up%2"), path, /is not a URL path; start it with/],
+        ["a check path with an incomplete escape", check("/up%2"), path, /is not a URL path; start it with/],
         ["a check path without a slash", check("up"), path, /"up" is not a URL path; start it with/],
         [
             "a stream timeout that is shorter than client-go's health check",
@@ -220,7 +230,7 @@ describe("HAProxy's check path", () => {
             /44s is shorter than the 45s .*; write 45s or more/,
         ],
         [
-            "times that HAProxy cannot count",
+            "times that are too large for HAProxy",
             (input) => (input.endpoint.streamTimeout = "600h"),
             "endpoint.streamTimeout",
             /"600h" is too long; write 576h or less/,

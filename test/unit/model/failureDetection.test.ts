@@ -50,7 +50,7 @@ describe("failure detection", () => {
     const grace = "failureDetection.nodeGracePeriod";
     refusals([
         [
-            "a grace period in which kubelet has not tried four times to renew its lease",
+            "a grace period that covers fewer than four Lease renewal attempts",
             detection({ preset: "fast", nodeLeaseDuration: "20s" }),
             grace,
             /^20s is not longer than nodeLeaseDuration, 20s; increase it, or reduce that setting$/,
@@ -62,7 +62,7 @@ describe("failure detection", () => {
             /^20s is not longer than 4 x nodeStatusInterval, 20s; increase it/,
         ],
         [
-            "one in which it may still use a dead connection",
+            "a grace period in which kubelet may still use a dead connection",
             detection({ nodeGracePeriod: "45s" }),
             grace,
             /^45s is not longer than connectionTimeout, 45s; increase it/,
@@ -80,7 +80,7 @@ describe("failure detection", () => {
             /^8s is shorter than the 9s that .*; write 9s or more/,
         ],
         [
-            "a dead connection that is found in no time",
+            "a dead connection timeout that is too short",
             detection({ connectionTimeout: "2s" }),
             "failureDetection.connectionTimeout",
             /is too short; write 3s or more/,
@@ -92,7 +92,7 @@ describe("failure detection", () => {
             /is not a whole number of seconds; round it/,
         ],
         [
-            "a lease time that does not go with the preset's others",
+            "a Lease duration that conflicts with the preset's other times",
             (input) => {
                 detection({ preset: "fast" })(input);
                 input.leaderElection = { renewDeadline: "10s" };
@@ -101,7 +101,7 @@ describe("failure detection", () => {
             /^8s is not longer than renewDeadline 10s; increase it$/,
         ],
         [
-            "a preset that there is not",
+            "an unknown preset",
             (input) => Object.assign(input, { failureDetection: { preset: "slow" } }),
             "failureDetection.preset",
             /default/,

@@ -51,11 +51,11 @@ describe("images", () => {
             path,
             /"r.example\/" is not a registry/,
         ],
-        ["a registry with a line end", mirror({ imageRegistry: "r.example\n" }), path, /is not a registry; omit/],
+        ["a registry with a newline", mirror({ imageRegistry: "r.example\n" }), path, /is not a registry; omit/],
         ["a registry with a space", mirror({ imageRegistry: "r .example" }), path, /is not a registry; omit/],
         ["an empty registry", mirror({ imageRegistry: "" }), path, /is not a registry; omit/],
         ["a mirror of another scheme", mirror({ url: "ftp://m.example" }), "artifacts.url", /is not a mirror URL/],
-        ["a mirror with a line end", mirror({ url: "https://m.exa\nmple" }), "artifacts.url", /is not a mirror URL/],
+        ["a mirror with a newline", mirror({ url: "https://m.exa\nmple" }), "artifacts.url", /is not a mirror URL/],
         [
             "an image of the bundle with a space",
             bundle({ images: [{ name: "web", reference: "r.example/web :1" }] }),
@@ -63,19 +63,19 @@ describe("images", () => {
             /"r.example\/web :1" is not an image reference; write/,
         ],
         [
-            "a registry on a port beyond all",
+            "a registry with an out-of-range port",
             mirror({ imageRegistry: "r.example:70000" }),
             path,
             /is not a registry; omit/,
         ],
         [
-            "a mirror on a port beyond all",
+            "a mirror with an out-of-range port",
             mirror({ url: "https://m.example:70000" }),
             "artifacts.url",
             /is not a mirror URL/,
         ],
         [
-            "a proxy on a port beyond all",
+            "a proxy with an out-of-range port",
             (input) => (input.proxy = { https: "http://p.example:70000" }),
             "proxy.https",
             /is not a proxy URL/,
@@ -87,7 +87,7 @@ describe("images", () => {
             /is not the absolute path of a directory; start it/,
         ],
         [
-            "a pause with a quote",
+            "a pause version with a quote",
             (input) => (input.versions.pause = "3.10'\n[x]"),
             "versions.pause",
             /is not an image tag; write for example 3\.10\.2/,
@@ -149,7 +149,7 @@ describe("the size of networks", () => {
         ],
         ["a /22 of pods for six nodes", nodes(6, "10.244.0.0/22"), "network.pods", /has capacity for 4 nodes/],
         [
-            "too few pod subnets, with a way out for a cluster whose pod network is fixed",
+            "too few pod subnets, with advice for a cluster whose pod network is fixed",
             nodes(6, "10.244.0.0/22"),
             "network.pods",
             /in an existing cluster, where it cannot change, remove 2 nodes/,
@@ -160,19 +160,49 @@ describe("the size of networks", () => {
             "controllerManager.extraArgs.node-cidr-mask-size-ipv4",
             /is managed by quorate/,
         ],
-        ["fewer pods than a node takes", nodes(6, "10.244.0.0/25", "none"), "network.pods", /25 .* write .* bigger/],
-        ["more pods than kubeadm takes", nodes(6, "32.0.0.0/7"), "network.pods", /\/7 .*write a \/8 or smaller/],
-        ["services without a tenth address", services("10.96.0.0/30"), "network.services", /tenth.*write a \/28 or/],
-        ["services without a tenth, just", services("10.96.0.0/29"), "network.services", /tenth.*write a \/28 or/],
-        ["more services than kubeadm takes", services("172.0.0.0/11"), "network.services", /write a \/12 or smaller/],
         [
-            "services where every machine means itself",
+            "a pod network that is smaller than one node's subnet",
+            nodes(6, "10.244.0.0/25", "none"),
+            "network.pods",
+            /25 .* write .* bigger/,
+        ],
+        [
+            "a pod network that is larger than kubeadm allows",
+            nodes(6, "32.0.0.0/7"),
+            "network.pods",
+            /\/7 .*write a \/8 or smaller/,
+        ],
+        [
+            "a Service network without a tenth address",
+            services("10.96.0.0/30"),
+            "network.services",
+            /tenth.*write a \/28 or/,
+        ],
+        [
+            "a Service network that just lacks a tenth address",
+            services("10.96.0.0/29"),
+            "network.services",
+            /tenth.*write a \/28 or/,
+        ],
+        [
+            "a Service network that is larger than kubeadm allows",
+            services("172.0.0.0/11"),
+            "network.services",
+            /write a \/12 or smaller/,
+        ],
+        [
+            "a Service network on loopback",
             services("127.16.0.0/16"),
             "network.services",
             /127\.16\.0\.0\/16 is inside 127\.0\.0\.0\/8, .*; write for example 10\.96\.0\.0\/12/,
         ],
-        ["pods among multicast groups", nodes(6, "224.0.0.0/16"), "network.pods", /is inside 224\.0\.0\.0\/4/],
-        ["pods that no router knows", nodes(6, "169.254.0.0/16"), "network.pods", /is inside 169\.254\.0\.0\/16/],
+        ["a pod network in the multicast range", nodes(6, "224.0.0.0/16"), "network.pods", /is inside 224\.0\.0\.0\/4/],
+        [
+            "a pod network that is not routable",
+            nodes(6, "169.254.0.0/16"),
+            "network.pods",
+            /is inside 169\.254\.0\.0\/16/,
+        ],
     ]);
 
     it("may be just enough", () => {
@@ -190,9 +220,14 @@ describe("a host's key", () => {
     const path = "hosts[0].hostKey";
     const ecdsa = "AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBB";
     refusals([
-        ["one that is cut short", hostKey(`ssh-ed25519 ${KEY.slice(0, -8)}`), path, /is truncated.*ssh-keyscan/],
-        ["one that is cut anywhere", hostKey(`ssh-ed25519 ${KEY.slice(0, -1)}`), path, /is truncated.*ssh-keyscan/],
-        ["one with something behind it", hostKey(`ssh-ed25519 ${KEY}AAAA`), path, /is truncated/],
+        ["a truncated key", hostKey(`ssh-ed25519 ${KEY.slice(0, -8)}`), path, /is truncated.*ssh-keyscan/],
+        [
+            "a key that is truncated anywhere",
+            hostKey(`ssh-ed25519 ${KEY.slice(0, -1)}`),
+            path,
+            /is truncated.*ssh-keyscan/,
+        ],
+        ["a key with trailing data", hostKey(`ssh-ed25519 ${KEY}AAAA`), path, /is truncated/],
         [
             "a key whose label does not match its type",
             hostKey(`ssh-rsa ${KEY}`),

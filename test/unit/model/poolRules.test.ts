@@ -43,7 +43,7 @@ describe("a pool's taints", () => {
             /"two words" is not a valid value/,
         ],
         [
-            "the cordon as a taint of one's own",
+            "the cordon taint as a user's taint",
             taint({ key: "node.kubernetes.io/unschedulable" }),
             "pools[0].taints[0].key",
             /node\.kubernetes\.io\/unschedulable is set by the cluster itself; choose another key/,

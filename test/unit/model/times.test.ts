@@ -90,20 +90,25 @@ describe("times of the load balancers", () => {
     const path = "endpoint.advertInterval";
     refusals([
         [
-            "advertisements that keepalived cannot time",
+            "an advertisement interval that keepalived cannot represent",
             advertInterval("555ms"),
             path,
             /^555ms is not a multiple of 10ms; round it$/,
         ],
-        ["advertisements below its shortest", advertInterval("1ms"), path, /^1ms is not a multiple of 10ms; round it$/],
         [
-            "advertisements so rare that a takeover outlasts what steps wait for the address",
+            "an advertisement interval below keepalived's minimum",
+            advertInterval("1ms"),
+            path,
+            /^1ms is not a multiple of 10ms; round it$/,
+        ],
+        [
+            "an advertisement interval so long that a takeover outlasts the steps' wait for the VIP",
             advertInterval("20s"),
             path,
             /^20s is too long; write 10s or less$/,
         ],
         [
-            "checks so frequent that HAProxy would have no time between two",
+            "a check interval that is too short for HAProxy",
             (input) => (input.endpoint.apiCheck = { interval: "1ms" }),
             "endpoint.apiCheck.interval",
             /^1ms is too short; write 10ms or more$/,

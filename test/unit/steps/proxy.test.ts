@@ -152,7 +152,7 @@ describe("a proxy in the configuration", () => {
         ],
         ["no scheme", { http: "proxy:3128" }, /^proxy\.http is not a proxy URL; write for example http:/],
         ["a path", { http: "http://proxy/x" }, /^proxy\.http is not a proxy URL/],
-        ["words for a shell", { http: "http://proxy;id" }, /^proxy\.http is not a proxy URL/],
+        ["shell syntax", { http: "http://proxy;id" }, /^proxy\.http is not a proxy URL/],
         ["a newline", { http: URL, none: ["a\nb"] }, /^proxy\.none\[0\] "a\\nb" is not a name/],
         ["every host", { http: URL, none: ["*"] }, /^proxy\.none\[0\] "\*" is not a name/],
         ["exceptions without a proxy", { none: [".plant.example"] }, /^proxy\.none no proxy/],

@@ -4,7 +4,7 @@ import type { Refusal } from "./sampleArgs";
 export const REPLICATED_REFUSALS: readonly Refusal[] = [
     ["a single replica with a PDB", (a) => (a.replicas = 1), "replicas", /blocks every drain.*write 2 or more/],
     ["no replicas", (a) => (a.replicas = 0), "replicas", /0 is out of range/],
-    ["half a replica", (a) => (a.replicas = 2.5), "replicas", /2.5 is out of range/],
+    ["a fractional replica count", (a) => (a.replicas = 2.5), "replicas", /2.5 is out of range/],
     [
         "a PDB that equals the replicas",
         (a) => Object.assign(a, { replicas: 2, maxUnavailable: 2 }),
@@ -31,7 +31,7 @@ export const REPLICATED_REFUSALS: readonly Refusal[] = [
         /before preStop 8s and the application's 30s have passed/,
     ],
     ["no preStop at all", (a) => (a.drain = { preStop: "0s" }), "drain.preStop", /0s cannot be set.*1s or more/],
-    ["parts of seconds", (a) => (a.drain = { preStop: "1500ms" }), "drain.preStop", /write whole seconds/],
+    ["fractions of a second", (a) => (a.drain = { preStop: "1500ms" }), "drain.preStop", /write whole seconds/],
     ["a time without a unit", (a) => (a.drain = { preStop: "8" }), "drain.preStop", /"8" is not a duration/],
     [
         "a time that is a number",
@@ -55,29 +55,24 @@ export const REPLICATED_REFUSALS: readonly Refusal[] = [
         /not longer than the readiness period of 2s/,
     ],
     [
-        "liveness less patient than readiness",
+        "a liveness probe that fails sooner than readiness",
         (a) => (a.probes = { readiness: { path: "/", failures: 10 }, liveness: { period: "5s", failures: 2 } }),
         "probes.liveness.failures",
         /restarts a container after 10s, but the readiness.*only after 20s/,
     ],
     [
-        "a readiness port that is none",
+        "an invalid readiness port",
         (a) => (a.probes.readiness.port = "admin"),
         "probes.readiness.port",
         /"admin" is not one of the ports; write one of http/,
     ],
-    [
-        "a liveness port that is none",
-        (a) => (a.probes.liveness = { port: "x" }),
-        "probes.liveness.port",
-        /not one of the/,
-    ],
+    ["an invalid liveness port", (a) => (a.probes.liveness = { port: "x" }), "probes.liveness.port", /not one of the/],
     ["no image", (a) => delete a.image, "image", /is missing; write the image with a tag/],
     ["an image without a tag", (a) => (a.image = "registry.example:5000/shop"), "image", /has no tag/],
-    ["an image with a moving tag", (a) => (a.image = "shop:latest"), "image", /the mutable tag "latest"/],
-    ["an image that is none", (a) => (a.image = "shop :1"), "image", /is not an image reference/],
+    ["an image with a mutable tag", (a) => (a.image = "shop:latest"), "image", /the mutable tag "latest"/],
+    ["an invalid image", (a) => (a.image = "shop :1"), "image", /is not an image reference/],
     ["no resources", (a) => delete a.resources, "resources", /is missing; write \{ qos: ... \}/],
-    ["an unknown class of service", (a) => (a.resources = { qos: "gold" }), "resources.qos", /has no known class/],
+    ["an unknown QoS class", (a) => (a.resources = { qos: "gold" }), "resources.qos", /has no known class/],
     [
         "guaranteed without memory",
         (a) => (a.resources = { qos: "guaranteed", cpu: "1" }),
@@ -90,8 +85,8 @@ export const REPLICATED_REFUSALS: readonly Refusal[] = [
         "resources.cpu",
         /is missing/,
     ],
-    ["an amount that is none", (a) => (a.resources.memory = "64 MB"), "resources.memory", /"64 MB" is not a quantity/],
-    ["an amount of nothing", (a) => (a.resources.cpu = "0m"), "resources.cpu", /"0m" is not a quantity/],
+    ["an invalid quantity", (a) => (a.resources.memory = "64 MB"), "resources.memory", /"64 MB" is not a quantity/],
+    ["a quantity of zero", (a) => (a.resources.cpu = "0m"), "resources.cpu", /"0m" is not a quantity/],
     [
         "limits below requests",
         (a) =>
@@ -120,14 +115,9 @@ export const REPLICATED_REFUSALS: readonly Refusal[] = [
         "resources.limits.memory",
         /is missing/,
     ],
+    ["user ID 0", (a) => (a.security = { user: 0 }), "security.user", /choose another user, or set root: true/],
     [
-        "root by its number",
-        (a) => (a.security = { user: 0 }),
-        "security.user",
-        /choose another user, or set root: true/,
-    ],
-    [
-        "root that is another user",
+        "root together with another user ID",
         (a) => (a.security = { root: true, user: 1000 }),
         "security.root",
         /conflicts with user 1000/,
@@ -157,7 +147,7 @@ export const REPLICATED_REFUSALS: readonly Refusal[] = [
         /conflicts with priorityClassName high/,
     ],
     [
-        "a priority that is Kubernetes' own",
+        "a priority that Kubernetes reserves",
         (a) => (a.priorityClass = { value: 2_000_000_000 }),
         "priorityClass.value",
         /from -1000000000 to 1000000000/,
@@ -184,7 +174,7 @@ export const REPLICATED_REFUSALS: readonly Refusal[] = [
         /8080 is already ports\[0\]/,
     ],
     ["no namespace", (a) => delete a.namespace, "namespace", /is missing; set the namespace/],
-    ["a namespace that is no label", (a) => (a.namespace = "Shop"), "namespace", /"Shop" is not a name/],
+    ["a namespace that is not a DNS label", (a) => (a.namespace = "Shop"), "namespace", /"Shop" is not a name/],
     [
         "a name that starts with a digit",
         (a) => (a.name = "1st"),
@@ -192,7 +182,7 @@ export const REPLICATED_REFUSALS: readonly Refusal[] = [
         /"1st" is not a DNS label.*starting with a letter/,
     ],
     [
-        "a label of our own",
+        "a label that quorate reserves",
         (a) => (a.labels = { "quorate.dev/workload": "x" }),
         "labels.quorate.dev/workload",
         /set by/,
@@ -200,5 +190,5 @@ export const REPLICATED_REFUSALS: readonly Refusal[] = [
     ["a variable without a name", (a) => (a.env = { "A B": "1" }), "env.A B", /not a valid environment variable/],
     ["a variable that is a number", (a) => (a.env = { A: 1 }), "env.A", /is not a valid value; use a string/],
     ["an unknown key", (a) => (a.replica = 3), "(top level)", /unknown "replica"/],
-    ["an unknown way to spread", (a) => (a.spread = { nodes: "hard" }), "spread.nodes", /./],
+    ["an unknown spread mode", (a) => (a.spread = { nodes: "hard" }), "spread.nodes", /./],
 ];

@@ -18,7 +18,7 @@ describe("a stateful workload refuses", () => {
         ["no volumes", (a) => delete a.volumes, "volumes", /is missing.*or use HaWorkload/],
         ["an empty list of volumes", (a) => (a.volumes = []), "volumes", /is empty.*or use HaWorkload/],
         ["a volume without a size", (a) => delete a.volumes[0].size, "volumes[0].size", /is missing/],
-        ["a size that is none", (a) => (a.volumes[0].size = "big"), "volumes[0].size", /"big" is not a quantity/],
+        ["an invalid size", (a) => (a.volumes[0].size = "big"), "volumes[0].size", /"big" is not a quantity/],
         [
             "two volumes at one path",
             (a) => a.volumes.push({ name: "log", mountPath: "/data", size: "1Gi" }),
@@ -33,7 +33,7 @@ describe("a stateful workload refuses", () => {
         ],
         ["volumes for many nodes", (a) => (a.volumes[0].accessMode = "ReadWriteMany"), "volumes[0].accessMode", /./],
         ["a name too long for the labels of its pods", (a) => (a.name = "a".repeat(53)), "name", /at most 52/],
-        ["an unknown order of starts", (a) => (a.podManagement = "Random"), "podManagement", /./],
+        ["an unknown start order", (a) => (a.podManagement = "Random"), "podManagement", /./],
         ["an autoscaler", (a) => (a.autoscaling = { min: 2, max: 3 }), "(top level)", /unknown "autoscaling"/],
     ]);
 });
@@ -42,7 +42,7 @@ describe("a stateful workload accepts", () => {
     accepts(statefulArgs, parse, {
         "only the required arguments": () => undefined,
         "the longest name": (a) => (a.name = "a".repeat(52)),
-        "another class of storage": (a) => (a.volumes[0].storageClass = "fast"),
+        "another StorageClass": (a) => (a.volumes[0].storageClass = "fast"),
     });
 });
 

@@ -33,13 +33,13 @@ describe("backups refuse", () => {
             /is required, because Velero encrypts nothing/,
         ],
         [
-            "a time that is none",
+            "an invalid schedule",
             (a) => (a.schedule = "daily"),
             "schedule",
             /"daily" is not a cron schedule; write minute/,
         ],
-        ["to keep none", (a) => (a.keepDays = 0), "keepDays", /of at least 1/],
-        ["a moving image", (a) => (a.image = "velero/velero:latest"), "image", /the mutable tag "latest"/],
+        ["a retention of zero", (a) => (a.keepDays = 0), "keepDays", /of at least 1/],
+        ["a mutable image tag", (a) => (a.image = "velero/velero:latest"), "image", /the mutable tag "latest"/],
         ["an unknown key", (a) => (a.interval = "1h"), "(top level)", /unknown "interval"/],
     ]);
 

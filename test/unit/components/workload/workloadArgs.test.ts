@@ -65,7 +65,7 @@ describe("a workload refuses", () => {
         ],
         ["an Ingress without a host", (a) => (a.ingress = {}), "ingress.host", /is missing; set the host name/],
         [
-            "an Ingress whose host is none",
+            "an Ingress with an invalid host",
             (a) => (a.ingress = { host: "a b" }),
             "ingress.host",
             /"a b" is not a DNS name/,
@@ -112,7 +112,7 @@ describe("a workload accepts", () => {
         "an image by its digest": (a) => (a.image = `shop@sha256:${"0".repeat(64)}`),
         "an image by tag and digest": (a) => (a.image = `shop:latest@sha256:${"0".repeat(64)}`),
         "an image of a registry with a port": (a) => (a.image = "registry.example:5000/shop:1"),
-        "root that is meant": (a) => (a.security = { root: true, user: 0 }),
+        "root, if it is requested explicitly": (a) => (a.security = { root: true, user: 0 }),
         "a critical add-on": (a) =>
             Object.assign(a, {
                 namespace: "kube-system",
@@ -126,7 +126,7 @@ describe("a workload accepts", () => {
                 autoscaling: { min: 2, max: 9, metrics: METRICS.slice(2) },
                 resources: { qos: "bestEffort" },
             }),
-        "an autoscaler that keeps its number": (a) => (a.autoscaling = { min: 2, max: 2 }),
+        "an autoscaler with equal minimum and maximum": (a) => (a.autoscaling = { min: 2, max: 2 }),
         "a separate liveness path and port": (a) => (a.probes.liveness = { path: "/alive", port: "http" }),
     });
 

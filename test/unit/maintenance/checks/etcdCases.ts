@@ -50,7 +50,7 @@ export const etcdCases: readonly Case[] = [
     },
     {
         check: "etcd-health",
-        when: "a member knows no leader",
+        when: "a member has no leader",
         change: etcd(() => ({ status: { cp1: querySucceeded(sampleStatus("cp1", { leaderId: undefined })) } })),
         severity: "problem",
         expected: /the members report no leader, or several/,
@@ -71,7 +71,7 @@ export const etcdCases: readonly Case[] = [
     },
     {
         check: "etcd-disks",
-        when: "a disk is slow now and then",
+        when: "a disk is intermittently slow",
         change: disk("cp2", { usualSeconds: 0.0153 }),
         severity: "warning",
         expected: /^cp2: the 99th percentile of its etcd member's write latency is 15 ms; expected 10 ms at most; /,
@@ -85,7 +85,7 @@ export const etcdCases: readonly Case[] = [
     },
     {
         check: "etcd-disks",
-        when: "only the leader's disk is slow now and then",
+        when: "only the leader's disk is intermittently slow",
         change: disk("cp1", { usualSeconds: 0.03 }),
         severity: "warning",
         expected: /^cp1: .* at most; run `quorate etcd move-leader cp2`/,

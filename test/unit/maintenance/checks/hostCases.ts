@@ -18,14 +18,14 @@ const snapshotChecks =
 export const hostCases: readonly Case[] = [
     {
         check: "snapshots",
-        when: "the last one failed",
+        when: "the last snapshot failed",
         change: snapshotChecks({ failure: "offsite did not take the snapshot: status code: 403" }, ["cp2"]),
         severity: "problem",
         expected: /^cp2: its last snapshot failed: offsite did not take the snapshot: status code: 403; /,
     },
     {
         check: "snapshots",
-        when: "a store's newest one is late",
+        when: "a store's newest snapshot is overdue",
         change: snapshotChecks({ newest: { offsite: days(-0.2) } }),
         severity: "problem",
         expected:
@@ -33,7 +33,7 @@ export const hostCases: readonly Case[] = [
     },
     {
         check: "snapshots",
-        when: "a store has none",
+        when: "a store has no snapshot",
         change: snapshotChecks({ newest: { offsite: null } }),
         severity: "problem",
         expected: /^offsite: it has no snapshot; /,
@@ -103,14 +103,14 @@ export const hostCases: readonly Case[] = [
     },
     {
         check: "kubelet-settings",
-        when: "some are staged",
+        when: "some kubelet settings are staged",
         change: () => ({ stagedKubeletFields: { w1: querySucceeded(["maxPods", "systemReserved"]) } }),
         severity: "warning",
         expected: /^w1: kubelet settings are staged: maxPods and systemReserved; .*`quorate upgrade`/,
     },
     {
         check: "deleted-libraries",
-        when: "services still map one",
+        when: "services still map a deleted library",
         change: () => ({ packages: { lb1: querySucceeded({ ...CLEAN_PACKAGES, staleServices: ["haproxy", "ssh"] }) } }),
         severity: "warning",
         expected: /^lb1: a deleted library is still mapped by haproxy and ssh; .*`quorate reboot --only-required`/,
@@ -127,7 +127,7 @@ export const hostCases: readonly Case[] = [
     },
     {
         check: "package-installation",
-        when: "one is unfinished",
+        when: "a package installation is unfinished",
         change: () => ({ packages: { w1: querySucceeded({ ...CLEAN_PACKAGES, unconfigured: ["editor"] }) } }),
         severity: "warning",
         expected: /^w1: the installation of editor is unfinished; .*dpkg --configure -a/,
@@ -155,7 +155,7 @@ export const hostCases: readonly Case[] = [
     },
     {
         check: "certificates",
-        when: "one has expired",
+        when: "a certificate has expired",
         change: ({ certificates }) => ({
             certificates: {
                 ...certificates,
@@ -205,7 +205,7 @@ export const hostCases: readonly Case[] = [
     },
     {
         check: "certificates",
-        when: "they cannot be read",
+        when: "certificates cannot be read",
         change: ({ certificates }) => ({ certificates: { ...certificates, cp1: queryFailed("openssl: not found") } }),
         severity: "warning",
         expected: /^cp1: its certificates could not be read \(openssl: not found\)/,

@@ -57,7 +57,7 @@ export const kubernetesCases: readonly Case[] = [
     },
     {
         check: "leases",
-        when: "its holder is no declared control plane",
+        when: "a Lease's holder is not a declared control plane",
         change: kubernetes(({ leases }) => ({
             leases: leases.map((lease, index) => (index === 0 ? { ...lease, holder: "w1_77" } : lease)),
         })),
@@ -66,7 +66,7 @@ export const kubernetesCases: readonly Case[] = [
     },
     {
         check: "leases",
-        when: "it is not renewed",
+        when: "a Lease is not renewed",
         change: kubernetes(({ leases }) => ({
             leases: leases.map((lease, index) =>
                 index === 1 ? { ...lease, renewedAt: new Date(NOW.getTime() - 45_000) } : lease,
@@ -154,7 +154,7 @@ export const kubernetesCases: readonly Case[] = [
     },
     {
         check: "daemonsets",
-        when: "one is not ready everywhere",
+        when: "a DaemonSet is not ready everywhere",
         change: kubernetes(({ daemonSets }) => ({
             daemonSets: daemonSets.map((set) => (set.name === "kube-proxy" ? { ...set, ready: 5 } : set)),
         })),
@@ -170,7 +170,7 @@ export const kubernetesCases: readonly Case[] = [
     },
     {
         check: "deployments",
-        when: "one pod of several moves",
+        when: "one of several pods is being rescheduled",
         change: kubernetes(({ deployments }) => ({ deployments: deployments.map((one) => ({ ...one, ready: 1 })) })),
         severity: "warning",
         expected: /^Deployment kube-system\/coredns: 1 of 2 pods are ready/,
@@ -195,14 +195,14 @@ export const kubernetesCases: readonly Case[] = [
     },
     {
         check: "backups",
-        when: "the time of two backups has passed since the last one",
+        when: "two scheduled backups were missed",
         change: backups({ completedAt: new Date("2026-11-20T00:59:00Z") }),
         severity: "problem",
         expected: /its newest complete backup is 35 h old; expected a backup on the schedule "0 1 \* \* \*"/,
     },
     {
         check: "backups",
-        when: "there has never been one",
+        when: "there has never been a backup",
         change: backups({ createdAt: new Date("2026-11-19T12:00:00Z"), last: undefined, completedAt: undefined }),
         severity: "problem",
         expected: /it has no backup after 48 h/,

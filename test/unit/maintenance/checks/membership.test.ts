@@ -43,20 +43,20 @@ describe("the removal of an etcd member", () => {
     });
 
     const refusals: readonly [string, EtcdView | string, RegExp][] = [
-        ["another one is not healthy", etcd(3, { cp2: DEAD }), /^cp2: its etcd member fails .*\(no route to host\)/],
+        ["another member is unhealthy", etcd(3, { cp2: DEAD }), /^cp2: its etcd member fails .*\(no route to host\)/],
         [
-            "one on no known host is not",
+            "a member on no known host is unhealthy",
             etcd(4, { cp4: { ...DEAD, host: "" } }),
             /^unknown host of member id-cp4: its etcd member fails/,
         ],
-        ["another one is a learner", etcd(4, { cp4: { learner: true } }), /^cp4: its etcd member is a learner/],
+        ["another member is a learner", etcd(4, { cp4: { learner: true } }), /^cp4: its etcd member is a learner/],
         [
-            "one on no known host never started",
+            "a member on no known host never started",
             etcd(4, { cp4: { host: "", started: false } }),
             /member id-cp4: its etcd member was added/,
         ],
         [
-            "another one has an alarm",
+            "another member has an alarm",
             { ...etcd(3), alarms: [{ host: "cp2", alarm: "NOSPACE" }] },
             /^cp2: etcd alarm NOSPACE/,
         ],

@@ -82,8 +82,8 @@ describe("the command line", () => {
     for (const [what, args] of [
         ["an unknown command", ["fly"]],
         ["an unknown option", ["status", "--fast"]],
-        ["a duration that is none", ["status", "--timeout", "soon"]],
-        ["a limit of no time, which others take for none", ["reboot", "--boot-timeout", "0s"]],
+        ["an invalid duration", ["status", "--timeout", "soon"]],
+        ["a timeout of zero, which other tools read as unlimited", ["reboot", "--boot-timeout", "0s"]],
         ["a timeout of zero", ["status", "--timeout", "0s"]],
         ["an invalid webhook URL", ["reboot", "--notify", "hooks.example.org/quorate"]],
         ["an empty stack, for which Pulumi would take the selected one", ["status", "--stack", ""]],

@@ -184,7 +184,7 @@ describe("a cluster of another installer", () => {
             ["a worker that no API server names", ["cp1", "cp2", "w1"], []],
             ["one of two control planes", ["cp2"], [22]],
             ["a worker alone", ["w1"], [31]],
-            ["a control plane, a worker and a host that is no node", ["cp1", "w1", "e1"], [21]],
+            ["a control plane, a worker and a host that is not a node", ["cp1", "w1", "e1"], [21]],
         ] as const) {
             it(`finds etcd members on ${title}`, async () => {
                 const urls = servers.map((last) => `https://192.0.2.${last}:2379`).join() || "https://127.0.0.1:2379";

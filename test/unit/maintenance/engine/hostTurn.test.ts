@@ -49,8 +49,8 @@ const isNoted = (entry: JournalEntry) => entry.kind === "note" && entry.key === 
 
 describe("a host whose run was killed right before the reboot request", () => {
     for (const [when, killedAfter] of [
-        ["before its boot id was noted", isBack],
-        ["after its boot id was noted", isNoted],
+        ["before its boot ID was recorded", isBack],
+        ["after its boot ID was recorded", isNoted],
     ] as const) {
         it(`repeats all its phases before it is rebooted, ${when}`, async () => {
             const hostRun = new HostRun("cp1");

@@ -29,8 +29,12 @@ describe("the default pod and Service networks of a new cluster", () => {
     });
 
     for (const [place, network, [first, second, third, endpoint]] of [
-        ["among the default services", "10.100.0.0/24", ["10.100.0.21", "10.100.0.22", "10.100.0.23", "10.100.0.10"]],
-        ["among the default pods", "10.244.1.0/24", ["10.244.1.21", "10.244.1.22", "10.244.1.23", "10.244.1.10"]],
+        [
+            "in the default Service network",
+            "10.100.0.0/24",
+            ["10.100.0.21", "10.100.0.22", "10.100.0.23", "10.100.0.10"],
+        ],
+        ["in the default pod network", "10.244.1.0/24", ["10.244.1.21", "10.244.1.22", "10.244.1.23", "10.244.1.10"]],
         ["far apart", "10.0.0.0/9", ["10.1.0.21", "10.99.0.22", "10.99.0.23", "10.1.0.10"]],
     ] as const) {
         it(`pass a preview with hosts ${place}`, () => {

@@ -9,9 +9,9 @@ const withSampleCluster = (text: string) =>
 
 describe("a stack file that gets a cluster", () => {
     for (const [name, text] of [
-        ["that is not there yet", ""],
+        ["that does not exist yet", ""],
         ["with an empty configuration", "config: {}\n"],
-        ["with a configuration of nothing", "config:\n"],
+        ["with a null configuration", "config:\n"],
     ] as const) {
         it(`${name}, contains the cluster`, () => {
             assert.deepEqual(parse(withSampleCluster(text)), { config: { "quorate:cluster": sampleInput() } });

@@ -125,7 +125,7 @@ describe("repeated URLs and host names", () => {
 
 describe("the responding pod", () => {
     for (const [what, headers, body, pod] of [
-        ["in whoami's words", {}, "Hostname: web-7d9f-x2\nIP: 127.0.0.1\n", "web-7d9f-x2"],
+        ["in whoami's format", {}, "Hostname: web-7d9f-x2\nIP: 127.0.0.1\n", "web-7d9f-x2"],
         ["in JSON", {}, '{"version":"1","pod":"web-0"}', "web-0"],
         ["in a header", { "x-pod-name": "web-1" }, "hello", "web-1"],
         ["not at all", {}, "hello", null],

@@ -129,9 +129,9 @@ describe("bootstrapping a member @slow", () => {
     });
 
     for (const [what, founding] of [
-        ["does not start a host that is no founding member: it joins in its turn", "cp2=https://10.89.0.22:2380"],
-        ["does not take the name of another member for its own", "xcp1=https://10.89.0.29:2380"],
-        ["founds nothing when the cluster is formed", "none"],
+        ["does not start a host that is not an initial member: it joins later", "cp2=https://10.89.0.22:2380"],
+        ["does not mistake another member's name for its own", "xcp1=https://10.89.0.29:2380"],
+        ["bootstraps nothing once the cluster is formed", "none"],
     ] as const) {
         it(what, () => {
             prepareIdentity(founding);

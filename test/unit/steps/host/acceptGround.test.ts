@@ -71,7 +71,7 @@ describe("the preflight checks of a host's operating system @slow", () => {
             /there is a router between it and 10\.89\.0\.22, .*set network\.mode: vxlan/,
         ],
         [
-            "where another machine has the virtual address",
+            "where another machine has the VIP",
             "lb1",
             { timeout: fakeConnections('"10.89.0.10 6443") echo "$door bash: connect: Connection refused" ;;') },
             /another machine has 10\.89\.0\.10, which is configured as the virtual IP; set/,

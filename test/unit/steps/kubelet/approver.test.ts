@@ -36,7 +36,7 @@ describe("the approver of kubelet serving certificates", () => {
     const imitation = `:X509v3 Subject Alternative Name\n OCTET STRING [HEX DUMP]:${nodes!.content.match(/^w1 (.*)/m)![1]}\n`;
     for (const [what, ...request] of [
         ["the names of another node", OWN, "system:node:w2"],
-        ["a user who is no node", OWN, "w1"],
+        ["a user who is not a node", OWN, "w1"],
         ["a node that is not in the inventory", OWN, "system:node:w9"],
         ["another address", "DNS:w1,IP:10.89.0.10"],
         ["an additional name", `${OWN},DNS:kubernetes`],

@@ -20,17 +20,17 @@ describe("the removal of a host that does not belong to this cluster", () => {
         expected: RegExp,
     ])[] = [
         [
-            "without a mark",
+            "without a marker",
             () => ({}),
             /kubelet\.conf, \/var\/lib\/etcd\/member are there, without the mark of cluster sample; nothing was done/,
         ],
         [
-            "with the mark of another cluster",
+            "with the marker of another cluster",
             () => ({ mark: { cluster: "prod", host: "node7", founding: "ff" } }),
             /mark of cluster prod, host node7; nothing was done/,
         ],
         [
-            "with the mark of another cluster of the same name",
+            "with the marker of another cluster of the same name",
             (name) => ({ mark: { cluster: "sample", host: name, founding: "ff" }, caHash: "sha256:ff" }),
             /founded as ff and not as this one; nothing was done/,
         ],
@@ -95,8 +95,8 @@ describe("a host whose cluster has a new ID because its state was recreated", ()
 describe("a control plane in the request that does not belong to this cluster", () => {
     const THEIRS = { cluster: "sample", host: "cp1", founding: "ff" };
     const marks: readonly (readonly [what: string, storedState: Partial<StoredHostState>])[] = [
-        ["with another cluster's mark", { mark: THEIRS }],
-        ["without a mark", { mark: undefined }],
+        ["with another cluster's marker", { mark: THEIRS }],
+        ["without a marker", { mark: undefined }],
     ];
     for (const [what, storedState] of marks) {
         it(`is not used, although it responds first: ${what}`, async () => {

@@ -136,9 +136,9 @@ describe("the plan of an upgrade", () => {
         ["the last control plane", { to: MINOR, on: { cp1: MINOR, cp2: MINOR } }, "snapshot cp3 cluster w1 w2 w3"],
         ["the last worker", { to: MINOR, from: MINOR, on: { w2: {} } }, "w2"],
         ["a restored older snapshot", { to: MINOR, from: MINOR, objects: {} }, "cluster"],
-        ["the way back after that restore", { from: MINOR, objects: {} }, "snapshot w1 w2 w3 cp2 cp3 cp1"],
-        ["the way back from one control plane", { on: { cp2: MINOR } }, "snapshot cp2"],
-        ["the way back from one etcd member", { on: { cp2: { etcd: "3.7.5" } } }, "snapshot ~cp2"],
+        ["the downgrade after that restore", { from: MINOR, objects: {} }, "snapshot w1 w2 w3 cp2 cp3 cp1"],
+        ["the downgrade of one control plane", { on: { cp2: MINOR } }, "snapshot cp2"],
+        ["the downgrade of one etcd member", { on: { cp2: { etcd: "3.7.5" } } }, "snapshot ~cp2"],
         [
             "no new version without a snapshot policy",
             { to: { runc: "1.4.0" }, inventory: { ...STACKED, snapshotPolicy: null } },

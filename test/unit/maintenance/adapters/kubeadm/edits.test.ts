@@ -15,7 +15,7 @@ describe("edits of a manifest", () => {
     for (const [title, base, live, next, merged] of [
         ["added, changed and removed flags", "--a=1 --b=1", "--a=2 --c=1", "--a=1 --b=1 --d", "--a=2 --c=1 --d"],
         ["repeated flags, in their order", "--a=1", "--a=2 --a=1", "--a=1 --b", "--a=2 --a=1 --b"],
-        ["a value in its own word", "--a --b", "--a --b --c -1 -v 4", "--a", "--a --c -1 -v 4"],
+        ["a value in a separate argument", "--a --b", "--a --b --c -1 -v 4", "--a", "--a --c -1 -v 4"],
         ["a change that kubeadm makes, too", "--a=1", "--a=2 --b", "--a=2", "--a=2 --b"],
     ])
         it(`survive as ${title}`, () => {

@@ -190,7 +190,7 @@ describe("a kubeconfig", () => {
     });
 
     for (const [what, text, expected] of [
-        ["is no kubeconfig", "::: nonsense", /test: 1 problem/],
+        ["is not a kubeconfig", "::: nonsense", /test: 1 problem/],
         ["has no cluster", "{}", /current-context: names no cluster|is no kubeconfig/],
         ["has no CA", kubeconfig(undefined), /clusters\.c: has no certificate-authority-data/],
     ] as const) {

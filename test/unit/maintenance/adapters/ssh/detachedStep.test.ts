@@ -56,11 +56,11 @@ describe("a detached step (F50)", () => {
     const survived: Readonly<Record<string, readonly Fault[]>> = {
         "before the host has received the start command": ["before"],
         "while the host is briefly unreachable": ["unreachable", "unreachable"],
-        "while it is waited for": ["during"],
-        "again and again": ["before", "during", "unreachable", "during", "during"],
+        "while quorate waits for it": ["during"],
+        repeatedly: ["before", "during", "unreachable", "during", "during"],
         "just as the step finishes": ["answer"],
         "for a while in the middle": ["during", "away"],
-        "by the end of the shell that waits": ["shell"],
+        "because the waiting shell is killed": ["shell"],
     };
     for (const [when, faults] of Object.entries(survived)) {
         it(`runs once when the connection breaks ${when}`, async () => {
@@ -113,7 +113,7 @@ describe("a detached step (F50)", () => {
     });
 
     for (const [when, command, faults] of [
-        ["before it is ordered", 1, []],
+        ["before it is requested", 1, []],
         ["past its deadline, and the connection has broken during the stall", 2, ["answer"]],
     ] as const) {
         it(`finishes if the quorate process is stalled ${when}`, async () => {

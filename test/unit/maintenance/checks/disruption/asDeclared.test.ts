@@ -39,7 +39,7 @@ const CASES: readonly (readonly [title: string, change: Partial<DisruptionFacts>
         /address 10.89.0.10: no load balancer owns it: read `journalctl -u keepalived`/,
     ],
     [
-        "an address that several have",
+        "a VIP with several owners",
         { addressOwners: ["lb1", "lb2"] },
         /address 10.89.0.10: lb1 and lb2 own it at once: allow VRRP \(protocol 112\)/,
     ],

@@ -126,7 +126,7 @@ describe("pods of one owner on a host that is drained", () => {
 
     for (const [what, ending] of [
         ["was evicted", false],
-        ["was ending already", true],
+        ["was already terminating", true],
     ] as const) {
         it(`stay if the owner is of an unknown kind, and one that ${what} does not terminate`, async () => {
             const host = new RebootingHost("w1");
