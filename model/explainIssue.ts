@@ -60,8 +60,8 @@ function unknownKeys(
     adviceFor: (key: string) => string | undefined,
 ): string {
     const named = keys.map((key) => {
-        const meant = known.find((other) => isSimilarKey(other, key));
-        const advice = meant === undefined ? adviceFor(key) : `did you mean "${meant}"?`;
+        const suggestion = known.find((other) => isSimilarKey(other, key));
+        const advice = suggestion === undefined ? adviceFor(key) : `did you mean "${suggestion}"?`;
         return advice === undefined ? `"${key}"` : `"${key}" (${advice})`;
     });
     return `unknown ${named.join(", ")}; remove it, or correct its name`;

@@ -25,5 +25,5 @@ export function privateKeyProblem(text: string): string | undefined {
     if (/passphrase/i.test(message)) return "is protected by a passphrase";
     if (/private key type: sk-/.test(message))
         return "belongs to a hardware security key, which quorate does not support, even in the SSH agent";
-    return CAUSES.find(([looks]) => looks.test(text.trim()))?.[1] ?? "is not an SSH private key";
+    return CAUSES.find(([pattern]) => pattern.test(text.trim()))?.[1] ?? "is not an SSH private key";
 }

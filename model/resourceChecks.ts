@@ -20,9 +20,9 @@ export const storedResourceCheck = z.object({
     timeout: storedText("a duration", (text) => parses(() => Duration.parse(text))).exactOptional(),
 });
 
-type Declared = z.output<typeof storedResourceCheck>;
-type Definition = Declared &
-    Required<Pick<Declared, "apiVersion" | "kind" | "expression">> & {
+type DeclaredCheck = z.output<typeof storedResourceCheck>;
+type Definition = DeclaredCheck &
+    Required<Pick<DeclaredCheck, "apiVersion" | "kind" | "expression">> & {
         /** Only of a built-in check: what is wrong with an object that meets the expression. A run stops for a new one. */
         readonly warnings?: ((object: Fields) => string[]) | undefined;
     };
@@ -81,7 +81,7 @@ export const BUILT_IN_CHECKS: readonly Definition[] = [
 ];
 
 /** The enabled checks on objects. An entry with the name of a built-in check overrides single fields of it. */
-export function resourceChecks(declared: readonly Declared[] = []): ResourceCheck[] {
+export function resourceChecks(declared: readonly DeclaredCheck[] = []): ResourceCheck[] {
     const names = new Set([...BUILT_IN_CHECKS, ...declared.filter((each) => !gateKind(each))].map(({ name }) => name));
     return [...names].flatMap((name) => {
         const builtIn = BUILT_IN_CHECKS.find((check) => check.name === name);

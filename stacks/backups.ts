@@ -3,7 +3,7 @@ import { ConfigError } from "../model/configError";
 import type { WorkloadsConfig } from "../model/workloadsConfig";
 import type { S3Access } from "./s3Access";
 
-type Configured = Pick<WorkloadsConfig, "cluster"> & { readonly backups: NonNullable<WorkloadsConfig["backups"]> };
+type BackupsConfig = Pick<WorkloadsConfig, "cluster"> & { readonly backups: NonNullable<WorkloadsConfig["backups"]> };
 
 /**
  * Converts the configured backups to the arguments of `VeleroBackups`, using one of the cluster's snapshot stores.
@@ -12,7 +12,7 @@ type Configured = Pick<WorkloadsConfig, "cluster"> & { readonly backups: NonNull
  * @throws ConfigError if no store has the configured name
  */
 export function backupsArgs(
-    { cluster, backups }: Configured,
+    { cluster, backups }: BackupsConfig,
     clusterName: string,
     stores: Readonly<Record<string, S3Access>> = {},
 ): VeleroBackupsArgs {

@@ -1,14 +1,14 @@
 import type { ClusterConfig } from "../model/clusterConfig";
 import { hostNetworks } from "../model/hosts";
 
-type Proxied = Pick<ClusterConfig, "endpoint" | "network" | "proxy">;
+type ProxyConfig = Pick<ClusterConfig, "endpoint" | "network" | "proxy">;
 
 /**
  * The proxy variables for downloads, packages, containerd, and the static pods that kubeadm copies them into; empty
  * without a proxy. Cluster addresses bypass it: hosts, pods, Services, the endpoint and Service names. Host names are
  * not listed, because nothing connects to them, and each new host would restart every API server.
  */
-export function proxyEnvironment({ endpoint, network, proxy }: Proxied): readonly string[] {
+export function proxyEnvironment({ endpoint, network, proxy }: ProxyConfig): readonly string[] {
     if (proxy.http === undefined && proxy.https === undefined) return [];
     const none = [
         "localhost",

@@ -6,7 +6,7 @@ import { type Overhead, type Window, overhead } from "./overhead";
 import { movedTwice } from "./podMoves";
 
 /** The raw measurement of one run of a method. */
-export interface Measured {
+export interface RunMeasurement {
     readonly report: ProbeReport;
     /** The report of the prober that measured the ordinary application at the same time. */
     readonly ordinary: ProbeReport;
@@ -57,7 +57,7 @@ type Group = "ingress" | "api";
 const groupOf = (target: string): Group => (target.startsWith("ingress") ? "ingress" : "api");
 
 /** Combines the prober's report with the run's events. Only counted targets are included. */
-export function figures({ report, ordinary, phases, window, pods, balancers }: Measured): Figures {
+export function figures({ report, ordinary, phases, window, pods, balancers }: RunMeasurement): Figures {
     const counted = [...report.targets, ...ordinary.targets].filter(({ counted: counts }) => counts);
     const closed = report.closedLoop.filter(({ target }) => target === "ingress/new");
     const spans = phaseSpans(phases, window.end);

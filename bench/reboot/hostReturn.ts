@@ -40,10 +40,10 @@ async function watch(host: string, before: string, ports: HandPorts, log: EventL
 }
 
 /** The result of polling a host. */
-type Seen = { readonly bootId: string } | { readonly silent: string };
+type BootIdResult = { readonly bootId: string } | { readonly unreachable: string };
 
 async function newBoot(host: string, before: string, { hosts, uninterruptibleClock }: HandPorts): Promise<string> {
-    const seen = await until<Seen>({
+    const seen = await until<BootIdResult>({
         what: `${host} to respond with a new boot ID`,
         deadline: DEADLINE,
         interval: INTERVAL,
@@ -51,10 +51,10 @@ async function newBoot(host: string, before: string, { hosts, uninterruptibleClo
         observe: () =>
             hosts.bootId(host).then(
                 (bootId) => ({ bootId }),
-                (error: unknown) => ({ silent: errorLine(error) }),
+                (error: unknown) => ({ unreachable: errorLine(error) }),
             ),
         satisfied: (answer) => "bootId" in answer && answer.bootId !== before,
-        describe: (answer) => ("bootId" in answer ? "it has not rebooted yet" : answer.silent),
+        describe: (answer) => ("bootId" in answer ? "it has not rebooted yet" : answer.unreachable),
     });
     return "bootId" in seen ? seen.bootId : "";
 }

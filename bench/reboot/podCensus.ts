@@ -30,12 +30,12 @@ export async function startCensus(
     const first = await list();
     const uids = new Set(first.map(({ uid }) => uid));
     let stopped = false;
-    const look = async (): Promise<void> => {
+    const poll = async (): Promise<void> => {
         for (const { uid } of await list().catch(() => [])) uids.add(uid);
     };
     const watching = (async () => {
         while (!stopped) {
-            await look();
+            await poll();
             await clock.pause(INTERVAL.milliseconds);
         }
     })();
@@ -43,7 +43,7 @@ export async function startCensus(
         async stop() {
             stopped = true;
             await watching;
-            await look();
+            await poll();
             const byNode = nodes.map((node) => first.filter((pod) => pod.node === node).length);
             return { created: uids.size - first.length, byNode };
         },

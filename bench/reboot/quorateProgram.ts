@@ -7,7 +7,7 @@ import { privateKeyPath } from "../../lab/hosts";
 import { EXIT } from "../../maintenance/base/exitCodes";
 import { tail } from "../../maintenance/adapters/ssh/remote";
 import type { EventLog } from "./eventLog";
-import { type Ended, type ProgramOptions, runProgram } from "./runProgram";
+import { type ProgramResult, type ProgramOptions, runProgram } from "./runProgram";
 
 /** The exit statuses of `quorate reboot` after which no host is unfinished and the lock is free. */
 const NOTHING_LEFT: readonly number[] = [
@@ -22,7 +22,7 @@ const NOTHING_LEFT: readonly number[] = [
 const ERROR_LINES = 12;
 
 /** Runs a quorate command, and returns its result whatever the exit status. */
-export type Quorate = (command: string, args: readonly string[], options?: ProgramOptions) => Promise<Ended>;
+export type Quorate = (command: string, args: readonly string[], options?: ProgramOptions) => Promise<ProgramResult>;
 
 /** Runs the compiled `quorate` on the lab's cluster. */
 export const quorate: Quorate = (command, args, options = {}) => {

@@ -3,7 +3,7 @@ import { createInterface } from "node:readline";
 import { LabError, exitCode } from "../../lab/errors";
 
 /** The result of a finished program. */
-export interface Ended {
+export interface ProgramResult {
     readonly status: number;
     readonly stdout: string;
     readonly stderr: string;
@@ -23,7 +23,11 @@ export interface ProgramOptions {
  * process do.
  * @throws LabError if it cannot be started, or was stopped before its start
  */
-export function runProgram(command: string, args: readonly string[], options: ProgramOptions = {}): Promise<Ended> {
+export function runProgram(
+    command: string,
+    args: readonly string[],
+    options: ProgramOptions = {},
+): Promise<ProgramResult> {
     const { input = "", stop, onStdoutLine, onStderrLine } = options;
     return new Promise((resolve, reject) => {
         if (stop?.aborted) return reject(new LabError("interrupted", exitCode.interrupted));

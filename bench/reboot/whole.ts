@@ -14,7 +14,7 @@ import { quorate } from "./quorateProgram";
 const DEADLINE = Duration.parse("10m");
 /** Each status check is a separate process, which takes CPU time from the lab. */
 const POLL_INTERVAL = Duration.seconds(5);
-const GOOD_ANSWERS = 10;
+const REQUIRED_RESPONSES = 10;
 const ANSWER_MILLISECONDS = 2000;
 
 /** Waits until every node is Ready and uncordoned. @throws LabError after 10 minutes, saying which is not */
@@ -37,11 +37,11 @@ export function awaitApplication(cluster: LabCluster, application: Application, 
 
 /** Waits until `quorate status` finds no problem. */
 export function awaitHealthy(clock: Clock): Promise<void> {
-    const look = async () => {
+    const poll = async () => {
         const { status, stdout, stderr } = await quorate("status", []);
         return isHealthy({ status, stdout }) ? [] : [`it ends with status ${status}:\n${stdout || stderr}`];
     };
-    return awaitNothingMissing("quorate status to be healthy", clock, look, POLL_INTERVAL);
+    return awaitNothingMissing("quorate status to be healthy", clock, poll, POLL_INTERVAL);
 }
 
 /** What a node lacks; empty if it is ready. */
@@ -62,9 +62,9 @@ export function missingOfDeployment({ metadata, spec, status }: V1Deployment): s
 
 async function badAnswers(address: string, { host }: Application): Promise<string[]> {
     const question = { secure: false, host: address, port: 80, path: "/hostname", headers: { host } };
-    for (let answer = 1; answer <= GOOD_ANSWERS; answer++) {
-        const ask = { ...question, method: "GET" } as const;
-        const { status, detail } = await exchange(ask, false, ANSWER_MILLISECONDS);
+    for (let answer = 1; answer <= REQUIRED_RESPONSES; answer++) {
+        const request = { ...question, method: "GET" } as const;
+        const { status, detail } = await exchange(request, false, ANSWER_MILLISECONDS);
         if (status !== 200) return [`http://${host}/hostname answers ${status ?? detail}; expected 200`];
     }
     return [];

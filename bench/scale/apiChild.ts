@@ -1,7 +1,7 @@
 import { fork } from "node:child_process";
 import path from "node:path";
 import { LabError } from "../../lab/errors";
-import type { Told, Traffic } from "./apiProcess";
+import type { ChildMessage, Traffic } from "./apiProcess";
 
 /** The recorded cluster's API, in its own process so that its CPU time is not measured. */
 export interface ApiChild {
@@ -14,22 +14,22 @@ export interface ApiChild {
 /** @throws LabError if the process exits before it serves */
 export async function startApiChild(): Promise<ApiChild> {
     const child = fork(path.join(__dirname, "apiProcess.ts"));
-    const told = (): Promise<Told> =>
+    const nextMessage = (): Promise<ChildMessage> =>
         new Promise((resolve, reject) => {
             const ended = (status: number | null) =>
                 reject(new LabError(`the recorded API ended with status ${status}; expected it to serve`));
             child.once("exit", ended);
             child.once("message", (message) => {
                 child.off("exit", ended);
-                resolve(message as Told);
+                resolve(message as ChildMessage);
             });
         });
-    const first = await told();
+    const first = await nextMessage();
     if (!("kubeconfig" in first)) throw new LabError("the recorded API did not say how it is reached");
     return {
         kubeconfig: first.kubeconfig,
         async traffic() {
-            const answer = told();
+            const answer = nextMessage();
             child.send("traffic");
             return (await answer) as Traffic;
         },

@@ -19,7 +19,7 @@ export interface Traffic {
 }
 
 /** The messages from this process to its parent. */
-export type Told = { readonly kubeconfig: string } | Traffic;
+export type ChildMessage = { readonly kubeconfig: string } | Traffic;
 
 /** Serves the recorded cluster on loopback until the parent process exits. */
 function serve(): void {
@@ -45,13 +45,13 @@ function serve(): void {
         return response.end(bytes);
     });
     process.on("message", () => {
-        process.send?.(traffic satisfies Told);
+        process.send?.(traffic satisfies ChildMessage);
         traffic = { requests: 0, bytes: 0 };
     });
     process.on("disconnect", () => process.exit());
     server.listen(0, "127.0.0.1", () => {
         const { port } = server.address() as AddressInfo;
-        process.send?.({ kubeconfig: kubeconfig(port, authority.pem, identity) } satisfies Told);
+        process.send?.({ kubeconfig: kubeconfig(port, authority.pem, identity) } satisfies ChildMessage);
     });
 }
 

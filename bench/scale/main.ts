@@ -9,7 +9,7 @@ import { firstPlanCost } from "./firstPlan";
 import { drainCost, labKubectl } from "./kubectlDrain";
 import { costOf, type Cost } from "./measure";
 import { recordedCaller, recordedInventory, recordedPorts } from "./recordedPorts";
-import { renderReport, type Measured } from "./report";
+import { renderReport, type ReportRow } from "./report";
 import { SIZE } from "./size";
 import { addUpCommand } from "./up/command";
 import { PLAN_TARGET, works } from "./works";
@@ -39,7 +39,7 @@ async function bench({ rounds, json, kubectl }: Options): Promise<void> {
     }
 }
 
-async function measure(api: ApiChild, rounds: number, kubectl: string | undefined): Promise<Measured[]> {
+async function measure(api: ApiChild, rounds: number, kubectl: string | undefined): Promise<ReportRow[]> {
     const ports = recordedPorts(recordedCaller(api.kubeconfig));
     const inventory = recordedInventory();
     const script = await buildScript();
@@ -65,7 +65,7 @@ async function measure(api: ApiChild, rounds: number, kubectl: string | undefine
     return rows.map(({ title, target }, index) => ({ title, target, costs: costs[index] ?? [] }));
 }
 
-function renderJson(rows: readonly Measured[]): string {
+function renderJson(rows: readonly ReportRow[]): string {
     return `${JSON.stringify({ ...circumstances(), unit: "milliseconds", size: SIZE, rows }, undefined, 4)}\n`;
 }
 

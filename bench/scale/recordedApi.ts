@@ -2,21 +2,21 @@ import { recordedCluster } from "./recordedCluster";
 import type { RecordedObject } from "./recordedObject";
 
 /** A request to the recorded API. */
-export interface Asked {
+export interface ApiRequest {
     readonly method: string;
     /** With the query. */
     readonly url: string;
     readonly accept: string;
 }
 
-export interface Answered {
+export interface ApiResponse {
     readonly status: number;
     /** JSON. */
     readonly body: string;
 }
 
 /** An object that is serialized only once, so that the server takes little CPU time from the measured process. */
-interface Written {
+interface SerializedObject {
     readonly object: RecordedObject;
     readonly whole: string;
     readonly metadata: string;
@@ -48,7 +48,7 @@ const PATH =
 /**
  * Responds like an API server of the recorded cluster. It never changes: evictions and patches succeed without effect.
  */
-export function recordedApi(): (asked: Asked) => Answered {
+export function recordedApi(): (request: ApiRequest) => ApiResponse {
     const objects = new Map(
         [...recordedCluster()].map(([resource, all]) => [resource, all.map((one) => written(resource, one))]),
     );
@@ -72,7 +72,7 @@ export function recordedApi(): (asked: Asked) => Answered {
     };
 }
 
-function written(resource: string, object: RecordedObject): Written {
+function written(resource: string, object: RecordedObject): SerializedObject {
     const [name = "", ...version] = resource.split("/").reverse();
     const type = { kind: KINDS[name], apiVersion: version.reverse().join("/") || "v1" };
     const partial = { kind: "PartialObjectMetadata", apiVersion: "meta.k8s.io/v1", metadata: object.metadata };
@@ -85,7 +85,11 @@ interface Form {
     readonly resource: string;
 }
 
-function listOf(found: readonly Written[], query: URLSearchParams, { form, version, resource }: Form): Answered {
+function listOf(
+    found: readonly SerializedObject[],
+    query: URLSearchParams,
+    { form, version, resource }: Form,
+): ApiResponse {
     const from = Number(query.get("continue") ?? 0);
     const limit = Number(query.get("limit") ?? 0) || found.length;
     const rest = found.length - from - limit;
@@ -101,7 +105,7 @@ function listOf(found: readonly Written[], query: URLSearchParams, { form, versi
 }
 
 /** Supports the field selectors that all API server versions have, and equality label selectors. */
-function selection(query: URLSearchParams): (one: Written) => boolean {
+function selection(query: URLSearchParams): (one: SerializedObject) => boolean {
     const fields = pairs(query.get("fieldSelector"));
     const labels = pairs(query.get("labelSelector"));
     return ({ object: { metadata, spec } }) => {
@@ -128,7 +132,7 @@ function pairs(selector: string | null): [string, string][] {
 }
 
 /** The discovery responses that kubectl requests first. */
-function discovery(path: string, resources: readonly string[]): Answered | undefined {
+function discovery(path: string, resources: readonly string[]): ApiResponse | undefined {
     const groups = new Set(resources.filter((one) => one.includes("/")).map((one) => one.replace(/\/[^/]+$/, "")));
     if (path === "/version") return json({ major: "1", minor: "36", gitVersion: "v1.36.3" });
     if (path === "/api") return json({ kind: "APIVersions", versions: ["v1"] });
@@ -154,15 +158,15 @@ function discovery(path: string, resources: readonly string[]): Answered | undef
     return json({ kind: "APIResourceList", apiVersion: "v1", groupVersion, resources: [...described, ...more] });
 }
 
-function json(body: object): Answered {
+function json(body: object): ApiResponse {
     return { status: 200, body: JSON.stringify(body) };
 }
 
-function success(): Answered {
+function success(): ApiResponse {
     return { status: 201, body: JSON.stringify({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Success" }) };
 }
 
-function refusal(code: number, message: string): Answered {
+function refusal(code: number, message: string): ApiResponse {
     const body = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message, code };
     return { status: code, body: JSON.stringify(body) };
 }

@@ -55,7 +55,11 @@ export function recordedObject(parts: ObjectParts): RecordedObject {
     const ownerReferences = owner && [
         { ...owner, uid: uidOf(owner.kind, namespace ?? "", owner.name), controller: true, blockOwnerDeletion: true },
     ];
-    const told = { ...(annotations && { annotations }), ...(labels && { labels }), ...(owner && { ownerReferences }) };
+    const optionalMetadata = {
+        ...(annotations && { annotations }),
+        ...(labels && { labels }),
+        ...(owner && { ownerReferences }),
+    };
     return {
         metadata: {
             name,
@@ -64,9 +68,9 @@ export function recordedObject(parts: ObjectParts): RecordedObject {
             resourceVersion: "48120331",
             generation: 1,
             creationTimestamp: CREATED,
-            ...told,
+            ...optionalMetadata,
             managedFields: [
-                managedBy("kube-controller-manager", apiVersion, CREATED, { metadata: told, ...content }),
+                managedBy("kube-controller-manager", apiVersion, CREATED, { metadata: optionalMetadata, ...content }),
                 ...(status === undefined ? [] : [managedBy(reporter ?? "kubelet", apiVersion, REPORTED, { status })]),
             ],
         },

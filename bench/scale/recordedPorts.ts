@@ -65,7 +65,7 @@ export function recordedPorts(api: ApiCaller): ClusterPorts {
             bootId: (name: string) => Promise.resolve(bootIdOf(name)),
             automaticReboots: () => Promise.resolve([]),
             hostLock: () => Promise.resolve(undefined),
-            stepUnderWay: () => Promise.resolve(""),
+            runningStep: () => Promise.resolve(""),
             unreadyApiServer: () => Promise.resolve(""),
         },
     };

@@ -3,7 +3,7 @@ import { median, summarise } from "../create/statistics";
 import type { Cost } from "./measure";
 
 /** One row: the same work, measured several times. */
-export interface Measured {
+export interface ReportRow {
     readonly title: string;
     /** The target, in milliseconds of CPU time. */
     readonly target?: number | undefined;
@@ -13,7 +13,7 @@ export interface Measured {
 const whole = (value: number): string => value.toFixed(0);
 
 /** The results as text. @param without a sentence on what was left out */
-export function renderReport(rows: readonly Measured[], without = ""): string {
+export function renderReport(rows: readonly ReportRow[], without = ""): string {
     const table = new Table({
         head: ["", "requests", "MB read", "processor, ms", "min", "max", "wall, ms", "peak MiB", "target"],
         colAligns: ["left", ...Array<"right">(8).fill("right")],

@@ -83,7 +83,7 @@ function unexpected(line: string): void {
 /** What `quorate reboot` does before it touches any host. */
 export async function planAll(ports: ClusterPorts, inventory: ClusterInventory): Promise<void> {
     const drained = inventory.hosts.map(({ name }) => name);
-    const wanted = { drained, sentinelOf: [], underWay: [], beforePlan: { report: unexpected } };
+    const wanted = { drained, rebootRequiredOf: [], inProgress: [], beforePlan: { report: unexpected } };
     const facts = await gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
     const selection = { hosts: [], roles: [], onlyRequired: false };
     const options = { selection, maxParallelWorkers: 1, policy: "block", surge: false, runId: RUN_ID } as const;

@@ -19,24 +19,24 @@ export class EtcdClient {
     }
 
     async put(key: string, value: Buffer): Promise<void> {
-        await this.ask("kv/put", { key: base64(key), value: value.toString("base64") });
+        await this.call("kv/put", { key: base64(key), value: value.toString("base64") });
     }
 
     /** A linearizable read. */
     async get(key: string): Promise<void> {
-        await this.ask("kv/range", { key: base64(key) });
+        await this.call("kv/range", { key: base64(key) });
     }
 
     /** Bytes of the database's file. */
     async size(): Promise<number> {
-        return Number((JSON.parse(await this.ask("maintenance/status", {})) as { dbSize: string }).dbSize);
+        return Number((JSON.parse(await this.call("maintenance/status", {})) as { dbSize: string }).dbSize);
     }
 
     close(): void {
         this.agent.destroy();
     }
 
-    private ask(method: string, body: object): Promise<string> {
+    private call(method: string, body: object): Promise<string> {
         return new Promise((resolve, reject) => {
             const options = { agent: this.agent, method: "POST" };
             const request = https.request(`${this.url}/v3/${method}`, options, (response) => {

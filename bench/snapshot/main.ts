@@ -3,7 +3,7 @@ import { Command, InvalidArgumentError } from "commander";
 import { circumstances } from "../circumstances";
 import { roundCount, runComparison } from "../command";
 import { BenchMember } from "./benchMember";
-import { measure, type Measured } from "./measure";
+import { measure, type SizeMeasurement } from "./measure";
 import { renderReport } from "./report";
 
 interface Options {
@@ -19,7 +19,7 @@ const DESCRIPTION =
 async function bench({ sizes, rounds, json }: Options): Promise<void> {
     const member = await BenchMember.start();
     try {
-        const measured: Measured[] = [];
+        const measured: SizeMeasurement[] = [];
         for (const size of sizes) {
             process.stderr.write(`bench: ${size} MiB\n`);
             measured.push(await measure(member, size, rounds));
@@ -31,7 +31,7 @@ async function bench({ sizes, rounds, json }: Options): Promise<void> {
     }
 }
 
-function renderJson(sizes: readonly Measured[]): string {
+function renderJson(sizes: readonly SizeMeasurement[]): string {
     return `${JSON.stringify({ ...circumstances(), unit: "milliseconds", sizes }, undefined, 4)}\n`;
 }
 

@@ -13,7 +13,7 @@ interface Pair {
 }
 
 /** Everything about one size of the database. */
-export interface Measured {
+export interface SizeMeasurement {
     readonly mebibytes: number;
     readonly save: Pair;
     readonly restore: Pair;
@@ -25,7 +25,7 @@ export interface Measured {
 const STILL_MS = 5000;
 
 /** Alternates both methods, so that other load on the machine affects both. */
-export async function measure(member: BenchMember, mebibytes: number, rounds: number): Promise<Measured> {
+export async function measure(member: BenchMember, mebibytes: number, rounds: number): Promise<SizeMeasurement> {
     await member.fill(mebibytes * 2 ** 20);
     const save: Pair = { alone: [], ours: [] };
     const seen: Record<"without" | "alone" | "ours", Latencies[]> = { without: [], alone: [], ours: [] };

@@ -1,7 +1,7 @@
 import Table from "cli-table3";
 import { median } from "../create/statistics";
 import { percentile } from "./latency";
-import { RESTORES, SAVES, type Measured } from "./measure";
+import { RESTORES, SAVES, type SizeMeasurement } from "./measure";
 
 /** The target for a verified and encrypted snapshot, as a multiple of the time of a plain etcd snapshot. */
 const TARGET = 2;
@@ -9,7 +9,7 @@ const TARGET = 2;
 const DURING = { without: "no snapshot", alone: SAVES.alone, ours: SAVES.ours } as const;
 
 /** The results as text. Pure. */
-export function renderReport(sizes: readonly Measured[]): string {
+export function renderReport(sizes: readonly SizeMeasurement[]): string {
     const rounds = sizes[0]?.save.ours.length ?? 0;
     return [
         `Seconds, medians of ${rounds === 1 ? "1 round" : `${rounds} rounds`}; the ratio is that of both medians, its target for snapshots at most ${TARGET}.`,
@@ -19,16 +19,20 @@ export function renderReport(sizes: readonly Measured[]): string {
     ].join("\n");
 }
 
-function durations(sizes: readonly Measured[]): string {
+function durations(sizes: readonly SizeMeasurement[]): string {
     const table = tableOf(["MiB", SAVES.alone, SAVES.ours, "ratio", RESTORES.alone, RESTORES.ours, "ratio"]);
     for (const { mebibytes, save, restore } of sizes) {
-        const pair = ({ alone, ours }: Measured["save"]) => [seconds(alone), seconds(ours), ratio({ alone, ours })];
+        const pair = ({ alone, ours }: SizeMeasurement["save"]) => [
+            seconds(alone),
+            seconds(ours),
+            ratio({ alone, ours }),
+        ];
         table.push([String(mebibytes), ...pair(save), ...pair(restore)]);
     }
     return table.toString();
 }
 
-function latencies(sizes: readonly Measured[]): string {
+function latencies(sizes: readonly SizeMeasurement[]): string {
     const kinds = ["read", "write"].flatMap((kind) => ["p50", "p99", "longest"].map((part) => `${kind} ${part}`));
     const table = tableOf(["MiB", "during", ...kinds]);
     for (const { mebibytes, latencies: seen } of sizes) {
@@ -50,4 +54,4 @@ function tableOf(head: readonly string[]) {
 
 const seconds = (milliseconds: readonly number[]): string => (median(milliseconds) / 1000).toFixed(2);
 
-const ratio = ({ alone, ours }: Measured["save"]): string => (median(ours) / median(alone)).toFixed(2);
+const ratio = ({ alone, ours }: SizeMeasurement["save"]): string => (median(ours) / median(alone)).toFixed(2);

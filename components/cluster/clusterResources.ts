@@ -25,7 +25,7 @@ import { joinToken, withdrawnTokens } from "./joinTokens";
 import { LoadBalancer } from "./loadBalancer";
 import { type Departures, LocalBalancers } from "./localBalancers";
 import { Network } from "./network";
-import { type Replacing, replacement } from "./replacement";
+import { type ReplacementResources, replacement } from "./replacement";
 import { runtimes } from "./runtimes";
 import type { HaClusterArgs } from "./settings/clusterArgs";
 import { Snapshots } from "./snapshots";
@@ -240,7 +240,7 @@ function prepareDepartures(
     { config, access }: HaClusterArgs,
     foundingId: pulumi.Output<string>,
     hosts: ReadonlyMap<string, Host>,
-    replacing: Replacing,
+    replacing: ReplacementResources,
     { parent }: ChildOptions,
 ): Departures {
     const controlPlanes = hostsWithRole(config, "control-plane");

@@ -3,7 +3,7 @@ import type { StackInventory as ClusterInventory } from "../../model/inventory";
 import { findInputs, resolveInputs, withoutSecrets } from "../inputs";
 import { programError } from "../programError";
 import { type ClusterOutputs, clusterResources } from "./clusterResources";
-import { announced, comparedWith, type HaClusterArgs, readAgain, withLogin } from "./settings/clusterArgs";
+import { withWarningsLogged, comparedWith, type HaClusterArgs, reparseArgs, withLogin } from "./settings/clusterArgs";
 import { readClusterSettings } from "./settings/config";
 import { type HaClusterSettings, refuseOutputsInGraph, resolveSettings } from "./settings/haClusterSettings";
 import { anyRecord, componentRecord, requireOneCluster } from "./settings/records";
@@ -82,7 +82,7 @@ async function checkedArgs(
     if (args !== undefined && isParsedArgs(args)) {
         // `clusterArgs` has found no record if the program does not export `inventory`.
         const record = args.recorded === undefined ? await componentRecord(component) : undefined;
-        return record?.inventory === undefined ? args : readAgain(record, args);
+        return record?.inventory === undefined ? args : reparseArgs(record, args);
     }
     const record = await anyRecord(component);
     const settings =
@@ -90,7 +90,7 @@ async function checkedArgs(
             ? readClusterSettings(record.inventory)
             : await resolveSettings(name, args, record.inventory);
     try {
-        return await announced(await withLogin(comparedWith(record, settings)));
+        return await withWarningsLogged(await withLogin(comparedWith(record, settings)));
     } catch (error) {
         throw withoutSecrets(error, settings.access.inputs ?? []);
     }

@@ -18,7 +18,7 @@ export interface ReplacementArgs {
 }
 
 /** The resources that other steps must depend on. */
-export interface Replacing {
+export interface ReplacementResources {
     /** Every step on a host of the running cluster depends on this resource, instead of directly on the guard step. */
     readonly admitted: pulumi.Resource;
     /**
@@ -32,7 +32,11 @@ export interface Replacing {
  * Removes replaced machines once their successors have passed the preflight checks, so that a wrong address removes nothing. While no
  * machine is replaced, the step stays as it last ran, no preview shows it, and nothing waits for it.
  */
-export function replacement(name: string, args: ReplacementArgs, options: pulumi.CustomResourceOptions): Replacing {
+export function replacement(
+    name: string,
+    args: ReplacementArgs,
+    options: pulumi.CustomResourceOptions,
+): ReplacementResources {
     const { config, recorded, cluster, access, turn, accepted } = args;
     const replaced = removedFirst(config, recorded);
     const successors = replaced.map(({ successor }) => successor.name);

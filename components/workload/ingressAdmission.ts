@@ -25,7 +25,7 @@ export function admissionObjects({ admission, ingressClass }: IngressProxy, meta
                         },
                     ],
                 },
-                matchConditions: [...servedBy(ingressClass.name), STAYS],
+                matchConditions: [...servedBy(ingressClass.name), NOT_BEING_DELETED],
                 variables: [
                     {
                         name: "annotations",
@@ -67,7 +67,7 @@ function annotationsOf(variable: "object" | "oldObject"): string {
  * Exempts the update that removes a finalizer, so that an Ingress older than the rules can be deleted. It is served
  * until then, so an update that changes anything else is still validated.
  */
-const STAYS = {
+const NOT_BEING_DELETED = {
     name: "stays",
     expression: `!(${[
         "has(object.metadata.deletionTimestamp)",

@@ -53,8 +53,8 @@ export async function clusterStatus(): Promise<number> {
 export async function awaitHealthy(deadlineMs: number): Promise<Finished> {
     const deadline = Date.now() + deadlineMs;
     for (;;) {
-        const look = await finish(process.execPath, quorateArguments("status"));
-        if (isHealthy(look) || Date.now() >= deadline) return look;
+        const status = await finish(process.execPath, quorateArguments("status"));
+        if (isHealthy(status) || Date.now() >= deadline) return status;
         throwIfStopping();
         await setTimeout(PAUSE_MS);
     }

@@ -11,7 +11,7 @@ export class StopRequest {
     }
 
     /** Requests the stop. Only the first reason is kept. */
-    ask(reason: string): void {
+    request(reason: string): void {
         this.firstReason ??= reason;
     }
 

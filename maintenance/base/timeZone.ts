@@ -46,9 +46,11 @@ export function isAmbiguous(zone: string): boolean {
 /** What to write instead of an abbreviation, a city or an offset. */
 export function zoneAdvice(zone: string): string {
     const word = zone.toUpperCase().replaceAll(" ", "_");
-    const meant = [
+    const suggestion = [
         ...Object.keys(ABBREVIATIONS).filter((name) => ABBREVIATIONS[name]?.split(" ").includes(word)),
         ...Intl.supportedValuesOf("timeZone").filter((name) => name.toUpperCase().endsWith(`/${word}`)),
     ];
-    return meant.length === 0 ? "use UTC or an IANA zone name" : `use an IANA zone name such as ${meant.join(" or ")}`;
+    return suggestion.length === 0
+        ? "use UTC or an IANA zone name"
+        : `use an IANA zone name such as ${suggestion.join(" or ")}`;
 }

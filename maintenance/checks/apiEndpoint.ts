@@ -1,6 +1,6 @@
 import { inventoryBalancers } from "../../model/inventory";
 import { whyUnready, type Observation } from "../facts/clusterFacts";
-import { answerOf } from "../endpoints/balancerWords";
+import { unreachablePhrases } from "../endpoints/balancerWords";
 import { problem, type Check, type Finding } from "./check";
 
 /** The API is ready through each load balancer and through the endpoint, with the cluster's certificate. */
@@ -14,7 +14,7 @@ export const apiEndpoint: Check<Observation> = {
                 whyUnready(facts.apiServers.throughBalancer[name]),
                 name,
                 "the API through this load balancer",
-                `check the load balancer's servers, and ${answerOf(inventory, name).look}`,
+                `check the load balancer's servers, and ${unreachablePhrases(inventory, name).advice}`,
             ),
         ),
         ...unreadyFindings(

@@ -5,7 +5,7 @@ import { isAmong, unusedServers } from "../cluster/downServers";
 import { hasNoPod } from "../cluster/services";
 import { distributionOf } from "../distributions/distribution";
 import type { SharedFacts } from "../facts/sharedFacts";
-import { answerOf, programWith, enableServerAdvice, type BalancerProgram } from "../endpoints/balancerWords";
+import { unreachablePhrases, programWith, enableServerAdvice, type BalancerProgram } from "../endpoints/balancerWords";
 import { blocker, problem, staysUp, warning, type Check, type Finding, type PlannedDisruption } from "./check";
 import { traitsOf } from "../endpoints/design";
 
@@ -83,12 +83,12 @@ function unreachableBalancers(view: SharedFacts & PlannedDisruption): Finding[] 
     return view.balancers
         .filter(({ balancer, unreachable }) => unreachable !== "" && staysUp(view, balancer))
         .map(({ balancer, unreachable }) => {
-            const { whose, expected, look } = answerOf(view.inventory, balancer);
+            const { whose, expected, advice } = unreachablePhrases(view.inventory, balancer);
             return problem({
                 subject: balancer,
                 found: `${whose} servers are unknown (${unreachable})`,
                 expected,
-                next: look,
+                next: advice,
             });
         });
 }

@@ -1,5 +1,5 @@
 import { groupBy } from "../../model/groupBy";
-import { CLAIM } from "../../steps/restore/restoreFiles";
+import { HOST_LOCK } from "../../steps/restore/restoreFiles";
 import { isPlanning, parseHolder } from "../cluster/lockHolder";
 import { lockedCommand } from "../cluster/restore";
 import { isUpRun } from "../cluster/upRun";
@@ -37,7 +37,7 @@ function unreadable(locks: Observation["facts"]["hostLocks"]): Finding[] {
             subject,
             found: `its host lock cannot be read (${why})`,
             expected: "a valid lock file, or none",
-            next: `inspect ${CLAIM.file} on the host`,
+            next: `inspect ${HOST_LOCK.file} on the host`,
         });
     });
 }

@@ -49,7 +49,7 @@ export const misdirectedNodes: Check<SharedFacts> = {
         return goingDown
             .filter((host) => bootIds[host] !== undefined && live.some(({ bootId }) => bootId === bootIds[host]))
             .flatMap((host) => nodesByName(live).get(host) ?? [])
-            .flatMap((node) => otherBoot(node, live, bootIds[node.name]));
+            .flatMap((node) => bootIdMismatch(node, live, bootIds[node.name]));
     },
 };
 
@@ -97,13 +97,13 @@ function missing(name: string, inventory: SharedFacts["inventory"]): Finding {
 
 /** A host that crashes and is back within 40 s keeps its stale Ready condition until its kubelet reports (TRAPS 42). */
 function notReady(node: NodeFacts, live: readonly NodeFacts[], hostBootId: string | undefined): Finding[] {
-    if (node.ready) return otherBoot(node, live, hostBootId);
+    if (node.ready) return bootIdMismatch(node, live, hostBootId);
     const found = `the node is not Ready (${node.notReadyReason})`;
     return [problem({ subject: node.name, found, expected: "Ready", next: READ_LOG })];
 }
 
 /** Reports a host whose boot ID differs from its Node's: it has just rebooted, or SSH reaches another machine. */
-export function otherBoot(
+export function bootIdMismatch(
     { name, bootId = "" }: NodeFacts,
     live: readonly NodeFacts[],
     hostBootId = bootId,

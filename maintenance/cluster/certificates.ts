@@ -92,10 +92,10 @@ const KUBEADM_CERTIFICATES = [
     ...["etcd/server", "etcd/peer", "etcd/healthcheck-client"],
 ].map((name) => `/etc/kubernetes/pki/${name}.crt`);
 /** The API server's serving certificate. */
-export const SHOWN_BY_API = "/etc/kubernetes/pki/apiserver.crt";
+export const API_SERVING_CERTIFICATE = "/etc/kubernetes/pki/apiserver.crt";
 /** If one of these expires, the host's API server or etcd member cannot serve, or kubelet does not start them. */
 export const NEEDED_TO_SERVE: readonly string[] = [
-    SHOWN_BY_API,
+    API_SERVING_CERTIFICATE,
     "/etc/kubernetes/pki/apiserver-etcd-client.crt",
     "/etc/kubernetes/pki/etcd/server.crt",
     "/etc/kubernetes/pki/etcd/peer.crt",

@@ -98,7 +98,7 @@ export interface HostReadings {
      */
     rebootObstacles(host: string, boots: boolean): Promise<RestartFindings>;
     /** The `pulumi up` step that is running on the host; empty if there is none. */
-    stepUnderWay(host: string): Promise<string>;
+    runningStep(host: string): Promise<string>;
     /** The lock of a restore or another change to etcd. @throws StoredFormatError for one that cannot be read */
     hostLock(host: string): Promise<RestoreLock | undefined>;
     /** Why a control plane's API server is not ready, checked on the host itself; empty if it is ready. */

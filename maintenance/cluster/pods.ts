@@ -163,7 +163,7 @@ export interface PodObstacle {
     /** What to do. */
     readonly next: string;
     /** Findings with the same value are reported once: a DaemonSet has a pod on each of hundreds of nodes. */
-    readonly kin?: string | undefined;
+    readonly groupKey?: string | undefined;
 }
 
 /** Returns a test for the pods that, according to these obstacles, can run only on their node. */

@@ -29,7 +29,7 @@ export interface Reached {
 }
 
 /** A host to look for. */
-export interface Wanted {
+export interface HostLookup {
     readonly name: string;
     /** Tried if SSH does not reach the host by its name. */
     readonly address?: string | undefined;
@@ -43,7 +43,7 @@ export interface Wanted {
 /** The entry with this name, else with this address. */
 export function knownHost(
     hosts: Login["known"],
-    { name, address }: Pick<Wanted, "name" | "address">,
+    { name, address }: Pick<HostLookup, "name" | "address">,
 ): HostInput | undefined {
     return hosts?.find((host) => host.name === name) ?? hosts?.find((host) => host.address === address);
 }
@@ -52,7 +52,10 @@ export function knownHost(
  * Connects to a host. Tries the operator's destination if there is one, and otherwise the cluster file's destination,
  * the name and the address. If none leads to the host, returns their errors.
  */
-export async function reach(login: Login, { name, address, mismatch, ...query }: Wanted): Promise<Reached | string> {
+export async function reach(
+    login: Login,
+    { name, address, mismatch, ...query }: HostLookup,
+): Promise<Reached | string> {
     const given = new Map(Object.entries(login.destinations)).get(name);
     const { ssh: saved, address: before = name } = knownHost(login.known, { name, address }) ?? {};
     const failures: string[] = [];

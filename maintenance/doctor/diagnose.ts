@@ -115,10 +115,10 @@ function scopeOf({ kind, name, namespace }: Focus, cluster: Examination): string
     ];
 }
 
-type Growing = Diagnosis & { readonly affects: string[] };
+type MutableDiagnosis = Diagnosis & { readonly affects: string[] };
 
 /** Failed DNS queries are often caused by another node, so they come last. */
-function hostDiagnoses(cluster: Examination): Growing[] {
+function hostDiagnoses(cluster: Examination): MutableDiagnosis[] {
     const found = cluster.inventory.hosts.flatMap((host) => {
         const cause = hostCause(host, cluster);
         return cause ? [{ subject: `${isNode(host) ? "node" : "host"} ${host.name}`, ...cause, affects: [] }] : [];
@@ -132,7 +132,7 @@ async function podDiagnoses(
     cluster: Examination,
     probes: Probes,
     scope: readonly string[] | undefined,
-    hostOf: (name: string | undefined) => Growing | undefined,
+    hostOf: (name: string | undefined) => MutableDiagnosis | undefined,
 ): Promise<Diagnosis[]> {
     const { pods, events, now } = cluster;
     const remedies = remediesFor(cluster.inventory);

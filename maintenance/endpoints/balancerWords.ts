@@ -8,33 +8,36 @@ type Balancers = Pick<ClusterInventory, "loadBalancers">;
  * For each kind of load balancer that is unreachable: whose servers are unknown, what should respond, and what to
  * check.
  */
-const ANSWERS = {
+const UNREACHABLE_PHRASES = {
     haproxy: {
         whose: "HAProxy's",
         expected: "a response on its admin socket",
-        look: "read `journalctl -u haproxy` on the host",
+        advice: "read `journalctl -u haproxy` on the host",
     },
     "hand-written": {
         whose: "HAProxy's",
         expected: "a running HAProxy",
-        look: "read HAProxy's log on the host",
+        advice: "read HAProxy's log on the host",
     },
-    keepalived: { whose: "its", expected: "a running keepalived", look: "read keepalived's log on the host" },
+    keepalived: { whose: "its", expected: "a running keepalived", advice: "read keepalived's log on the host" },
     pound: {
         whose: "its",
         expected: "a response from both Pound and HAProxy",
-        look: "read `journalctl -u pound -u haproxy` on the host",
+        advice: "read `journalctl -u pound -u haproxy` on the host",
     },
     own: {
         whose: "its",
         expected: "a response from endpoint.balancerHook",
-        look: "run the hook manually with the arguments 1 and state",
+        advice: "run the hook manually with the arguments 1 and state",
     },
 } as const;
 
 /** The phrases for an unreachable load balancer. One that is not in the inventory is external. */
-export function answerOf({ loadBalancers }: Balancers, balancer: string): (typeof ANSWERS)[keyof typeof ANSWERS] {
-    return ANSWERS[loadBalancers.find(({ host }) => host === balancer)?.kind ?? "own"];
+export function unreachablePhrases(
+    { loadBalancers }: Balancers,
+    balancer: string,
+): (typeof UNREACHABLE_PHRASES)[keyof typeof UNREACHABLE_PHRASES] {
+    return UNREACHABLE_PHRASES[loadBalancers.find(({ host }) => host === balancer)?.kind ?? "own"];
 }
 
 const reapply = (reread: string) =>

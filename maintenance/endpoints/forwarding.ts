@@ -6,7 +6,7 @@ import { until } from "../base/until";
 import {
     CHECK_FORWARDING,
     keepServingScript,
-    passOnScript,
+    startForwardingScript,
     reconnectScript,
     resetConnectionsScript,
     STOP_PASSING_ON,
@@ -173,7 +173,7 @@ class VipMove {
         const previous = this.host(from).address;
         const warnOf = (effect: string) => (error: unknown) => context.warn?.(`${effect}: ${errorLine(error)}`);
         for (const name of successors) {
-            const script = passOnScript(endpoint, this.host(name).address, previous);
+            const script = startForwardingScript(endpoint, this.host(name).address, previous);
             const effect = `if ${name} gets the VIP, open connections cannot be forwarded: they are closed, and clients must reconnect`;
             await this.run(name, script, "preparing to forward connections").catch(warnOf(effect));
         }

@@ -1,6 +1,6 @@
 import { Duration } from "../../model/duration";
 import { balancerUnits, type InventoryLoadBalancer } from "../../model/inventory";
-import { balancerStatesScript } from "../../steps/loadBalancer/balancerQuestions";
+import { balancerStatesScript } from "../../steps/loadBalancer/balancerQueries";
 import { inventoryHost } from "../adapters/ssh/inventoryHost";
 import type { BalancerReadings, BalancerServer } from "../cluster/balancers";
 import { isAmong, type ServerName } from "../cluster/downServers";

@@ -41,7 +41,7 @@ export type Execution<C extends Context = RollingContext> = C & {
 };
 
 /** The end of a run that has left nothing half done. */
-interface Ended {
+interface RunEnding {
     readonly state: Exclude<Notice["state"], "started">;
     readonly text: string;
     readonly exitCode: number;
@@ -103,7 +103,7 @@ export function rollBackRun(execution: Execution): Promise<number> {
 async function execute<C extends Context>(
     execution: Execution<C>,
     next: string,
-    work: (run: PlanRun<C>) => Promise<Ended>,
+    work: (run: PlanRun<C>) => Promise<RunEnding>,
 ): Promise<number> {
     const { action, inventory, session, runId, folder, journal, lock, plan } = execution;
     const { io, stop, notifier, supervisor } = session;
@@ -119,13 +119,13 @@ async function execute<C extends Context>(
     io.onInterrupt?.(
         () => {
             reporter.line("stopping: what can still be rolled back is rolled back, and the rest is finished");
-            stop.ask("a signal");
+            stop.request("a signal");
         },
         () => reporter.warn(leftBehind(run)),
     );
     const stopObserving = execution.lanes?.(display.lane);
     let prober: Prober | undefined;
-    let ended: Ended;
+    let ended: RunEnding;
     let measured: ProberResult | undefined;
     let counts: RequestCounts | undefined;
     const leftAtStart = hostsLeft(run).length;
@@ -179,7 +179,7 @@ async function execute<C extends Context>(
 /** The final notice is sent when the command exits, with any error that it throws. */
 function recordEnd(
     { session, runId }: Pick<Execution, "session" | "runId">,
-    state: Ended["state"],
+    state: RunEnding["state"],
     text: string,
     measured: ProberResult | undefined,
 ): void {

@@ -8,7 +8,7 @@ import { RefusedError } from "../base/refusedError";
 import { RollbackError } from "../base/rollbackError";
 import { interruptibleClock } from "../base/stopRequest";
 import { stopsApi } from "../cluster/outages";
-import { type Context, type HostScope, newBatchScope, STILL_TRUE, type HostRunScope } from "../phases/hostScope";
+import { type Context, type HostScope, newBatchScope, GATE_VALIDITY, type HostRunScope } from "../phases/hostScope";
 import { allPhases, type Sequence, sequenceFor, type HostRunContext } from "./action";
 import { failedPhases, runState } from "./journal/runState";
 import { type Step, subjectOf } from "./plan";
@@ -222,7 +222,7 @@ export class HostRun<C extends Context> {
 
     private async confirmOut(): Promise<boolean> {
         const age = this.lastGateAt === undefined ? 0 : ageOf(this.lastGateAt, this.context.ports.clock);
-        if (this.isPrepared && age > STILL_TRUE.milliseconds) await this.prepareAgain();
+        if (this.isPrepared && age > GATE_VALIDITY.milliseconds) await this.prepareAgain();
         return this.isPrepared;
     }
 

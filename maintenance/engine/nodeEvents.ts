@@ -4,7 +4,7 @@ import { cutTo } from "../base/textWidth";
 import type { NodeEvent, NodeEvents } from "../cluster/nodes";
 import type { Context } from "../phases/hostScope";
 
-const ENDS = {
+const END_EVENTS = {
     done: ["Normal", "MaintenanceFinished", "has finished"],
     skipped: ["Normal", "MaintenanceSkipped", "has skipped this node"],
     "put-back": ["Warning", "MaintenanceRolledBack", "was rolled back"],
@@ -39,7 +39,7 @@ export function nodeEventReporter(
             record(host, "Normal", "MaintenanceStarted", "has started");
         },
         hostEnded(host, how, why) {
-            const [type, reason, what] = ENDS[how];
+            const [type, reason, what] = END_EVENTS[how];
             // A lockstep step ends for all its hosts at once.
             for (const node of host === "cluster" && !active.has(host) ? [...active] : [host]) {
                 if (active.delete(node)) record(node, type, reason, why === "" ? what : `${what}: ${why}`);

@@ -15,7 +15,7 @@ const REFUSALS: readonly number[] = [EXIT.usage, EXIT.unhealthy, EXIT.locked];
 
 /** The failures that a webhook has received for one cluster. */
 const sentSchema = z.array(z.object({ command: z.string(), key: z.string(), at: z.number() }));
-type Sent = z.output<typeof sentSchema>;
+type SentNotices = z.output<typeof sentSchema>;
 
 /** Warning lines are ignored when failures are compared, because they vary while the cause stays the same. */
 const WARNING_LINES = /\n {2}warning: .*/g;
@@ -87,7 +87,7 @@ export class Notifier {
     }
 
     /** A lost record only causes a repetition. */
-    private readSent(): Sent {
+    private readSent(): SentNotices {
         try {
             const sent = sentSchema.parse(JSON.parse(readFileSync(this.path(), "utf8")));
             return sent.filter(({ at }) => Math.abs(this.clock.now().getTime() - at) < DAY_MILLISECONDS);
@@ -96,7 +96,7 @@ export class Notifier {
         }
     }
 
-    private writeSent(sent: Sent): void {
+    private writeSent(sent: SentNotices): void {
         try {
             mkdirSync(dirname(this.path()), { recursive: true, mode: 0o700 });
             replaceFile(this.path(), JSON.stringify(sent), 0o600);

@@ -203,7 +203,7 @@ async function confirm(text: string, ask: NonNullable<Io["ask"]>): Promise<void>
 function unlessStopped<T>(work: () => Promise<T>, { io, stop }: Session): Promise<T> {
     return new Promise((resolve, reject) => {
         const interrupt = () => {
-            stop.ask("a signal");
+            stop.request("a signal");
             reject(new InterruptedError("a signal came before anything was changed"));
         };
         if (stop.reason !== undefined) return interrupt();

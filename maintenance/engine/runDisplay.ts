@@ -65,13 +65,13 @@ export function openDisplay(options: DisplayOptions, io: Io): Display {
 }
 
 /** A display without `counts` gets the request counts as plain lines. */
-type Shown = Pick<Display, "reporter" | "close"> & Partial<Pick<Display, "counts">>;
+type BasicDisplay = Pick<Display, "reporter" | "close"> & Partial<Pick<Display, "counts">>;
 
-function openLines({ stderr }: Io): Shown {
+function openLines({ stderr }: Io): BasicDisplay {
     return { reporter: lineReporter((text) => stderr.write(text)), close: () => undefined };
 }
 
-function openTable({ plan, sequences }: DisplayOptions, { stderr, environment }: Io): Shown {
+function openTable({ plan, sequences }: DisplayOptions, { stderr, environment }: Io): BasicDisplay {
     const rows = plan.steps.flatMap((step) =>
         (step.hosts.length > 0 ? step.hosts : [subjectOf(lockstepKey(step))]).map((host) => ({
             host,

@@ -189,7 +189,7 @@ async function runBatch<C extends Context>(run: PlanRun<C>, step: Step, batch: r
             try {
                 return { key, ...(await new HostRun(run, step, key, batch, shared).run()) };
             } catch (error) {
-                run.stop.ask(`${subjectOf(key)} has failed`);
+                run.stop.request(`${subjectOf(key)} has failed`);
                 throw error;
             }
         }),

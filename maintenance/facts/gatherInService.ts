@@ -8,11 +8,11 @@ import type { ClusterFacts, Observation } from "./clusterFacts";
  * second pass observes it without them.
  */
 export async function gatherInService(
-    whole: ClusterInventory,
+    fullInventory: ClusterInventory,
     gather: (inventory: ClusterInventory) => Promise<ClusterFacts>,
 ): Promise<Observation> {
-    const all = await gather(inService(whole));
-    const inventory = inService(markDrained(whole, valueOf(all.drains) ?? {}));
+    const all = await gather(inService(fullInventory));
+    const inventory = inService(markDrained(fullInventory, valueOf(all.drains) ?? {}));
     if (inventory.drained === undefined) return { inventory, facts: all };
     // Keep the load balancers' facts from the first pass, which show whether a drained host gets traffic again.
     const balancers = Object.fromEntries(Object.entries(all.balancers).filter(([host]) => !drainOf(inventory, host)));

@@ -16,10 +16,10 @@ export function sharedHosts({ hosts }: ClusterInventory): string[] {
 
 /** Checks these hosts concurrently for a running step of `pulumi up`. Never throws. */
 export async function pulumiActivity(
-    hosts: Pick<HostReadings, "stepUnderWay">,
+    hosts: Pick<HostReadings, "runningStep">,
     names: readonly string[],
 ): Promise<PulumiActivity> {
-    const steps = await Promise.all(names.map((name) => hosts.stepUnderWay(name).catch(() => undefined)));
+    const steps = await Promise.all(names.map((name) => hosts.runningStep(name).catch(() => undefined)));
     const busy = steps.findIndex((step) => step !== undefined && step !== "");
     return {
         step: busy < 0 ? undefined : `\`pulumi up\` (step ${steps[busy]} on ${names[busy]})`,

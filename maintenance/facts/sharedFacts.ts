@@ -47,7 +47,7 @@ export type MemberFacts = Pick<SharedFacts, "inventory" | "etcd"> & Partial<Pick
 export function sharedFacts({ inventory, facts }: Observation): SharedFacts {
     return {
         inventory,
-        unreachable: unanswered(facts.units),
+        unreachable: errorsByHost(facts.units),
         bootIds: {},
         health: valueOf(facts.health),
         nodes: facts.kubernetes.answered ? facts.kubernetes.value.nodes : facts.kubernetes.why,
@@ -69,7 +69,7 @@ export function sharedFacts({ inventory, facts }: Observation): SharedFacts {
 
 function observedEtcd(inventory: ClusterInventory, facts: ClusterFacts): EtcdView | string {
     const members = knownMembers(facts);
-    if (members === undefined) return Object.values(unanswered(facts.etcd.members)).join("; ");
+    if (members === undefined) return Object.values(errorsByHost(facts.etcd.members)).join("; ");
     const statuses = Object.values(facts.etcd.status).flatMap((answer) => valueOf(answer) ?? []);
     const [leader, ...others] = new Set(statuses.map(({ leaderId }) => leaderId));
     const leaderId = others.length > 0 ? undefined : leader;
@@ -80,7 +80,7 @@ function observedEtcd(inventory: ClusterInventory, facts: ClusterFacts): EtcdVie
 }
 
 /** The error of each host whose query failed. */
-function unanswered(answers: ByHost<unknown>): Record<string, string> {
+function errorsByHost(answers: ByHost<unknown>): Record<string, string> {
     return Object.fromEntries(
         Object.entries(answers).flatMap(([host, answer]) => (answer.answered ? [] : [[host, answer.why]])),
     );

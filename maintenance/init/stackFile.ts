@@ -10,7 +10,7 @@ const KEY = "quorate:cluster";
 /** Pulumi resolves merge keys (`<<`), which YAML 1.2 lacks. */
 const AS_PULUMI = { merge: true };
 
-const APART =
+const OVERLAP_COMMENT =
     "The default overlaps the hosts' network. Must not overlap anything that pods need to reach; cannot be " +
     "changed later.";
 
@@ -30,8 +30,8 @@ const commentsFor = (stack: string): readonly (readonly [path: readonly string[]
         "Forwarded to the ingress controller of quorate's workloads stack. If you run no ingress controller, use [].",
     ],
     [["network"], "The network that contains all hosts."],
-    [["network", "pods"], APART],
-    [["network", "services"], APART],
+    [["network", "pods"], OVERLAP_COMMENT],
+    [["network", "services"], OVERLAP_COMMENT],
     [["schedulePodsOnControlPlanes"], "There are no workers. Remove this when you add some."],
 ];
 

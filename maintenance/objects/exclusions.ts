@@ -185,13 +185,13 @@ function isMaintenanceObject({ kind, metadata: { name, labels } }: ApiObject): b
     );
 }
 
-interface Ended {
+interface CompletionStatus {
     readonly phase?: string;
     readonly conditions?: readonly { readonly type: string; readonly status: string }[];
 }
 
 function hasEnded({ kind, apiVersion, status }: ApiObject): boolean {
-    const { phase = "", conditions = [] } = (status ?? {}) as Ended;
+    const { phase = "", conditions = [] } = (status ?? {}) as CompletionStatus;
     if (kind === "Pod" && apiVersion === "v1") return ["Succeeded", "Failed"].includes(phase);
     if (kind !== "Job" || !apiVersion.startsWith("batch/")) return false;
     return conditions.some(({ type, status: state }) => ["Complete", "Failed"].includes(type) && state === "True");

@@ -13,7 +13,7 @@ import type { GateFacts } from "../facts/disruption/disruptionFacts";
 /**
  * How long a gate's result is valid. An older one means that this process was stopped, or its machine was suspended.
  */
-export const STILL_TRUE = Duration.seconds(30);
+export const GATE_VALIDITY = Duration.seconds(30);
 
 /**
  * What happens if a host's pods cannot be evicted in time: the run stops (`block`), skips the host, or deletes the pods
@@ -138,7 +138,7 @@ export interface HostRunScope extends BatchScope {
     hasFinished(phase: string): boolean;
     /**
      * Whether this process has completed all phases before the change; the checks of an earlier process may be hours
-     * old. If the last gate is older than {@link STILL_TRUE}, those phases are repeated first.
+     * old. If the last gate is older than {@link GATE_VALIDITY}, those phases are repeated first.
      */
     confirmOut(): Promise<boolean>;
     /** Records that a gate has passed. @param checkedAt when its successful check started */

@@ -12,7 +12,7 @@ export const FAILED_BEFORE_NOTE = "failed-before";
 export const TIMED_OUT_NOTE = "timed-out";
 
 /** How long a verification still waits for what failed before the run, because the change may have fixed it. */
-const RECOVERY = Duration.seconds(20);
+const RECOVERY_WAIT = Duration.seconds(20);
 
 /** The keys of the host's verifications that failed before the run. */
 export function failedBefore({ host, notes, settings }: HostScope): readonly string[] {
@@ -43,7 +43,7 @@ export function failuresOf(descriptions: readonly string[]): Failures {
 export async function verify(scope: HostScope, what: string, failures: () => Promise<Failures>): Promise<void> {
     const { ports, progress, settings, notes } = scope;
     const { ready: deadline } = settings.deadlines;
-    const recoveredBy = ports.clock.monotonic() + Math.min(RECOVERY.milliseconds, deadline.milliseconds / 2);
+    const recoveredBy = ports.clock.monotonic() + Math.min(RECOVERY_WAIT.milliseconds, deadline.milliseconds / 2);
     let last: Failures = {};
     const missing = async (): Promise<string[]> => {
         last = await failures();

@@ -135,7 +135,7 @@ async function openApi(
     return { session, failOver, canary, kept: keptWrites(), nextSequence: () => (sequence += 1) };
 }
 
-interface Opened {
+interface OpenLanes {
     readonly targets: readonly Target[];
     readonly lanes: readonly OpenLane[];
     readonly watch: WatchCanary | undefined;
@@ -147,7 +147,7 @@ function openLanes(
     ingress: readonly HttpTarget[],
     api: Api | undefined,
     recorder: Recorder,
-): Opened {
+): OpenLanes {
     const readiness = api === undefined ? [] : readinessTargets(inventory, plan);
     const onApi = api === undefined ? [] : apiTargets(plan);
     const watched = onApi.find(({ kind }) => kind === "api-watch");

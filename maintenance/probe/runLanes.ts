@@ -31,8 +31,8 @@ export interface Api {
 
 /** Sends the same request every time. @param session provides the cluster's CA, for requests to API servers */
 export function httpLane(target: HttpTarget, recorder: Recorder, session?: ApiSession): OpenLane {
-    const ask: HttpRequest = { method: "GET", secureContext: session?.secureContext, ...target.endpoint };
-    return lane(target, recorder, ask.secure, async (call) => recorder.add((await call(ask)).sample));
+    const request: HttpRequest = { method: "GET", secureContext: session?.secureContext, ...target.endpoint };
+    return lane(target, recorder, request.secure, async (call) => recorder.add((await call(request)).sample));
 }
 
 /** Reads the canary ConfigMaps in rotation. Each must contain every write to it that was acknowledged earlier. */
@@ -70,16 +70,16 @@ export function writeLane(
     });
 }
 
-type Send = (ask: HttpRequest) => Promise<{ readonly sample: Sample; readonly answer: Call }>;
+type Send = (request: HttpRequest) => Promise<{ readonly sample: Sample; readonly answer: Call }>;
 
-function lane(target: Target, { moment }: Recorder, secure: boolean, ask: (call: Send) => Promise<void>): OpenLane {
+function lane(target: Target, { moment }: Recorder, secure: boolean, perform: (call: Send) => Promise<void>): OpenLane {
     const caller = openCaller(target, secure, moment);
     return {
         name: target.name,
         rate: target.rate,
         channels: target.channels,
         send: (request) =>
-            ask(async (outgoing) => {
+            perform(async (outgoing) => {
                 const answer = await caller.call(outgoing, request.channel, request.timeoutMs);
                 return { sample: toSample(target, request, answer), answer };
             }),

@@ -66,8 +66,8 @@ export function openWebSocket(endpoint: HttpEndpoint, timeout: number, moment: (
 /** Opens a session for each call, and closes it at once. */
 export function webSocketCaller(moment: () => Moment): Caller {
     return {
-        async call(ask, _channel, timeout) {
-            const { call, session } = await openWebSocket(ask, timeout, moment);
+        async call(request, _channel, timeout) {
+            const { call, session } = await openWebSocket(request, timeout, moment);
             session?.close();
             return call;
         },

@@ -30,14 +30,16 @@ export interface CertificateList {
 /** Every certificate of a cluster. Pure. */
 export function certificateList(cluster: string, found: HostCertificates, now: Date): CertificateList {
     const hosts = Object.entries(found);
-    const certificates = hosts.flatMap(([host, said]) =>
-        typeof said === "string" ? [] : said.map((certificate) => listedCertificate(host, certificate, now)),
+    const certificates = hosts.flatMap(([host, certificatesOrError]) =>
+        typeof certificatesOrError === "string"
+            ? []
+            : certificatesOrError.map((certificate) => listedCertificate(host, certificate, now)),
     );
     return {
         cluster,
         certificates: certificates.toSorted((left, right) => left.notAfter.localeCompare(right.notAfter)),
-        unread: hosts.flatMap(([host, said]) =>
-            typeof said === "string" ? [{ host, why: withoutName(said, host) }] : [],
+        unread: hosts.flatMap(([host, certificatesOrError]) =>
+            typeof certificatesOrError === "string" ? [{ host, why: withoutName(certificatesOrError, host) }] : [],
         ),
     };
 }

@@ -11,8 +11,8 @@ export const RENEWERS: Partial<Record<Renewer, string>> = { "whoever made it": "
 /** The list as a table, without a final newline. */
 export function certificateTable({ cluster, certificates, unread }: CertificateList, paint: Paint): string {
     const rows = certificates.map(({ host, path, notAfter, daysLeft, renewedBy }) => {
-        const look = daysLeft < LAST_DAYS ? paint.bad : daysLeft < WARN_DAYS ? paint.warn : String;
-        return [host, path, notAfter.slice(0, 10), look(String(daysLeft)), RENEWERS[renewedBy] ?? renewedBy];
+        const colour = daysLeft < LAST_DAYS ? paint.bad : daysLeft < WARN_DAYS ? paint.warn : String;
+        return [host, path, notAfter.slice(0, 10), colour(String(daysLeft)), RENEWERS[renewedBy] ?? renewedBy];
     });
     const lines = unread.map(({ host, why }) => `${paint.bad("NOT READ")} ${host}: ${why}`);
     const table = plainTable(

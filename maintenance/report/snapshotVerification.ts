@@ -8,7 +8,7 @@ export interface Copy {
 }
 
 /** The content of the decrypted snapshot. */
-export interface Opened {
+export interface DecryptedContent {
     /** The number of objects of each kind; empty if they were not counted. */
     readonly objects: Readonly<Record<string, number>>;
     readonly problem?: string;
@@ -20,7 +20,7 @@ export interface SnapshotVerification {
     readonly sha256: string;
     readonly copies: readonly Copy[];
     /** Missing if there was no decryption key, or no intact copy. */
-    readonly opened?: Opened;
+    readonly opened?: DecryptedContent;
 }
 
 /** The result as text. */

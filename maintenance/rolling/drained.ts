@@ -30,23 +30,23 @@ export function namesDrainedHost(named: readonly string[], record: DrainRecord):
 
 /** The cluster without its drained hosts. @param kept those that the run itself drains or returns */
 export function withoutDrained(
-    whole: MaintenanceCluster,
+    fullCluster: MaintenanceCluster,
     record: DrainRecord,
     kept: readonly string[] = [],
 ): MaintenanceCluster {
     const others = Object.fromEntries(Object.entries(record).filter(([host]) => !kept.includes(host)));
-    const inventory = inService(markDrained(whole.inventory, others));
-    if (inventory.drained === undefined) return whole;
+    const inventory = inService(markDrained(fullCluster.inventory, others));
+    if (inventory.drained === undefined) return fullCluster;
     // The load balancers in service, with the drained hosts still in their backends.
-    const loadBalancers = whole.inventory.loadBalancers.filter(({ host }) => !drainOf(inventory, host));
+    const loadBalancers = fullCluster.inventory.loadBalancers.filter(({ host }) => !drainOf(inventory, host));
     return {
-        ...whole,
+        ...fullCluster,
         inventory,
         ports(route, warn, used = inventory) {
-            const ports = whole.ports(route, warn, used);
+            const ports = fullCluster.ports(route, warn, used);
             const withdraw = async (): Promise<void> => {
-                const { balancers } = whole.ports(route, warn, { ...whole.inventory, loadBalancers });
-                for (const { name, role, ingress } of whole.inventory.hosts.filter((each) =>
+                const { balancers } = fullCluster.ports(route, warn, { ...fullCluster.inventory, loadBalancers });
+                for (const { name, role, ingress } of fullCluster.inventory.hosts.filter((each) =>
                     drainOf(inventory, each.name),
                 )) {
                     if (ingress) await balancers.setIngress(name, "maint");

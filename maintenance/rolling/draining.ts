@@ -133,7 +133,7 @@ export const DRAINING: Pick<
     },
     // Forms the next batch from fresh facts, because pods have moved since the plan was made.
     async nextBatch({ inventory, plan, ports, runId }, left) {
-        const wanted = { drained: left, sentinelOf: [], underWay: [] };
+        const wanted = { drained: left, rebootRequiredOf: [], inProgress: [] };
         const surveyed = { ...ports, ...ports.survey?.() };
         const facts = await gatherDisruptionFacts(inventory, surveyed, wanted)
             .then(async (found) => ({ ...found, ...(await queryPods(found.pods, left, surveyed, true)) }))

@@ -85,7 +85,7 @@ const READINGS: Record<
         packageState: true,
         automaticReboots: true,
         rebootObstacles: true,
-        stepUnderWay: true,
+        runningStep: true,
         hostLock: true,
         unreadyApiServer: true,
         reachable: true,

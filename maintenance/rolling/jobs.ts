@@ -91,7 +91,7 @@ interface Scope {
 }
 
 /** A plan of any shape, with its text and the settings that it has completed. */
-interface Described extends Planned {
+interface DescribedPlan extends Planned {
     readonly text: string;
     readonly settings: RunSettings;
 }
@@ -116,13 +116,13 @@ export function rollingJob(
 
 /** A new rolling run, which starts only if it passes the preflight. @throws ConfigError for an unknown host */
 export function leaseJob(
-    whole: MaintenanceCluster,
+    fullCluster: MaintenanceCluster,
     wanted: NewRun,
     io: Io,
-    makePlan: Planner<Described>,
+    makePlan: Planner<DescribedPlan>,
 ): Job<RollingContext> {
     const { action, request } = wanted;
-    const configured = withoutDeclared(whole, request);
+    const configured = withoutDeclared(fullCluster, request);
     // A mistyped name is reported without a connection. Planning checks again, once it knows the drained hosts.
     refuseUnknownHosts(request.host, configured.inventory);
     const { lock, warn, ...opened } = openRolling(configured, action.command, wanted.settings, io);
@@ -135,12 +135,12 @@ export function leaseJob(
         lock,
         async checkLocked() {
             await refuseDuringUp(opened.context);
-            if (drained !== undefined) await refuseChangedDrains(action.noun, drained, whole);
+            if (drained !== undefined) await refuseChangedDrains(action.noun, drained, fullCluster);
         },
         async plan(_, runId) {
             const start = clock.monotonic();
-            drained = await readDrains(whole);
-            const serving = withoutDrained(whole, drained, action.takesDrainedHosts && request.host);
+            drained = await readDrains(fullCluster);
+            const serving = withoutDrained(fullCluster, drained, action.takesDrainedHosts && request.host);
             const { context, skipped, needed, declared } = await withoutDownWorkers(serving, wanted, warn);
             const { plan, text, findings, disruption, verification, ...own } = await makePlan(context, runId, report);
             skipWarnings(context.inventory, skipped).forEach((warning) => warn(warning));
@@ -232,11 +232,11 @@ async function withoutDownWorkers(
  * runs for a moment between two steps.
  */
 async function refuseDuringUp({ inventory, ports: { hosts, clock } }: Omit<RollingContext, "settings">): Promise<void> {
-    let asked: readonly string[] = sharedHosts(inventory);
+    let reachable: readonly string[] = sharedHosts(inventory);
     for (let attempt = 1; attempt <= 3; attempt++) {
         if (attempt > 1) await clock.pause(400);
-        const { step, answered } = await pulumiActivity(hosts, asked);
+        const { step, answered } = await pulumiActivity(hosts, reachable);
         if (step !== undefined) throw new LockHeldError(step, undefined, "wait until it has finished, then run again");
-        asked = answered;
+        reachable = answered;
     }
 }

@@ -78,8 +78,8 @@ export function withFenceAndMirror(run: PlanRun, guard: Guard): PlanRun {
 }
 
 /** What new and resumed rolling runs need of the cluster. @throws RefusedError when this machine lacks the load balancer hook */
-export function openRolling(whole: MaintenanceCluster, subject: string, settings: RunSettings, { stderr }: Io) {
-    const cluster = withoutWorkers(whole, settings.outOfService);
+export function openRolling(fullCluster: MaintenanceCluster, subject: string, settings: RunSettings, { stderr }: Io) {
+    const cluster = withoutWorkers(fullCluster, settings.outOfService);
     const { inventory } = cluster;
     const warn = (line: string) => void stderr.write(`quorate: warning: ${line}\n`);
     const ports = cluster.ports(settings.route, warn);

@@ -98,7 +98,11 @@ async function currentHealthProblems(
     baseline: SharedFacts["baseline"],
 ): Promise<string[]> {
     try {
-        const facts = await gatherDisruptionFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: [] });
+        const facts = await gatherDisruptionFacts(inventory, ports, {
+            drained: [],
+            rebootRequiredOf: [],
+            inProgress: [],
+        });
         return healthProblems({ ...facts, baseline });
     } catch (error) {
         return [`it cannot be queried (${errorLine(error)})`];

@@ -23,11 +23,11 @@ const runtimeSchema = z
         // Reject misspelled fields: containerd would ignore them, and run a pod that asks for a sandbox with plain
         // runc.
         for (const key of Object.keys(fields).filter((each) => each === "type" || /[A-Z-]/.test(each))) {
-            const meant = /type$/i.test(key) ? "runtime_type" : `options.${key}, or a field in snake_case`;
+            const suggestion = /type$/i.test(key) ? "runtime_type" : `options.${key}, or a field in snake_case`;
             context.addIssue({
                 code: "custom",
                 path: [key],
-                message: `is not a field of a runtime; did you mean ${meant}?`,
+                message: `is not a field of a runtime; did you mean ${suggestion}?`,
             });
         }
     });

@@ -20,18 +20,18 @@ export const SECRET_FILES = "quorate:secretFiles";
 const MAX_FILE_KIB = 256;
 
 /** Settings that quorate manages: a pattern of names, and the advice for a user who sets one. */
-type Owned = Readonly<Record<string, string>>;
+type ManagedSettings = Readonly<Record<string, string>>;
 
 const FIXED = "remove it";
-const SHARED: Owned = {
+const SHARED: ManagedSettings = {
     "feature-gates": "use featureGates",
     "profiling|secure-port|(authentication-|authorization-)?kubeconfig|master": FIXED,
     "client-ca-file|tls-cert-file|tls-private-key-file|requestheader-.*": FIXED,
 };
-const ELECTED: Owned = { ...SHARED, "leader-elect.*": "use leaderElection" };
+const ELECTED: ManagedSettings = { ...SHARED, "leader-elect.*": "use leaderElection" };
 
 /** The flags that quorate or kubeadm sets and relies on. */
-const OWNED_FLAGS: Readonly<Record<Extensible, Owned>> = {
+const OWNED_FLAGS: Readonly<Record<Extensible, ManagedSettings>> = {
     apiServer: {
         ...SHARED,
         "advertise-address|bind-address|anonymous-auth|enable-bootstrap-token-auth|goaway-chance": FIXED,
@@ -74,7 +74,7 @@ const LISTENERS: Readonly<Record<string, readonly string[]>> = {
     "listen-metrics-urls": ["http://127.0.0.1:2381", "http://0.0.0.0:2381"],
 };
 
-const OWNED_KUBELET_FIELDS: Owned = {
+const OWNED_KUBELET_FIELDS: ManagedSettings = {
     "apiVersion|kind|authentication|authorization|cgroupDriver|containerRuntimeEndpoint|staticPodPath": FIXED,
     "address|port|healthz.*|registerNode|rotateCertificates|tlsCertFile|tlsPrivateKeyFile": FIXED,
     extraConfig: "write its fields here directly",
@@ -86,7 +86,7 @@ const OWNED_KUBELET_FIELDS: Owned = {
     "nodeLeaseDurationSeconds|nodeStatus(Update|Report)Frequency": "use failureDetection",
 };
 
-const OWNED_KUBELET_FLAGS: Owned = {
+const OWNED_KUBELET_FLAGS: ManagedSettings = {
     "config(-dir)?|(bootstrap-)?kubeconfig|(root|cert)-dir|container-runtime-endpoint|cgroup-driver|help|version":
         FIXED,
     "address|port|healthz-.*|register-(node|schedulable)|rotate-certificates|tls-(cert|private-key)-file": FIXED,
@@ -157,7 +157,7 @@ function valueProblem(name: string, value: string): string | undefined {
     return `must accept health checks on 127.0.0.1; write ${allowed.join(" or ")}`;
 }
 
-function ownedProblem(owned: Owned, name: string): string | undefined {
+function ownedProblem(owned: ManagedSettings, name: string): string | undefined {
     const [, advice] = Object.entries(owned).find(([pattern]) => new RegExp(`^(${pattern})$`).test(name)) ?? [];
     return advice === undefined ? undefined : `is managed by quorate; ${advice}`;
 }

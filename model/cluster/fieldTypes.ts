@@ -113,8 +113,8 @@ export function fieldProblems(value: unknown, type: ValueType, words: FieldWords
         const known = type.entries ?? type.fields?.get(name);
         if (known !== undefined) return fieldProblems(entry, known, words, [...keys, name]);
         if (type.fields === undefined) return [];
-        const meant = similarField(type, name);
-        const advice = meant === undefined ? "check its name" : `did you mean ${meant}?`;
+        const suggestion = similarField(type, name);
+        const advice = suggestion === undefined ? "check its name" : `did you mean ${suggestion}?`;
         return [{ keys: [...keys, name], message: `${words.unknown}; ${advice}` }];
     });
 }

@@ -74,13 +74,16 @@ export const storedPower = z.object({
 /** See {@link storedPower}. */
 export type HostPower = z.output<typeof storedPower>;
 
-interface Declared {
+interface PowerConfig {
     readonly power?: z.output<typeof powerSchema> | undefined;
     readonly hosts: readonly { readonly name: string; readonly power?: z.output<typeof hostPowerSchema> | undefined }[];
 }
 
 /** A host's power settings with the shared ones filled in; undefined if it has none. */
-export function powerOf({ power: shared }: Declared, { power }: Declared["hosts"][number]): HostPower | undefined {
+export function powerOf(
+    { power: shared }: PowerConfig,
+    { power }: PowerConfig["hosts"][number],
+): HostPower | undefined {
     const agent = power?.agent ?? shared?.agent;
     if (power === undefined || agent === undefined) return undefined;
     const file = power.optionsFile ?? shared?.optionsFile;
@@ -89,7 +92,7 @@ export function powerOf({ power: shared }: Declared, { power }: Declared["hosts"
 }
 
 /** Finds hosts without an agent, and hosts with the same settings, which would turn each other off. */
-export function powerProblems(declared: Declared): ConfigProblem[] {
+export function powerProblems(declared: PowerConfig): ConfigProblem[] {
     const owners = new Map<string, string>();
     return declared.hosts.flatMap((host, index) => {
         if (host.power === undefined) return [];

@@ -11,13 +11,13 @@ export function leadsToPods(resource: Typed): boolean {
 }
 
 /** A route from an Ingress to pods. */
-export interface Front {
+export interface IngressPath {
     readonly ingress: GraphResource;
     readonly service: GraphResource;
 }
 
 /** The Ingresses that are known to route to a workload's pods, each through a Service of the stack. */
-export function frontsOf(workload: Workload, resources: readonly GraphResource[]): readonly Front[] {
+export function ingressPathsTo(workload: Workload, resources: readonly GraphResource[]): readonly IngressPath[] {
     const services = resources.filter((resource) => isService(resource) && selects(resource, workload) === "yes");
     return resources
         .filter(({ type }) => type === INGRESS)

@@ -33,7 +33,7 @@ export function autoscalerMinimum(autoscaler: GraphResource): number | undefined
 
 /** A workload's minimum replicas: its scaler's minimum, or else its own `replicas`, which defaults to 1. */
 export function replicasOf(workload: Workload, resources: readonly GraphResource[]): Replicas {
-    const scalers = resources.filter(mayScale).map((scaler) => ({ scaler, match: decidesOn(scaler, workload) }));
+    const scalers = resources.filter(mayScale).map((scaler) => ({ scaler, match: scalesWorkload(scaler, workload) }));
     const decides = scalers.find(({ match }) => match === "yes")?.scaler;
     if (decides !== undefined) return { least: minimumOf(decides), scaler: decides };
     const undecided = scalers.some(({ match }) => match === "maybe");
@@ -42,7 +42,7 @@ export function replicasOf(workload: Workload, resources: readonly GraphResource
 }
 
 /** A workload with its replicas. Workloads with the same name must be in different clusters. */
-export interface Counted {
+export interface WorkloadReplicas {
     readonly workload: Workload;
     /** Its name in findings. */
     readonly name: string;
@@ -51,7 +51,7 @@ export interface Counted {
 }
 
 /** The workloads of a stack that have replicas. */
-export function countedOf(resources: readonly GraphResource[]): readonly Counted[] {
+export function countedOf(resources: readonly GraphResource[]): readonly WorkloadReplicas[] {
     return workloadsOf(resources.filter(isReplicated)).map((workload) => ({
         workload,
         name: nameOf(workload.resource),
@@ -60,7 +60,7 @@ export function countedOf(resources: readonly GraphResource[]): readonly Counted
 }
 
 /** The workloads that one Service or PDB selects, such as a stable one and its canary. */
-export interface Selected {
+export interface SelectedWorkloads {
     /** The workloads that have replicas, sorted by name. */
     readonly workloads: readonly Workload[];
     /** Their total minimum replicas; undefined while unknown. */
@@ -72,8 +72,12 @@ export interface Selected {
  * largest counts, so that too few replicas are reported only if that is certain.
  * @param here a workload that is known to be in that cluster, which rules out others of its name
  */
-export function selectedBy(selector: GraphResource, stack: readonly Counted[], here?: Counted): Selected {
-    const largest = new Map<string, Counted>();
+export function selectedBy(
+    selector: GraphResource,
+    stack: readonly WorkloadReplicas[],
+    here?: WorkloadReplicas,
+): SelectedWorkloads {
+    const largest = new Map<string, WorkloadReplicas>();
     for (const one of stack) {
         if (one.name === here?.name && one !== here) continue;
         const match = selects(selector, one.workload);
@@ -91,7 +95,7 @@ export function selectedBy(selector: GraphResource, stack: readonly Counted[], h
     };
 }
 
-function decidesOn(scaler: GraphResource, workload: Workload): Match {
+function scalesWorkload(scaler: GraphResource, workload: Workload): Match {
     const spec = at(scaler.properties, "spec");
     const references: readonly Value[] = REFERENCES.map((place) => at(spec, place)).filter((value) => !isAbsent(value));
     const matches = references.map((reference) => refersTo(reference, namespaceOf(scaler), workload));

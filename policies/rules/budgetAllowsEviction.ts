@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { allowanceOf, evictable, allowsNoEviction } from "../graph/budgets";
 import { type GraphResource, nameOf } from "../graph/resource";
-import { type Counted, type Selected, countedOf, mayScale, selectedBy } from "../graph/replicas";
+import { type WorkloadReplicas, type SelectedWorkloads, countedOf, mayScale, selectedBy } from "../graph/replicas";
 import { isBudget, selects } from "../graph/selectors";
 import { at } from "../graph/value";
 import { isReplicated } from "../graph/workloads";
@@ -34,7 +34,11 @@ export const budgetAllowsEviction = stackRule({
  * Among workloads with the same name, a PDB may be meant only for the largest. But if the stack has as many copies of
  * the PDB as of the workload, it also covers the smallest.
  */
-function fewestUnder(budget: GraphResource, budgets: readonly GraphResource[], stack: readonly Counted[]): Selected {
+function fewestUnder(
+    budget: GraphResource,
+    budgets: readonly GraphResource[],
+    stack: readonly WorkloadReplicas[],
+): SelectedWorkloads {
     const spec = at(budget.properties, "spec");
     const name = nameOf(budget);
     const copies = budgets.filter(
@@ -50,7 +54,7 @@ function fewestUnder(budget: GraphResource, budgets: readonly GraphResource[], s
         );
 }
 
-function blocked(budget: GraphResource, { workloads, least }: Selected): readonly Finding[] {
+function blocked(budget: GraphResource, { workloads, least }: SelectedWorkloads): readonly Finding[] {
     const allowance = allowanceOf(budget);
     const setting = `${nameOf(budget)}: ${allowance.field} ${String(allowance.value)}`;
     if (allowsNoEviction(allowance)) {

@@ -1,4 +1,4 @@
-import { frontsOf, leadsToPods } from "../graph/ingress";
+import { ingressPathsTo, leadsToPods } from "../graph/ingress";
 import { countedOf, mayScale, selectedBy } from "../graph/replicas";
 import { nameOf } from "../graph/resource";
 import { isReplicated, usesRecreate } from "../graph/workloads";
@@ -19,7 +19,7 @@ export const ingressReplicas = stackRule({
         countedOf(resources).flatMap((counted, _, stack) => {
             const { workload, least } = counted;
             if (least === undefined || least === 0 || least >= minimum || usesRecreate(workload)) return [];
-            const ingress = frontsOf(workload, resources).find(
+            const ingress = ingressPathsTo(workload, resources).find(
                 ({ service }) => (selectedBy(service, stack, counted).least ?? minimum) < minimum,
             )?.ingress;
             if (ingress === undefined) return [];

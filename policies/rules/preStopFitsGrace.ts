@@ -11,7 +11,7 @@ import {
 import { type Change, resourceRule } from "./rule";
 
 /** The time that the remediation leaves the application after its preStop hook: Kubernetes' default grace period. */
-const OWN_SECONDS = 30;
+const APP_SHUTDOWN_SECONDS = 30;
 
 /** The remediation is safe: it only gives pods more time (TRAPS 32). */
 export const preStopFitsGrace = resourceRule({
@@ -43,7 +43,7 @@ export const preStopFitsGrace = resourceRule({
             return [
                 {
                     resource,
-                    message: `${containerName(workload, container)}: preStop waits ${waits} s, but ${nameOf(resource)} is killed after ${grace} s; write terminationGracePeriodSeconds: ${waits + OWN_SECONDS} or a shorter preStop`,
+                    message: `${containerName(workload, container)}: preStop waits ${waits} s, but ${nameOf(resource)} is killed after ${grace} s; write terminationGracePeriodSeconds: ${waits + APP_SHUTDOWN_SECONDS} or a shorter preStop`,
                 },
             ];
         });
@@ -53,7 +53,7 @@ export const preStopFitsGrace = resourceRule({
         const [grace, waits] = [gracePeriod(podSpec), longestPreStop(podSpec)];
         if (grace === undefined || waits === undefined || grace > waits) return [];
         const path = ["spec", "template", "spec", "terminationGracePeriodSeconds"];
-        return [{ path, value: waits + OWN_SECONDS }] satisfies Change[];
+        return [{ path, value: waits + APP_SHUTDOWN_SECONDS }] satisfies Change[];
     },
 });
 

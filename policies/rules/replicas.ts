@@ -1,4 +1,4 @@
-import { frontsOf, leadsToPods } from "../graph/ingress";
+import { ingressPathsTo, leadsToPods } from "../graph/ingress";
 import { mayScale, replicasOf } from "../graph/replicas";
 import { nameOf } from "../graph/resource";
 import { isReplicated, usesRecreate, workloadsOf } from "../graph/workloads";
@@ -22,7 +22,7 @@ export const replicas = stackRule({
         workloadsOf(resources.filter(isReplicated)).flatMap((workload) => {
             const { least, scaler } = replicasOf(workload, resources);
             if (least === undefined || least === 0 || least >= minimum) return [];
-            if (scaler !== undefined || frontsOf(workload, resources).length > 0) return [];
+            if (scaler !== undefined || ingressPathsTo(workload, resources).length > 0) return [];
             if (usesRecreate(workload)) return [];
             const { resource } = workload;
             return [

@@ -81,8 +81,8 @@ function dnsSettings(config: ClusterConfig): ShellSettings {
  * skip that step. If a host's new machine is not listed, the recorded one is kept, for a later `up` to remove. Earlier
  * versions printed no hosts, or only names and keys.
  */
-export function verifiedConfig(config: ClusterConfig, said: string, recorded?: ClusterInventory): ClusterConfig {
-    const seen = said.split("\n").flatMap((line) => (line.startsWith(VERIFIED) ? [line.slice(VERIFIED.length)] : []));
+export function verifiedConfig(config: ClusterConfig, output: string, recorded?: ClusterInventory): ClusterConfig {
+    const seen = output.split("\n").flatMap((line) => (line.startsWith(VERIFIED) ? [line.slice(VERIFIED.length)] : []));
     if (seen.length === 0) return config;
     const hosts = config.hosts.flatMap((host) => {
         if (seen.includes(machine(host))) return [host];

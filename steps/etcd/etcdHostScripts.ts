@@ -5,7 +5,7 @@ import { extraFiles } from "../controlPlane/componentFiles";
 import { identityScript, membershipSettings } from "../controlPlane/controlPlaneScripts";
 import { type HostScript, loadScript } from "../hostScript";
 import { MAKE_ETCD_CERTIFICATES, etcdConfigFile } from "../controlPlane/etcdCertificates";
-import { ETCD_BEGINNING, etcdUnitFile } from "./etcdUnit";
+import { ETCD_INITIAL_CLUSTER_FILE, etcdUnitFile } from "./etcdUnit";
 
 const own = (name: string) => loadScript(__dirname, name);
 /** External etcd shares its membership scripts with stacked etcd. */
@@ -25,7 +25,7 @@ export function renderEtcdBootstrap(config: ClusterConfig, host: HostConfig): Ho
         step: "etcd-found",
         settings: {
             name: host.name,
-            beginning: ETCD_BEGINNING,
+            beginning: ETCD_INITIAL_CLUSTER_FILE,
             unit_file: unit.path,
             unit_text: unit.content,
             etcd_settings: etcdSettingsHash(config),
@@ -41,7 +41,12 @@ export function renderEtcdBootstrap(config: ClusterConfig, host: HostConfig): Ho
 export function renderEtcdRollingUpdate(config: ClusterConfig, host: HostConfig): HostScript {
     return {
         step: "etcd-turn",
-        settings: { name: host.name, address: host.address, beginning: ETCD_BEGINNING, ...membershipSettings(config) },
+        settings: {
+            name: host.name,
+            address: host.address,
+            beginning: ETCD_INITIAL_CLUSTER_FILE,
+            ...membershipSettings(config),
+        },
         body: [
             shared("secrets.sh"),
             shared("membership.sh"),

@@ -12,11 +12,11 @@ export const ETCD_UNIT = "quorate-etcd";
 export const ETCD_HELD = "/etc/kubernetes/quorate/etcd-held";
 
 /** The initial cluster settings, which the member reads only while it has no data. */
-export const ETCD_BEGINNING = "/etc/kubernetes/quorate/etcd-beginning";
+export const ETCD_INITIAL_CLUSTER_FILE = "/etc/kubernetes/quorate/etcd-beginning";
 
 /**
  * The unit that starts the member with the flags of kubeadm's static pod (kubernetes/kubernetes,
- * cmd/kubeadm/app/phases/etcd/local.go). Without {@link ETCD_BEGINNING} it never bootstraps a new cluster, even if its
+ * cmd/kubeadm/app/phases/etcd/local.go). Without {@link ETCD_INITIAL_CLUSTER_FILE} it never bootstraps a new cluster, even if its
  * data is lost.
  */
 export function etcdUnitFile(config: ClusterConfig, host: HostConfig): HostFile {
@@ -37,7 +37,7 @@ Type=notify
 # It is started when it sees a leader: after a power cut of all hosts that waits for the others.
 TimeoutStartSec=infinity
 Environment=ETCD_INITIAL_CLUSTER_STATE=existing
-EnvironmentFile=-${ETCD_BEGINNING}
+EnvironmentFile=-${ETCD_INITIAL_CLUSTER_FILE}
 ExecStart=/usr/local/bin/etcd \\
 ${flags.join(" \\\n")}
 Restart=always

@@ -73,11 +73,11 @@ function imageRequest(image: string): string {
 }
 
 /** Part of the invalid setting that ends a trial. A binary that reports only this one has accepted the others. */
-export const STOP_WORD = "quorate-trial";
+export const INVALID_VALUE = "quorate-trial";
 
 /** Prints how the unpacked kubelet exits with the node's settings, and their files, which may contain secrets. */
 export function tryKubeletScript(version: string): string {
-    const settings = { kubeadm: kubeadmOf(version), kubelet: unpackedKubelet(`v${version}`), stop_word: STOP_WORD };
+    const settings = { kubeadm: kubeadmOf(version), kubelet: unpackedKubelet(`v${version}`), stop_word: INVALID_VALUE };
     return maintenanceScript("try-kubelet", settings, UNIT_COMMAND, KUBELET_FLAGS, load("tryKubelet.sh"));
 }
 

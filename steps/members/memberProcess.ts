@@ -1,7 +1,7 @@
 import { type HostLayout, layoutOf } from "../../model/hostLayout";
 import type { ClusterInventory } from "../../model/inventory";
 import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
-import { ETCD_BEGINNING, ETCD_HELD, ETCD_UNIT } from "../etcd/etcdUnit";
+import { ETCD_INITIAL_CLUSTER_FILE, ETCD_HELD, ETCD_UNIT } from "../etcd/etcdUnit";
 import { memberUnit } from "../host/hostUnits";
 import { profileOf } from "../hostProfile";
 import { loadScript, type ShellSettings } from "../hostScript";
@@ -38,7 +38,7 @@ export const AS_POD: MemberProcess = {
 
 /** External etcd: a systemd unit on a dedicated host. */
 export const AS_UNIT: MemberProcess = {
-    settings: { unit: ETCD_UNIT, held: ETCD_HELD, beginning: ETCD_BEGINNING },
+    settings: { unit: ETCD_UNIT, held: ETCD_HELD, beginning: ETCD_INITIAL_CLUSTER_FILE },
     functions: [RETRY, load("asUnit.sh")],
 };
 

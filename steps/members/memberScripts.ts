@@ -24,7 +24,7 @@ export function setDataAsideScript(topology: EtcdTopology, run: string, host?: M
 }
 
 /** Starts a new member on the host. @param members all members, in the format of `--initial-cluster` */
-export function beginMemberScript(topology: EtcdTopology, members: string, host: MemberHost = {}): string {
+export function startNewMemberScript(topology: EtcdTopology, members: string, host: MemberHost = {}): string {
     const { settings, functions } = memberProcess(topology, host);
     const text = load(memberUnit(topology, host) === undefined ? "beginPod.sh" : "beginUnit.sh");
     return maintenanceScript("begin-member", { ...settings, members }, ...functions, text);
@@ -36,7 +36,7 @@ const RESTART_DEADLINE = Duration.parse("3m");
 /** The longest time that {@link finishJoinScript} may take. */
 export const FINISH_JOIN_DEADLINE = SYNC_DEADLINE.plus(RESTART_DEADLINE.times(3));
 
-/** On another installer's host: waits until the new member has caught up, and removes what {@link beginMemberScript} has added. */
+/** On another installer's host: waits until the new member has caught up, and removes what {@link startNewMemberScript} has added. */
 export function finishJoinScript(topology: EtcdTopology, host: ApiServerHost): string {
     const { settings, functions } = memberProcess(topology, host);
     const waits = { seconds: SYNC_DEADLINE.wholeSeconds, restart_seconds: RESTART_DEADLINE.wholeSeconds };

@@ -3,12 +3,12 @@ import { maintenanceScript } from "../maintenanceScript";
 import { shellQuote } from "../shellQuote";
 
 /** How many consecutive good responses, each on a new connection, return a host to rotation. */
-export const ANSWERS = 20;
+export const REQUIRED_RESPONSES = 20;
 /** The time limit for choosing the URLs of all targets. One more request may finish after it. */
 const SEARCH_SECONDS = 15;
 
 const CHOOSE = loadScript(__dirname, "chooseRoute.sh");
-const PROVE = loadScript(__dirname, "proveIngress.sh");
+const VERIFY = loadScript(__dirname, "proveIngress.sh");
 
 /** An ingress port to verify, and the URLs to try. */
 export interface IngressTarget {
@@ -32,8 +32,8 @@ export interface IngressTarget {
  */
 export function ingressScript(targets: readonly IngressTarget[]): string {
     const asks = targets.map((target) => `${header(target)}; prove ${shellQuote(target.through)} ${choice(target)}`);
-    const settings = { search_seconds: SEARCH_SECONDS, answers: ANSWERS };
-    return maintenanceScript("prove-ingress", settings, CHOOSE, PROVE, ...asks);
+    const settings = { search_seconds: SEARCH_SECONDS, answers: REQUIRED_RESPONSES };
+    return maintenanceScript("prove-ingress", settings, CHOOSE, VERIFY, ...asks);
 }
 
 /** Prints `told` if any target has a URL whose response differs from that without a route. */

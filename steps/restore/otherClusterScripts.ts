@@ -48,7 +48,7 @@ const OWN = {
  * State that applied only to the lost hosts: API server addresses, leader Leases and volume attachments. Kubernetes
  * recreates all of it.
  */
-const GONE = ["/registry/masterleases/", "/registry/leases/", "/registry/volumeattachments/"];
+const STALE_PREFIXES = ["/registry/masterleases/", "/registry/leases/", "/registry/volumeattachments/"];
 
 /** Saves this cluster's own objects, while etcd still has them. */
 export function saveOwnObjectsScript(topology: EtcdTopology, run: string): string {
@@ -110,7 +110,7 @@ export function installKeysScript(run: string): string {
 
 /** Writes the saved objects into the restored data. @param revision the snapshot's revision */
 export function writeOwnObjectsScript(topology: EtcdTopology, run: string, revision: number): string {
-    const settings = { ...storeOf(topology), ...ownOf(run), ...OWN, gone: GONE, revision };
+    const settings = { ...storeOf(topology), ...ownOf(run), ...OWN, gone: STALE_PREFIXES, revision };
     return maintenanceScript("adopt-own", settings, CLIENTS, load("adoptOwn.sh"));
 }
 

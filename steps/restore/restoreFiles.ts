@@ -27,7 +27,7 @@ export function storeOf({ etcd }: Pick<ClusterInventory, "etcd">): ShellSettings
 export const ADDONS = { addons: `${SETTINGS_DIRECTORY}/addons.yaml` };
 
 /** The host lock: a file on every control plane and etcd host, because no API server responds during a restore. */
-export const CLAIM = { file: "/var/lib/quorate/restore" };
+export const HOST_LOCK = { file: "/var/lib/quorate/restore" };
 /** The file that saves the nodes' state before a restore. */
 export const nodesOf = (run: string) => ({ nodes_file: `/var/lib/quorate/nodes-before-${run}` });
 /** A snapshot's database, on the control plane from which external etcd members get it. */

@@ -24,7 +24,7 @@ import { KUBE_PROXY_MANIFEST } from "../network/kubeProxy";
 import { REBUILD_POD_NETWORK } from "../network/podNetworkFiles";
 import {
     ADDONS,
-    CLAIM,
+    HOST_LOCK,
     clientsOf,
     databaseOf,
     KEYS,
@@ -73,21 +73,21 @@ export function stopMemberScript(topology: EtcdTopology, host: MemberHost = {}):
 
 /** Tries to take the host lock, and prints the lock that is then in place. @param instead a lock to take over */
 export function acquireLockScript(claim: string, instead: string): string {
-    return maintenanceScript("claim-restore", { ...CLAIM, claim, instead }, load("claim.sh"));
+    return maintenanceScript("claim-restore", { ...HOST_LOCK, claim, instead }, load("claim.sh"));
 }
 
 /** Releases the host lock, unless another run holds it. */
 export function releaseScript(claim: string, run: string): string {
     return maintenanceScript(
         "release-restore",
-        { ...CLAIM, ...DRAINED, ...nodesOf(run), ...ownOf(run), ...databaseOf(run), ...stagedKeysOf(run), claim },
+        { ...HOST_LOCK, ...DRAINED, ...nodesOf(run), ...ownOf(run), ...databaseOf(run), ...stagedKeysOf(run), claim },
         load("release.sh"),
     );
 }
 
 /** Prints what restores have left on a control plane. */
 export function showRestoresScript(host: MemberHost): string {
-    const settings = { ...CLAIM, ...DRAINED, ...ownOf(""), data: layoutOf(host).etcdDataDirectory };
+    const settings = { ...HOST_LOCK, ...DRAINED, ...ownOf(""), data: layoutOf(host).etcdDataDirectory };
     return maintenanceScript("show-restores", settings, load("traces.sh"));
 }
 

@@ -51,20 +51,20 @@ export function unservedScript({ adminSocket }: Pick<MovingAddress, "adminSocket
 }
 
 /** On the new owner, before the VIP arrives: starts forwarding. @param self the load balancer's own address */
-export function passOnScript({ address }: Address, self: string, oldOwner: string): string {
+export function startForwardingScript({ address }: Address, self: string, oldOwner: string): string {
     const settings = { ...FORWARDING, address, self, old_owner: oldOwner, seconds: FORWARD_SECONDS };
     return maintenanceScript("pass-on", settings, INTERFACE, load("passOn.sh"));
 }
 
 /**
- * Keeps a keepalived backup out of the election. Runs after {@link passOnScript}, on each backup except the chosen
+ * Keeps a keepalived backup out of the election. Runs after {@link startForwardingScript}, on each backup except the chosen
  * successor, and does nothing where that script has failed.
  */
-export function standByScript(routerId: number): string {
+export function leaveElectionScript(routerId: number): string {
     return maintenanceScript("stand-by", { table: FORWARDING.table, router_id: routerId }, load("standBy.sh"));
 }
 
-/** Prints `missing` unless {@link passOnScript} is in effect. */
+/** Prints `missing` unless {@link startForwardingScript} is in effect. */
 export const CHECK_FORWARDING = maintenanceScript(
     "check-forwarding",
     { table: FORWARDING.table },

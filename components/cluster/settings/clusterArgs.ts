@@ -58,7 +58,7 @@ export async function clusterArgs(cluster?: ClusterConfigInput): Promise<HaClust
     const settings = readClusterSettings(record.inventory, { cluster });
     requireOneCluster("cluster", settings.config.name);
     sources.set(settings.config, { cluster });
-    return announced(await withLogin(comparedWith(record, settings)));
+    return withWarningsLogged(await withLogin(comparedWith(record, settings)));
 }
 
 /** The input from which `clusterArgs` parsed each configuration. */
@@ -68,10 +68,10 @@ const sources = new WeakMap<ClusterConfig, GivenSettings>();
  * Parses the settings again for an existing cluster that `clusterArgs` mistook for a new one, whose defaults differ.
  * @throws ConfigError like `clusterArgs`
  */
-export async function readAgain(record: RecordedOutputs, args: HaClusterArgs): Promise<HaClusterArgs> {
+export async function reparseArgs(record: RecordedOutputs, args: HaClusterArgs): Promise<HaClusterArgs> {
     const source = sources.get(args.config);
     const { config } = source === undefined ? args : readClusterSettings(record.inventory, source);
-    return announced(await withLogin(comparedWith(record, { ...args, config })));
+    return withWarningsLogged(await withLogin(comparedWith(record, { ...args, config })));
 }
 
 /**
@@ -121,7 +121,7 @@ export async function withLogin(args: HaClusterArgs): Promise<HaClusterArgs> {
 }
 
 /** Logs the warnings about the settings. */
-export async function announced(args: HaClusterArgs): Promise<HaClusterArgs> {
+export async function withWarningsLogged(args: HaClusterArgs): Promise<HaClusterArgs> {
     const { config, access, recorded } = args;
     if (!canRender(access)) return args;
     const lines = [

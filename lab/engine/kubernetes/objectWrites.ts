@@ -80,9 +80,9 @@ export async function applyObject(
     const live = await api.read(object);
     const created = createdFields(live) >= 0;
     if (created && !options.dryRun) await takeOverCreatedFields(api, live, options.fieldManager);
-    const asked = settings.enablePatchForce || annotation(object, annotations.patchForce) === "true";
+    const isForced = settings.enablePatchForce || annotation(object, annotations.patchForce) === "true";
     // A preview transfers nothing, so the fields of our create would look like a conflict.
-    const force = asked || (options.dryRun && created);
+    const force = isForced || (options.dryRun && created);
     return api.apply(object, { ...options, force }).catch((error: unknown) => {
         throw conflictWords(error);
     });

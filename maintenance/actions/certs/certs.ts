@@ -203,8 +203,8 @@ async function gatherCertsFacts(
     const [facts, certificates] = await Promise.all([
         gatherDisruptionFacts(inventory, surveyed, {
             drained: [],
-            sentinelOf: [],
-            underWay: [],
+            rebootRequiredOf: [],
+            inProgress: [],
             beforePlan: { report, strict, restarted: names },
         }),
         readCertificates(names, ports),

@@ -41,8 +41,8 @@ export interface CertsOptions {
  */
 export function planCerts(facts: CertsFacts, options: CertsOptions): Planned<RunPlan> {
     const { hosts, within } = options.selection;
-    const meant = certifiedHosts(facts.inventory).filter(({ name }) => hosts.length === 0 || hosts.includes(name));
-    const unread = meant.flatMap(({ name }) => {
+    const selected = certifiedHosts(facts.inventory).filter(({ name }) => hosts.length === 0 || hosts.includes(name));
+    const unread = selected.flatMap(({ name }) => {
         const found = facts.certificates[name] ?? "they were not asked for";
         // The health checks report an unreachable host.
         return typeof found === "string" && !Object.hasOwn(facts.unreachable, name)
@@ -52,7 +52,7 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned<Run
     const isDue = (host: InventoryHost) =>
         !isAllUnmanaged(host, facts.certificates) &&
         (within === undefined || expiresWithin(facts, host.name, options.now, within));
-    const steps = ordered(meant.filter(isDue), facts);
+    const steps = ordered(selected.filter(isDue), facts);
     const only = onlyControlPlane(facts.inventory);
     const gate = renewalGate(facts, facts.certificates, options.now);
     const found = steps.flatMap(({ hosts }) => {
@@ -63,7 +63,7 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned<Run
         ];
     });
     const problems = [...findingsOf("problem", unread), ...withSeverity("problem", found)];
-    const skipped = meant
+    const skipped = selected
         .filter((host) => !isDue(host))
         .map((host) => ({
             host: host.name,
@@ -81,20 +81,24 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned<Run
     return {
         plan: { steps, skipped },
         findings: [
-            ...findingsOf("problem", externalCaProblems(meant, facts.certificates)),
+            ...findingsOf("problem", externalCaProblems(selected, facts.certificates)),
             ...problems,
-            ...findingsOf("problem", problems.length > 0 ? expiredFirst(steps, facts, options) : []),
+            ...findingsOf("problem", problems.length > 0 ? renewExpiredFirstAdvice(steps, facts, options) : []),
             ...findingsOf("warning", [
                 ...known,
                 ...warnings,
-                ...etcdWarnings(remediesFor(facts.inventory), meant, facts.certificates),
+                ...etcdWarnings(remediesFor(facts.inventory), selected, facts.certificates),
             ]),
         ],
     };
 }
 
 /** Advises renewing the hosts with expired certificates first, because they may be why the health checks fail. */
-function expiredFirst(steps: readonly PlanStep[], { certificates }: CertsFacts, { now }: CertsOptions): string[] {
+function renewExpiredFirstAdvice(
+    steps: readonly PlanStep[],
+    { certificates }: CertsFacts,
+    { now }: CertsOptions,
+): string[] {
     const hosts = steps.flatMap((step) => step.hosts);
     const ended = hosts.filter((host) => {
         const found = certificates[host];

@@ -9,7 +9,7 @@ import { onAllHosts } from "../../base/onAllHosts";
 import { RefusedError } from "../../base/refusedError";
 import { until } from "../../base/until";
 import { parseWindow } from "../../base/window";
-import { type HostCertificates, NEEDED_TO_SERVE, SHOWN_BY_API } from "../../cluster/certificates";
+import { type HostCertificates, NEEDED_TO_SERVE, API_SERVING_CERTIFICATE } from "../../cluster/certificates";
 import { serverHosts, servingHosts } from "../../cluster/recoveryPorts";
 import { lockedCommand } from "../../cluster/restore";
 import { remediesFor } from "../../distributions/distribution";
@@ -171,7 +171,7 @@ async function findExpired({ inventory, recovery }: SshCluster, hosts: readonly 
  * it.
  */
 async function refuseWhileServing({ inventory, recovery }: SshCluster, found: HostCertificates): Promise<void> {
-    const rejected = expiredHosts(found, [SHOWN_BY_API], recovery.clock.now());
+    const rejected = expiredHosts(found, [API_SERVING_CERTIFICATE], recovery.clock.now());
     const serving = (await servingHosts(inventory, recovery)).filter((host) => !rejected.includes(host));
     if (serving.length === 0) return;
     const next = "nothing was changed; run it on a machine that reaches the API, where hosts are renewed one at a time";

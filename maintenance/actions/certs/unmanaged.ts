@@ -7,13 +7,17 @@ import {
     isAmong,
     isRenewable,
     renewerOf,
-    SHOWN_BY_API,
+    API_SERVING_CERTIFICATE,
 } from "../../cluster/certificates";
 
 /** The certificates that quorate does not renew on another installer's hosts, and how the operator renews them. */
 
 /** The names of the hosts that have such an unmanaged certificate, as a list; empty if there are none. */
-function having(hosts: readonly InventoryHost[], found: HostCertificates, isMeant: (path: string) => boolean): string {
+function hostsWithUnmanaged(
+    hosts: readonly InventoryHost[],
+    found: HostCertificates,
+    isMeant: (path: string) => boolean,
+): string {
     const matches = ({ path, isUnmanaged }: CertificateFacts) => isUnmanaged === true && isMeant(path);
     const has = (certificates: HostCertificates[string] = []) =>
         Array.isArray(certificates) && certificates.some(matches);
@@ -23,7 +27,7 @@ function having(hosts: readonly InventoryHost[], found: HostCertificates, isMean
 /** Why no renewal starts if a control plane lacks the key of a CA. */
 export function externalCaProblems(hosts: readonly InventoryHost[], found: HostCertificates): string[] {
     const controlPlanes = hosts.filter(({ role }) => role === "control-plane");
-    const names = having(controlPlanes, found, (path) => isAmong([SHOWN_BY_API], path));
+    const names = hostsWithUnmanaged(controlPlanes, found, (path) => isAmong([API_SERVING_CERTIFICATE], path));
     if (names === "") return [];
     return [
         `ca.key or front-proxy-ca.key is missing on ${names}, so an external CA must sign: create the requests with \`kubeadm certs generate-csr\`, install the signed certificates, then restart the servers with \`quorate reboot\``,
@@ -39,6 +43,6 @@ export function isAllUnmanaged(host: InventoryHost, found: HostCertificates): bo
 
 /** Warns about the hosts whose etcd certificates are not renewed. */
 export function etcdWarnings(remedies: Remedies, hosts: readonly InventoryHost[], found: HostCertificates): string[] {
-    const names = having(hosts, found, (path) => path.includes("etcd") && renewerOf(path) !== "nobody");
+    const names = hostsWithUnmanaged(hosts, found, (path) => path.includes("etcd") && renewerOf(path) !== "nobody");
     return names === "" ? [] : [`etcd's certificates on ${names} are not renewed; ${remedies.renewEtcdCertificates}`];
 }

@@ -43,15 +43,15 @@ export interface DeadHost {
  * @throws ConfigError for an unknown host
  */
 export function deadHostJob<C extends RollingContext>(
-    whole: MaintenanceCluster,
+    fullCluster: MaintenanceCluster,
     command: string,
     name: string,
     request: DeadHostRequest,
     io: Io,
     propose: (found: DeadHost) => Promise<Proposal<C>>,
 ): Job<C> {
-    refuseDeclaredOut(whole, name);
-    const cluster = withoutDeclared(whole, request);
+    refuseDeclaredOut(fullCluster, name);
+    const cluster = withoutDeclared(fullCluster, request);
     refuseUnknownHosts([name], cluster.inventory);
     const warn = (line: string) => void io.stderr.write(`quorate: warning: ${line}\n`);
     const settings = { ...drainSettings(request), sigtermDelay: undefined };
@@ -60,7 +60,7 @@ export function deadHostJob<C extends RollingContext>(
     const job = transientJob<C>({ ...cluster, inventory: others }, command, io, async (ports, report) => {
         const drains = await ports.drains.read();
         const serving = withoutDrained(cluster, drains, [name]);
-        const stoppedRun = await runThatHolds(name, isNode(inventoryHost(cluster.inventory, name)), ports);
+        const stoppedRun = await stoppedRunOn(name, isNode(inventoryHost(cluster.inventory, name)), ports);
         return propose({ serving, drains, settings, stoppedRun, warn, report });
     });
     return request.unattended || job.lock.kind !== "transient" ? job : { ...job, lock: { ...job.lock, borrows: true } };
@@ -78,7 +78,7 @@ export function withFencedPorts<C extends RollingContext>(run: PlanRun<C>, guard
     return { ...run, ports: fencedPorts(run.ports, guard) };
 }
 
-async function runThatHolds(name: string, hasNode: boolean, ports: ClusterPorts): Promise<string | undefined> {
+async function stoppedRunOn(name: string, hasNode: boolean, ports: ClusterPorts): Promise<string | undefined> {
     const [lease, status] = await Promise.all([ports.lease.read(), ports.mirror.read()]);
     const { runId, hosts } = hostsInProgress(status);
     const hasLock = [lease?.holder, lease?.lender].some((holder) => parseHolder(holder ?? "")?.runId === runId);

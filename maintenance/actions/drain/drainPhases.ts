@@ -11,7 +11,7 @@ import { recordDrain } from "../../rolling/drainRecord";
 /** Whether an earlier run has drained the host. A rollback may have no API to query. */
 const WAS_DRAINED = "was-drained";
 /** The journal note that the drain is complete. From then on, the operator or a hook may have powered the host off. */
-const HELD = "held";
+const HELD_NOTE = "held";
 
 const readRecord: Phase<HostScope> = {
     name: "read-drain",
@@ -39,10 +39,10 @@ const hold: Phase<HostScope> = {
     name: "hold",
     purpose: "change",
     title: ({ host }) => `record ${host.name} as drained, and cancel its safety timers`,
-    pending: ({ notes }) => Promise.resolve(notes.read(HELD) === undefined),
+    pending: ({ notes }) => Promise.resolve(notes.read(HELD_NOTE) === undefined),
     async run(scope) {
         const { host, ports, notes } = scope;
-        if (notes.read(HELD) !== undefined) return;
+        if (notes.read(HELD_NOTE) !== undefined) return;
         await recordDrain(scope).catch(async (error: unknown) => {
             // Roll back if admission control rejects the ConfigMap: `quorate resume` and `quorate abort` would fail on
             // it too.
@@ -56,7 +56,7 @@ const hold: Phase<HostScope> = {
         }
         await withdrawAgain(scope);
         await ports.drains.hold(host.name);
-        await notes.write(HELD, "true");
+        await notes.write(HELD_NOTE, "true");
     },
 };
 

@@ -35,7 +35,7 @@ export type FenceContext = RollingContext & { readonly settings: FenceSettings }
 type Scope = HostScope<FenceContext>;
 
 /** How long a host may keep responding after it was powered off. */
-const CONFIRMATION = Duration.seconds(90);
+const POWER_OFF_TIMEOUT = Duration.seconds(90);
 
 const isOfNode = ({ host }: Scope): boolean => isNode(host);
 
@@ -125,7 +125,7 @@ const taint: Phase<Scope> = {
     name: "confirm-off",
     purpose: "change",
     title: ({ host }) => `confirm that ${host.name} is off, and add the out-of-service taint if it is a node`,
-    deadline: () => CONFIRMATION,
+    deadline: () => POWER_OFF_TIMEOUT,
     async run(scope) {
         const { host, ports, settings } = scope;
         const missing = async (): Promise<readonly string[]> => {
@@ -137,11 +137,12 @@ const taint: Phase<Scope> = {
             const signs = [...signsOfLife(alive), ...(power === "on" ? ["its fence agent reports that it is on"] : [])];
             if (signs.length > 0) return signs;
             await recordFence(scope, { ...settings.fence, stage: "off" });
-            if (ageOf(start, ports.clock) > CONFIRMATION.milliseconds) return ["the confirmation has taken too long"];
+            if (ageOf(start, ports.clock) > POWER_OFF_TIMEOUT.milliseconds)
+                return ["the confirmation has taken too long"];
             if (alive.node) await ports.nodes.setOutOfService(host.name, true);
             return [];
         };
-        await awaitNonePending(scope, { what: `${host.name} to be off`, deadline: CONFIRMATION, missing }).catch(
+        await awaitNonePending(scope, { what: `${host.name} to be off`, deadline: POWER_OFF_TIMEOUT, missing }).catch(
             (error: unknown) => {
                 throw error instanceof DeadlineError ? notOff(scope, error.lastObservation) : error;
             },

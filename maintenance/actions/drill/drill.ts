@@ -85,11 +85,11 @@ function asNamed(drill: Drill): Drill {
  * @throws RefusedError unless the cluster allows drills, and has the gate that `requireAlert` needs
  */
 export function drillJob(
-    whole: MaintenanceCluster,
+    fullCluster: MaintenanceCluster,
     request: DrillRequest,
     io: Io,
 ): Job<DrillContext> & { readonly trials: readonly Trial[] } {
-    const cluster = withoutDeclared(whole, request);
+    const cluster = withoutDeclared(fullCluster, request);
     const { inventory } = cluster;
     const { names, seed, repeat, recoverTimeout, requireAlert } = request;
     const scenarios = drillsNamed(names).filter(({ drills }) => names.length > 0 || !drills[0]?.isOptIn);
@@ -102,7 +102,7 @@ export function drillJob(
         const context = { inventory, ports, settings: { seed, recoverTimeout, requireAlert, route: routeOf(request) } };
         skipWarnings(inventory).forEach((warning) => io.stderr.write(`quorate: warning: ${warning}\n`));
         const unknown = await refuseActiveFaults(context);
-        const wanted = { drained: [], sentinelOf: [], underWay: [] };
+        const wanted = { drained: [], rebootRequiredOf: [], inProgress: [] };
         await settleBefore(() => gatherDisruptionFacts(inventory, ports, wanted), ports, report);
         const facts = await gatherDrillFacts(context);
         const skipped = await skipReasons(scenarios, facts, context, names.length > 0);
@@ -172,8 +172,8 @@ async function skipReasons(scenarios: readonly Scenario[], facts: DrillFacts, co
  * @returns why some hosts could not be queried
  */
 async function refuseActiveFaults({ inventory, ports }: DrillContext): Promise<string[]> {
-    const ask = async (host: string) => ({ host, answer: await ports.faults.isActive(host).catch(errorLine) });
-    const answers = await Promise.all(sharedHosts(inventory).map(ask));
+    const query = async (host: string) => ({ host, answer: await ports.faults.isActive(host).catch(errorLine) });
+    const answers = await Promise.all(sharedHosts(inventory).map(query));
     const active = answers.filter(({ answer }) => answer === true);
     const reasons = active.map(({ host }) => `${host} still has the fault of an earlier drill`);
     const next = `wait until it expires, or run \`${STOP_FAULT}\` there`;

@@ -46,7 +46,7 @@ const ALERT_POLL = Duration.seconds(2);
 export async function gatherDrillFacts({ inventory, ports, settings: { route } }: DrillContext): Promise<DrillFacts> {
     const observedAt = ports.clock.now();
     const [facts, health, leases, application] = await Promise.all([
-        gatherDisruptionFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: [] }),
+        gatherDisruptionFacts(inventory, ports, { drained: [], rebootRequiredOf: [], inProgress: [] }),
         ports.health.results(),
         ports.leaders.leases(),
         route && ports.faults.application(route.host, route.path),

@@ -169,8 +169,8 @@ export function planRemoval(view: EtcdView, name: string, remedies: Remedies = Q
             [`it is healthy, and its host ${member.host} is in the configuration`],
             remedies.retireHost,
         );
-    const lack = lackOfQuorum(view, member.id);
-    if (lack !== "") throw new RefusedError(subject, [lack], "bring other members back first");
+    const noQuorum = lackOfQuorum(view, member.id);
+    if (noQuorum !== "") throw new RefusedError(subject, [noQuorum], "bring other members back first");
     return member;
 }
 

@@ -5,7 +5,7 @@ import type { NodeReadings } from "../../cluster/nodes";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, until } from "../../base/until";
 import type { ReadStoredState } from "./hostState";
-import type { Waiting } from "./servingControlPlanes";
+import type { WaitContext } from "./servingControlPlanes";
 
 /** Longer than a typical boot, and than Kubernetes takes to mark a node with a silent kubelet NotReady. */
 const DEADLINE = Duration.seconds(120);
@@ -36,7 +36,7 @@ export async function awaitReachableOrLost(
     request: RemovalRequest,
     storedState: ReadStoredState,
     nodes: Nodes,
-    { clock, progress }: Waiting,
+    { clock, progress }: WaitContext,
 ): Promise<void> {
     const { host } = request;
     const contradiction = `${host.name} is unreachable over SSH, but its kubelet reports`;
@@ -61,7 +61,7 @@ export async function awaitReachableOrLost(
 }
 
 /** Whether a node is Ready or becomes Ready soon. Evicted pods never terminate on a node whose kubelet is dead. */
-export async function isReadySoon(host: LeavingHost, nodes: Nodes, { clock, progress }: Waiting): Promise<boolean> {
+export async function isReadySoon(host: LeavingHost, nodes: Nodes, { clock, progress }: WaitContext): Promise<boolean> {
     try {
         return await until({
             what: `node ${host.name} to be ready`,

@@ -9,7 +9,7 @@ import type { Action } from "../../engine/action";
 import { type Proposal, run } from "../../engine/run";
 import type { Session } from "../../engine/session";
 import type { Context, Scope } from "../../phases/hostScope";
-import { majorityCaHash, ownership, resolveOwnership, untouched } from "./ownership";
+import { majorityCaHash, ownership, resolveOwnership, foreignHostWarning } from "./ownership";
 
 /** Limits concurrency, because SSH handshakes are CPU-intensive on the operator's machine. */
 const PARALLEL_HOSTS = 50;
@@ -49,7 +49,7 @@ const checkOwnership: Phase<DestroyScope> = {
         for (const [host, found] of storedState) {
             const owner = resolveOwnership(host, found, ownership(host, found, cluster), evidence);
             if (owner.kind === "ours") scope.settings.ours.push(host);
-            else if ("what" in owner) progress.warn(untouched(host, owner.what));
+            else if ("what" in owner) progress.warn(foreignHostWarning(host, owner.what));
         }
     },
 };

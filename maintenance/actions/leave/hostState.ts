@@ -3,7 +3,7 @@ import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest"
 import type { HostProgress } from "../../phases/hostScope";
 import { type StoredHostState, RESET } from "../../adapters/host/storedHostState";
 import { dialAddress, HostKeyError, type RemoteHost, UnreachableError } from "../../adapters/ssh/remote";
-import { ownership, resolveOwnership, trustedCaHash, untouched } from "./ownership";
+import { ownership, resolveOwnership, trustedCaHash, foreignHostWarning } from "./ownership";
 
 /**
  * `installed`: belongs to this cluster. `clean`: reachable, with nothing installed. `foreign`: belongs to someone else.
@@ -31,14 +31,15 @@ export async function hostState(
         progress.warn(`${own}; it is removed without drain and reset; if it comes back, run ${RESET} on it`);
         return "unreachable";
     }
-    const claim = ownership(host, own, cluster);
+    const assumed = ownership(host, own, cluster);
     // Ownership cannot be verified now. That is safe: without a control plane, the removal does not continue.
-    if (claim.kind === "unproved" && isNode(host) && serving === undefined) return "installed";
-    const caHash = claim.kind === "unproved" && serving !== undefined ? trustedCaHash(await storedState(serving)) : "";
-    const owner = resolveOwnership(host, own, claim, { caHash, controlPlanes });
+    if (assumed.kind === "unproved" && isNode(host) && serving === undefined) return "installed";
+    const caHash =
+        assumed.kind === "unproved" && serving !== undefined ? trustedCaHash(await storedState(serving)) : "";
+    const owner = resolveOwnership(host, own, assumed, { caHash, controlPlanes });
     if (owner.kind === "ours") return "installed";
     if (owner.kind === "clean") return "clean";
-    progress.warn(untouched(host, owner.what));
+    progress.warn(foreignHostWarning(host, owner.what));
     return "foreign";
 }
 

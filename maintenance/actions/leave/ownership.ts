@@ -44,27 +44,27 @@ export function ownership(
 /**
  * Part of the warning for a host whose marker cannot be verified, because no `pulumi up` has stored the cluster ID yet.
  */
-const TOO_OLD = "which the stack does not know before a pulumi up that ends";
+const UNKNOWN_CLUSTER_ID = "which the stack does not know before a pulumi up that ends";
 
 /** Decides ownership from the CA or the backends, where the marker cannot. */
 export function resolveOwnership(
     host: LeavingHost,
     storedState: StoredHostState,
-    claim: Ownership,
+    assumed: Ownership,
     evidence: OwnershipEvidence,
 ): Ownership {
-    if (claim.kind !== "unproved") return claim;
+    if (assumed.kind !== "unproved") return assumed;
     if (host.role === "load-balancer") {
         // A marker that cannot be verified may belong to a newer cluster whose control planes have the same addresses.
         if (storedState.mark !== undefined && evidence.caHash === "")
-            return { kind: "foreign", what: `${claim.what}, ${TOO_OLD}` };
+            return { kind: "foreign", what: `${assumed.what}, ${UNKNOWN_CLUSTER_ID}` };
         const addresses = evidence.controlPlanes.map(({ address }) => address);
         if (storedState.servers.some((server) => addresses.includes(server))) return { kind: "ours" };
-        return { kind: "foreign", what: `${claim.what}, and its HAProxy knows no control plane of this cluster` };
+        return { kind: "foreign", what: `${assumed.what}, and its HAProxy knows no control plane of this cluster` };
     }
     const isJoined = storedState.joinedAs.includes(host.role);
     if (evidence.caHash !== "" && storedState.caHash === evidence.caHash && isJoined) return { kind: "ours" };
-    return { kind: "foreign", what: `${claim.what}, and ${whyNot(host, storedState, evidence)}` };
+    return { kind: "foreign", what: `${assumed.what}, and ${whyNot(host, storedState, evidence)}` };
 }
 
 function whyNot({ role }: LeavingHost, storedState: StoredHostState, { caHash }: OwnershipEvidence): string {
@@ -92,6 +92,6 @@ export function majorityCaHash(controlPlanes: readonly (StoredHostState | undefi
 }
 
 /** The warning for a host that is left unchanged. */
-export function untouched(host: LeavingHost, what: string): string {
+export function foreignHostWarning(host: LeavingHost, what: string): string {
     return `${host.name} (${host.address}) is not this cluster's: ${what}; nothing was done on it`;
 }

@@ -10,7 +10,13 @@ import { DeadlineError, until } from "../../base/until";
 import { departureOf, type Remains } from "./departure";
 import { hostState } from "./hostState";
 import { isReachable, awaitReachableOrLost, isReadySoon } from "./awaitHost";
-import { API_DEADLINE, clusterIsGone, type ServingReadings, awaitServing, type Waiting } from "./servingControlPlanes";
+import {
+    API_DEADLINE,
+    clusterIsGone,
+    type ServingReadings,
+    awaitServing,
+    type WaitContext,
+} from "./servingControlPlanes";
 
 /** Access to a cluster through its control planes. */
 export interface ReachedCluster {
@@ -42,32 +48,32 @@ export interface Departure extends ReachedCluster {
  */
 export async function prepareDeparture(
     request: HostLeaveRequest,
-    looks: DepartureReadings,
-    watch: Waiting,
+    readings: DepartureReadings,
+    watch: WaitContext,
 ): Promise<Departure | undefined> {
     const { host } = request;
-    const { serving, seen } = await awaitServing(request, looks, watch, ({ mayServe }) => mayServe);
+    const { serving, seen } = await awaitServing(request, readings, watch, ({ mayServe }) => mayServe);
     const [first, ...others] = serving;
     if (first !== undefined && request.outOfService) {
-        const { ports } = await looks.reach([first, ...others], false);
+        const { ports } = await readings.reach([first, ...others], false);
         if ((await ports.nodes.node(host.name))?.ready) throw stillRunning(host);
     } else if (
         first !== undefined &&
         !request.gone &&
         isNode(host) &&
-        !(await isReachable(request, looks.storedState))
+        !(await isReachable(request, readings.storedState))
     ) {
-        const { ports } = await looks.reach([first, ...others], false);
-        await awaitReachableOrLost(request, looks.storedState, ownNodes(request, ports), watch);
+        const { ports } = await readings.reach([first, ...others], false);
+        await awaitReachableOrLost(request, readings.storedState, ownNodes(request, ports), watch);
     }
-    const state = await hostState(request, first, looks.storedState, watch.progress);
+    const state = await hostState(request, first, readings.storedState, watch.progress);
     if (host.role === "load-balancer" && state !== "installed") return undefined;
     if (first === undefined) {
         const isLeft = state === "clean" || state === "foreign";
-        if (isLeft || (await clusterIsGone(request, state, looks.storedState))) return undefined;
+        if (isLeft || (await clusterIsGone(request, state, readings.storedState))) return undefined;
         throw noCluster(host, seen);
     }
-    const cluster = await looks.reach([first, ...others], state === "installed");
+    const cluster = await readings.reach([first, ...others], state === "installed");
     const remains = () => remainsOf(request, state === "installed", cluster, watch);
     if (departureOf({ ...(await remains()), nodeReady: true }) === undefined) return undefined;
     // A real successor joins only after this removal. If it has already joined, it is the same machine, or a copy of
@@ -107,7 +113,7 @@ async function remainsOf(
     request: HostLeaveRequest,
     onHost: boolean,
     { inventory, ports }: ReachedCluster,
-    watch: Waiting,
+    watch: WaitContext,
 ): Promise<Omit<Remains, "nodeReady">> {
     const { host, successor } = request;
     const node = isNode(host) && (await ownNodes(request, ports).node(host.name)) !== undefined;
@@ -120,7 +126,7 @@ async function remainsOf(
 async function hasMember(
     { name }: LeavingHost,
     { etcd }: ClusterPorts,
-    { clock, progress }: Waiting,
+    { clock, progress }: WaitContext,
 ): Promise<boolean> {
     try {
         const members = await until({

@@ -43,7 +43,12 @@ async function departuresFor(
         );
     const { address } = successor;
     const hasJoined = state.found.some((path) => JOINED.includes(path));
-    const departure = { purpose: "leave", cluster, controlPlanes, host: apartFrom(successor, host) } as const;
+    const departure = {
+        purpose: "leave",
+        cluster,
+        controlPlanes,
+        host: withoutSuccessorAddress(successor, host),
+    } as const;
     if (address !== host.address) return [{ ...departure, gone: false, successor: { address, hasJoined } }];
     return hasJoined ? [] : [{ ...departure, gone: true }];
 }
@@ -52,7 +57,7 @@ async function departuresFor(
  * The previous machine without its SSH address, if the successor now has that address. The drain and reset must not
  * reach the successor.
  */
-function apartFrom(successor: LeavingHost, host: LeavingHost): LeavingHost {
+function withoutSuccessorAddress(successor: LeavingHost, host: LeavingHost): LeavingHost {
     const { address, ...ssh } = host.ssh;
     return address === dialAddress(successor) && ssh.port === successor.ssh.port ? { ...host, ssh } : host;
 }

@@ -5,11 +5,11 @@ import type { HostProgress } from "../../phases/hostScope";
 import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
 import { DeadlineError, until } from "../../base/until";
-import { ownership, untouched } from "./ownership";
+import { ownership, foreignHostWarning } from "./ownership";
 import type { HostState, ReadStoredState } from "./hostState";
 
 /** The control planes through which a host can be removed, and why the others cannot be used. */
-export interface Serving {
+export interface ServingControlPlanes {
     readonly serving: readonly LeavingHost[];
     readonly seen: readonly string[];
     /** Whether the cluster does not exist yet: all control planes are reachable, and none belongs to a cluster. */
@@ -28,7 +28,7 @@ export interface ServingReadings {
 }
 
 /** The clock and the progress output of a wait. */
-export interface Waiting {
+export interface WaitContext {
     readonly clock: Clock;
     readonly progress: HostProgress;
 }
@@ -43,10 +43,10 @@ export const API_DEADLINE = Duration.seconds(60);
 export async function awaitServing(
     request: Request,
     readings: ServingReadings,
-    { clock, progress }: Waiting,
-    shouldWait: (seen: Serving) => boolean,
-): Promise<Serving> {
-    let last: Serving | undefined;
+    { clock, progress }: WaitContext,
+    shouldWait: (seen: ServingControlPlanes) => boolean,
+): Promise<ServingControlPlanes> {
+    let last: ServingControlPlanes | undefined;
     try {
         return await until({
             what: "an API server of the cluster",
@@ -71,17 +71,18 @@ export async function awaitServing(
 async function servingControlPlanes(
     { host: leaving, cluster, controlPlanes }: Request,
     { storedState, whyUnready }: ServingReadings,
-): Promise<Serving> {
-    const asked = controlPlanes.filter(({ name }) => name !== leaving?.name);
+): Promise<ServingControlPlanes> {
+    const candidates = controlPlanes.filter(({ name }) => name !== leaving?.name);
     const readings = await Promise.all(
-        asked.map(async (host) => {
+        candidates.map(async (host) => {
             let isNew = false;
             let mayServe = false;
             try {
                 const found = await storedState(host);
                 const owner = ownership(host, found, cluster);
                 isNew = owner.kind === "foreign" || !found.isFormed;
-                if (owner.kind === "foreign") return { host, isNew, mayServe, why: untouched(host, owner.what) };
+                if (owner.kind === "foreign")
+                    return { host, isNew, mayServe, why: foreignHostWarning(host, owner.what) };
                 mayServe = found.isFormed;
                 const why = await whyUnready(host);
                 return { host, isNew, mayServe, why: why && `${host.name}: ${why}` };

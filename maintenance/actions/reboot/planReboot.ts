@@ -38,13 +38,13 @@ export interface PlanOptions {
  * Plans a reboot: workers, control planes, etcd hosts, then load balancers. Each role goes zone by zone, with the etcd
  * leader, the VIP's owner and the nodes of database primaries last (TRAPS 3). Pure.
  */
-export function planReboot(asked: DisruptionFacts, options: PlanOptions): Planned<RunPlan> {
+export function planReboot(gathered: DisruptionFacts, options: PlanOptions): Planned<RunPlan> {
     const { surge } = options;
-    const facts = surge ? withoutSurging(asked) : asked;
+    const facts = surge ? withoutSurging(gathered) : gathered;
     const { wanted, skipped } = selected(facts, options);
     const steps = ordered(wanted, facts, options);
     const goingDown = steps.flatMap(({ hosts }) => hosts);
-    const surged = surge ? surgingPods(asked, goingDown) : [];
+    const surged = surge ? surgingPods(gathered, goingDown) : [];
     // Warn if quorate's own host is skipped, because a run that starts without confirmation does not list skipped
     // hosts.
     const own = skipped.flatMap(({ host, why }) =>
@@ -58,7 +58,7 @@ export function planReboot(asked: DisruptionFacts, options: PlanOptions): Planne
 
 function selected(facts: DisruptionFacts, { selection, policy, runId }: PlanOptions) {
     const { hosts, roles, onlyRequired } = selection;
-    const meant = selectedHosts(facts.inventory, hosts, roles);
+    const candidates = selectedHosts(facts.inventory, hosts, roles);
     const reasonToSkip = ({ name }: InventoryHost): string | undefined => {
         const given = selection.skipped?.find(({ host }) => host === name);
         if (given) return given.why;
@@ -68,7 +68,7 @@ function selected(facts: DisruptionFacts, { selection, policy, runId }: PlanOpti
         const findings = evaluate(PODS, { ...facts, runId, goingDown: [name] });
         return findings.length === 0 ? undefined : findings.map(({ found }) => found).join("; ");
     };
-    const sorted = meant.map((host) => ({ host, why: reasonToSkip(host) }));
+    const sorted = candidates.map((host) => ({ host, why: reasonToSkip(host) }));
     return {
         wanted: sorted.filter(({ why }) => why === undefined).map(({ host }) => host),
         skipped: sorted.flatMap(({ host, why }) => (why === undefined ? [] : [{ host: host.name, why }])),

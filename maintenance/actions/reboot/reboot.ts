@@ -127,8 +127,8 @@ export function rebootJob(
                 drained: selectedHosts(inventory, hosts, roles)
                     .filter(isNode)
                     .map(({ name }) => name),
-                sentinelOf: onlyRequired ? inventory.hosts.map(({ name }) => name) : [],
-                underWay: [],
+                rebootRequiredOf: onlyRequired ? inventory.hosts.map(({ name }) => name) : [],
+                inProgress: [],
                 beforePlan: { report, strict: request.strict },
             };
             const gather = () => gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);

@@ -28,7 +28,11 @@ export async function problemsOf(
     pending: readonly Drift[] = [],
 ): Promise<Problem[]> {
     try {
-        const facts = await gatherDisruptionFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: [] });
+        const facts = await gatherDisruptionFacts(inventory, ports, {
+            drained: [],
+            rebootRequiredOf: [],
+            inProgress: [],
+        });
         const balancers = inventory.loadBalancers.map(({ host }) => host);
         const views = facts.balancers.map((view) => ({
             ...view,

@@ -28,16 +28,16 @@ export interface ReconcileRequest extends Tolerance {
  * @throws ConfigError for an unknown host
  */
 export function reconcileJob(
-    whole: MaintenanceCluster,
+    fullCluster: MaintenanceCluster,
     io: Io,
     request: ReconcileRequest,
     drains: DrainRecord = {},
 ): Job<ReconcileContext> {
     const drained = namesDrainedHost(request.host, drains) ? request.host : [];
-    const cluster = withoutDeclared(withoutDrained(whole, drains, drained), request);
+    const cluster = withoutDeclared(withoutDrained(fullCluster, drains, drained), request);
     refuseUnknownHosts(request.host, cluster.inventory);
     return transientJob(cluster, COMMAND, io, async (clusterPorts) => {
-        if (drained.length > 0) await refuseChangedDrains(RECONCILE.noun, drains, whole);
+        if (drained.length > 0) await refuseChangedDrains(RECONCILE.noun, drains, fullCluster);
         const ports = { ...clusterPorts, drift: cluster.recovery.drift, restore: cluster.recovery.restore };
         const failed = request.strict ? [] : await downWorkers(cluster.inventory, ports).catch(() => []);
         const unreachable = failed

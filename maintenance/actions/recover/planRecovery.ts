@@ -73,14 +73,17 @@ export function planRecovery(members: readonly SurvivingData[], readLog: string)
             `free up ${mebi(wanted)}`,
         );
     return {
-        ...planAround(best.host, members),
+        ...planWithSurvivor(best.host, members),
         ...(best.isCorrupt && { isCorrupt: true as const }),
         ...(alive.some((other) => other !== best && !other.isCorrupt) && { hasAlternative: true as const }),
     };
 }
 
 /** Completes the plan for a chosen survivor: which other hosts join it, and which are lost. */
-export function planAround(survivor: string, members: readonly Pick<SurvivingData, "host" | "isGone">[]): RecoveryPlan {
+export function planWithSurvivor(
+    survivor: string,
+    members: readonly Pick<SurvivingData, "host" | "isGone">[],
+): RecoveryPlan {
     const rest = members.filter(({ host }) => host !== survivor);
     return {
         survivor,

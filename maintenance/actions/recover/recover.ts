@@ -17,7 +17,7 @@ import type { SshCluster } from "../../engine/session";
 import { alarmAdvice, refuseExpired, refuseProblems, requireMember } from "../../phases/etcd/preflight";
 import { hasNewData } from "../../phases/etcd/swapData";
 import { RECOVER, type RecoverContext } from "./phases";
-import { planAround, planRecovery, type RecoveryPlan, type SurvivingData } from "./planRecovery";
+import { planWithSurvivor, planRecovery, type RecoveryPlan, type SurvivingData } from "./planRecovery";
 
 const SUBJECT = "recovery of etcd";
 
@@ -74,7 +74,7 @@ export function recoverJob(
                 ["the old etcd cluster has no quorum"],
                 `bring its hosts back first, or finish with \`${RESUME}\``,
             );
-        const plan = swapping === undefined ? await planNew(cluster, members) : planAround(swapping, members);
+        const plan = swapping === undefined ? await planNew(cluster, members) : planWithSurvivor(swapping, members);
         const { survivor, others } = plan;
         const endpoints = [survivor, ...others];
         return {

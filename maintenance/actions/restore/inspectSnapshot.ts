@@ -28,7 +28,7 @@ export interface SnapshotInspection {
     readonly hasOtherVersion: boolean;
 }
 
-interface Wanted {
+interface InspectionRequest {
     readonly name: string;
     /** Secret keys of age, one per line. */
     readonly identities: string;
@@ -49,7 +49,7 @@ interface Wanted {
 export async function inspectSnapshot(
     { inventory, snapshots }: SnapshotCluster,
     ports: Pick<RestoreReadings, "newerThan" | "kubernetesVersion">,
-    { name, identities, options, hosts, isResumed = false }: Wanted,
+    { name, identities, options, hosts, isResumed = false }: InspectionRequest,
     report: Report,
 ): Promise<SnapshotInspection> {
     const cluster = options.fromCluster ?? (isResumed ? clusterOf(name) : undefined);
@@ -126,7 +126,7 @@ function describeOrigin({ cluster }: SnapshotManifest, isOther: boolean): string
         : "it is a snapshot of this cluster; leave --from-cluster out";
 }
 
-interface Found {
+interface LocatedSnapshot {
     readonly snapshot: SnapshotManifest;
     readonly place: SnapshotPlace;
     readonly identities: string;
@@ -137,7 +137,7 @@ interface Found {
 async function open(
     { inventory, snapshots }: SnapshotCluster,
     ports: Pick<RestoreReadings, "newerThan">,
-    { snapshot, place, identities, hosts }: Found,
+    { snapshot, place, identities, hosts }: LocatedSnapshot,
     report: Report,
 ): Promise<{ readonly opened: OpenedSnapshot; readonly today: NewerObjects | undefined }> {
     const hasStores = (inventory.snapshotPolicy?.stores ?? []).length > 0;

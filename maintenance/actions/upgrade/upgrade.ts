@@ -39,7 +39,7 @@ import { awaitMember } from "../../phases/etcd/awaitMember";
 import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
 import { gate } from "../../phases/gate/gate";
 import { requireStartable } from "../../phases/host/requireStartable";
-import { type HostScope, type RollingContext, STILL_TRUE } from "../../phases/hostScope";
+import { type HostScope, type RollingContext, GATE_VALIDITY } from "../../phases/hostScope";
 import { cordon } from "../../phases/node/cordon";
 import { awaitNode } from "../../phases/node/awaitNode";
 import { nodeReady } from "../../phases/node/nodeReady";
@@ -96,7 +96,7 @@ const download: typeof downloadPackages = {
     async run(scope) {
         const start = readClock(scope.ports.clock);
         await downloadPackages.run(scope);
-        if (ageOf(start, scope.ports.clock) <= STILL_TRUE.milliseconds) return;
+        if (ageOf(start, scope.ports.clock) <= GATE_VALIDITY.milliseconds) return;
         await before.run(scope);
         // When a resumed run repeats the download, the host may be out of service already.
         if (!scope.hasFinished(downloadPackages.name)) await requireOpenGates(scope);
@@ -250,8 +250,8 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
             "needs --cluster; in a stack, change `versions`, run `pulumi up`, and upgrade without this option";
         throw new ConfigError("command line", [{ path: "--kubernetes", message }]);
     }
-    const asked = drainSettings(request);
-    const run = { action: UPGRADE, settings: asked, request, needs: isSelectedWorker(request) };
+    const requested = drainSettings(request);
+    const run = { action: UPGRADE, settings: requested, request, needs: isSelectedWorker(request) };
     return leaseJob(cluster, run, io, async (context, runId, report) => {
         const { inventory, ports } = context;
         const named = selectedHosts(inventory, request.host, request.role).map(({ name }) => name);
@@ -263,12 +263,12 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
                 : prepareFromPackages;
         const options = { ...request, selected, runId };
         const { upgrades, plan } = await prepare(context, options, report).catch((error: unknown) => {
-            if (error instanceof RefusedError) return unprepared(context, selected, error);
+            if (error instanceof RefusedError) return placeholderUpgrade(context, selected, error);
             throw error;
         });
         const restarted = upgrades.filter(({ host }) => host.role === "control-plane").map(({ host }) => host.name);
         const beforePlan = { report, strict: request.strict, restarted };
-        const wanted = { drained: drainedBy(upgrades), sentinelOf: [], underWay: [], beforePlan };
+        const wanted = { drained: drainedBy(upgrades), rebootRequiredOf: [], inProgress: [], beforePlan };
         const gather = () => gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
         const facts = await settleBefore(gather, ports, report);
         const planned = plan(facts);
@@ -279,7 +279,7 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         const restarts = Object.entries(planned.upgrade.hosts).map(
             ([host, { reboot }]) => ({ host, boots: reboot !== "never", managesPackages: true }) as const,
         );
-        const settings: UpgradeSettings = { ...asked, upgrade: planned.upgrade };
+        const settings: UpgradeSettings = { ...requested, upgrade: planned.upgrade };
         const rollsOut = planned.plan.steps.some(({ sequence }) => sequence === "cluster");
         const ordered = longestWaitingFirst(planned.plan, request);
         // Only the first finding of an unreachable host is printed, so put the one with the advice first.
@@ -314,7 +314,7 @@ async function withoutOwnNode(hosts: string[], { ports }: RollingContext, io: Io
 }
 
 /** The hosts that have work, and the plan for a cluster of the given health. */
-interface Prepared {
+interface PreparedUpgrade {
     readonly upgrades: readonly HostUpgrade[];
     readonly plan: (health: DisruptionFacts) => PlannedUpgrade;
 }
@@ -323,7 +323,11 @@ interface Prepared {
  * A placeholder plan for an upgrade that is refused before its work is known, so that the preflight checks can still
  * report other problems. It has the least disruptive steps.
  */
-function unprepared({ inventory }: RollingContext, selected: readonly string[], { seen }: RefusedError): Prepared {
+function placeholderUpgrade(
+    { inventory }: RollingContext,
+    selected: readonly string[],
+    { seen }: RefusedError,
+): PreparedUpgrade {
     const steps = inventory.hosts
         .filter(({ name }) => selected.includes(name))
         .map(({ name, role }) => ({ role, sequence: "in-place", hosts: [name] }));
@@ -342,7 +346,7 @@ async function prepareWithRelease(
     { inventory, ports }: RollingContext,
     options: UpgradeOptions,
     report: Report,
-): Promise<Prepared> {
+): Promise<PreparedUpgrade> {
     if (inventory.release === undefined) {
         const next = "run `pulumi up` with this version of quorate and unchanged `versions` first";
         throw new RefusedError("upgrade", [`the hosts have not recorded their active release: ${next}`], "run again");
@@ -358,7 +362,7 @@ async function prepareFromPackages(
     { inventory, ports }: RollingContext,
     options: UpgradeOptions & Pick<UpgradeRequest, "kubernetes">,
     report: Report,
-): Promise<Prepared> {
+): Promise<PreparedUpgrade> {
     if (options.kubernetes !== undefined) {
         const query = { inventory, version: options.kubernetes, choices: options, ports, report };
         const facts = await gatherKubeadmFacts(query);

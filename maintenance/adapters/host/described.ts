@@ -12,7 +12,7 @@ export interface ConfigLine {
 }
 
 /** The parsed output of a script in steps/handWritten, which describes a hand-written HAProxy or keepalived. */
-export interface Described {
+export interface ScriptDescription {
     values(key: string): string[];
     has(key: string): boolean;
     readonly lines: readonly ConfigLine[];
@@ -22,12 +22,17 @@ export interface Described {
 export type Supervisor = { readonly kind: "unit"; readonly unit: string } | { readonly kind: "pod" | "other" };
 
 /** Runs a script of steps/handWritten. Its output quotes configuration files, so errors never include it. */
-export async function describedBy(remote: Remote, host: RemoteHost, script: string, what: string): Promise<Described> {
+export async function describedBy(
+    remote: Remote,
+    host: RemoteHost,
+    script: string,
+    what: string,
+): Promise<ScriptDescription> {
     return parseDescribed(await execOk(remote, host, script, { timeout: TIMEOUT, what, isOutputSecret: true }));
 }
 
 /** Reads lines of a key, a tab and a value. Each `line` belongs to the last `file` before it. */
-export function parseDescribed(output: string): Described {
+export function parseDescribed(output: string): ScriptDescription {
     const pairs = output.split("\n").map((line) => /^([^\t]+)\t(.*)$/.exec(line)?.slice(1) ?? []);
     const values = (wanted: string) => pairs.flatMap(([key, value = ""]) => (key === wanted ? [value] : []));
     const lines: ConfigLine[] = [];
@@ -40,7 +45,7 @@ export function parseDescribed(output: string): Described {
 }
 
 /** The supervisor that a script has reported. */
-export function supervisorOf(described: Described): Supervisor {
+export function supervisorOf(described: ScriptDescription): Supervisor {
     const [kind, unit = ""] = described.values("supervisor")[0]?.split(" ") ?? [];
     if (kind === "unit") return { kind, unit };
     return { kind: kind === "pod" ? kind : "other" };

@@ -120,7 +120,7 @@ export async function snapshotExternalData(hosts: Hosts, from: string, id: strin
         return await caller.watch(host, ["create_former", id, String(modified)], report);
     } finally {
         // If this fails too, the host deletes the copy after a day.
-        await caller.ask(host, ["unlay", ...file]).catch(() => undefined);
+        await caller.query(host, ["unlay", ...file]).catch(() => undefined);
     }
 }
 

@@ -7,7 +7,7 @@ import {
 } from "../../../steps/apiServer/apiServerScripts";
 import { dnsScript } from "../../../steps/doctor/doctorScripts";
 import { unitsOf } from "../../../steps/host/hostUnits";
-import { STEP_UNDER_WAY } from "../../../steps/host/stepUnderWay";
+import { SHOW_RUNNING_STEP } from "../../../steps/host/runningStep";
 import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
 import { SHOW_AUTOMATIC_REBOOTS } from "../../../steps/packages/automaticReboots";
 import {
@@ -100,8 +100,8 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
             const problems = output.split("\n").filter((line) => line !== "" && !line.startsWith("warning "));
             return { problems, warnings: linesOf(output, "warning") };
         },
-        async stepUnderWay(host) {
-            return (await run(host, STEP_UNDER_WAY, "checking whether `pulumi up` is in progress there")).trim();
+        async runningStep(host) {
+            return (await run(host, SHOW_RUNNING_STEP, "checking whether `pulumi up` is in progress there")).trim();
         },
         hostLock: async (host) => parseStoredState(await run(host, SHOW_RESTORES, "reading the host lock"), host).claim,
         unreadyApiServer: (host) => unreadyApiServer(remote, inventoryHost(inventory, host)),

@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { profileOf } from "../../../steps/hostProfile";
 import {
-    beginMemberScript,
+    startNewMemberScript,
     checkDiskSpaceScript,
     FINISH_JOIN_DEADLINE,
     finishJoinScript,
@@ -44,7 +44,7 @@ export function openReplacement(remote: Remote, inventory: ClusterInventory): Re
         async begin(host, members) {
             await run(
                 host,
-                beginMemberScript(inventory, members, at(host)),
+                startNewMemberScript(inventory, members, at(host)),
                 "starting a new etcd member",
                 START_TIMEOUT,
             );

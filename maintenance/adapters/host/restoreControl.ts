@@ -58,14 +58,14 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
                 await run(host, showRestoresScript(on(host)), "reading the host lock and restore state"),
                 host,
             ),
-        newerThan: async (host, revision) => parseNewer(await caller.ask(host, ["newer", String(revision)], LONG)),
+        newerThan: async (host, revision) => parseNewer(await caller.query(host, ["newer", String(revision)], LONG)),
         async kubernetesVersion(host) {
             return Version.parse((await run(host, restore.versionScript, "reading its Kubernetes version")).trim())
                 .bare;
         },
         async formerRevision(host, id) {
             if (snapshots.areInstalled) return (await previousData(hosts.scripts, host, id)).revision;
-            return Number(/"revision":(\d+)/.exec(await caller.ask(host, ["former_revision", id], LONG))?.[1] ?? 0);
+            return Number(/"revision":(\d+)/.exec(await caller.query(host, ["former_revision", id], LONG))?.[1] ?? 0);
         },
         snapshotOfFormer: (host, id, report) =>
             (isExternal

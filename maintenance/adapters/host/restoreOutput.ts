@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { refuseNewerFormat, StoredFormatError } from "../../../model/storedFormat";
 import { parses } from "../../../model/storedValues";
-import { CLAIM } from "../../../steps/restore/restoreFiles";
+import { HOST_LOCK } from "../../../steps/restore/restoreFiles";
 import type { NewerObjects, RestoreLock, RestoredState, StoredRestoreState } from "../../cluster/restore";
 
 const lockSchema = z.object({ id: z.string(), snapshot: z.string(), holder: z.string(), since: z.iso.datetime() });
@@ -17,7 +17,7 @@ export function lockText({ id, snapshot, holder, since }: RestoreLock): string {
 /** Parses a host lock; undefined if there is none. @throws StoredFormatError if it is newer or damaged */
 export function parseLock(text: string, host: string): RestoreLock | undefined {
     if (text.trim() === "") return undefined;
-    const subject = `host lock ${CLAIM.file} on ${host}`;
+    const subject = `host lock ${HOST_LOCK.file} on ${host}`;
     const stored: unknown = parses(() => JSON.parse(text)) ? JSON.parse(text) : undefined;
     refuseNewerFormat("hostLock", stored, subject);
     const { data } = lockSchema.safeParse(stored);

@@ -42,7 +42,7 @@ export class SnapshotCaller {
     }
 
     /** Runs a subcommand, and returns its output. @throws RemoteError with the script's error */
-    async ask(host: string, words: readonly string[], timeout = this.options.timeout): Promise<string> {
+    async query(host: string, words: readonly string[], timeout = this.options.timeout): Promise<string> {
         return execOk(this.remote, this.host(host), this.call(host, words), {
             timeout,
             // The output of `inspected` may end with the snapshot's encryption keys.
@@ -53,14 +53,14 @@ export class SnapshotCaller {
 
     /** Runs a long subcommand, and reports its progress. */
     async watch(host: string, words: readonly string[], report: Report): Promise<string> {
-        const work = this.ask(host, words, LONG);
+        const work = this.query(host, words, LONG);
         let ended = false;
         const end = () => void (ended = true);
         const settled = work.then(end, end);
         for (;;) {
             await Promise.race([settled, this.options.clock.pause(POLL_MILLISECONDS)]);
             if (ended) return work;
-            const progress = await this.ask(host, ["progress"]).catch(() => "");
+            const progress = await this.query(host, ["progress"]).catch(() => "");
             if (progress.trim() !== "") report(progress.trim());
         }
     }

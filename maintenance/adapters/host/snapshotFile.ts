@@ -112,6 +112,6 @@ export async function withSnapshotOn<T>(
         return await work(store);
     } finally {
         // If this fails too, the host deletes the copy after a day.
-        await caller.ask(host, ["unlay", store, name]).catch(() => undefined);
+        await caller.query(host, ["unlay", store, name]).catch(() => undefined);
     }
 }

@@ -68,10 +68,10 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
             return (await caller.watch(host, ["checksum", store, bundleOf(snapshot)], report)).trim();
         },
         async retentionDecisions({ host, store }: SnapshotPlace) {
-            return parseRetentionDecisions(await caller.ask(host, ["judged", store]));
+            return parseRetentionDecisions(await caller.query(host, ["judged", store]));
         },
         async prune({ host, store }) {
-            await caller.ask(host, ["prune", store], LONG);
+            await caller.query(host, ["prune", store], LONG);
         },
         async open(place, snapshot, { identities, deep }, report) {
             const { host } = place;
@@ -107,7 +107,7 @@ export async function openingKey(
     identities: string,
 ): Promise<readonly string[]> {
     // The host returns a public key that it generates for this purpose, and the start of the file.
-    const [recipient = "", fileStart = ""] = (await caller.ask(host, ["header", store, name])).split("\n");
+    const [recipient = "", fileStart = ""] = (await caller.query(host, ["header", store, name])).split("\n");
     const { header, ownLength } = await headerFor(Buffer.from(fileStart, "base64"), identities, recipient);
     return [recipient, String(ownLength), header.toString("base64")];
 }

@@ -7,15 +7,15 @@ import { mainContainer, manifestPath, parseYaml, type UpgradedManifest } from ".
 import type { NodeFiles } from "./nodeFiles";
 
 const CONFIG_MAP = "the ConfigMap kube-system/kubeadm-config";
-const { STOP_WORD } = scripts;
+const { INVALID_VALUE } = scripts;
 
 /**
  * A deliberately invalid flag for each component. With `--version`, a component only parses its flags and feature
  * gates. With this flag it also validates their values, reports all errors together, and exits instead of starting.
  */
 const INVALID_FLAG: Readonly<Record<string, string>> = {
-    "kube-apiserver": `--enable-admission-plugins=${STOP_WORD}`,
-    "kube-controller-manager": `--controllers=${STOP_WORD}`,
+    "kube-apiserver": `--enable-admission-plugins=${INVALID_VALUE}`,
+    "kube-controller-manager": `--controllers=${INVALID_VALUE}`,
 };
 
 /** The exit status and output of a trial run of a binary. */
@@ -47,7 +47,7 @@ async function checkKubelet({ run }: NodeFiles, version: string): Promise<Settin
     const shown = await run(scripts.tryKubeletScript(version), "checking kubelet's settings");
     const [trial = NO_TRIAL] = trialsIn(shown);
     const name = `kubelet ${version}`;
-    if (errorOf(trial).includes(STOP_WORD)) return { problems: [], warnings: [] };
+    if (errorOf(trial).includes(INVALID_VALUE)) return { problems: [], warnings: [] };
     // systemd shows a quoted argument as several. The error quotes one of them, which may be secret.
     if (errorOf(trial).startsWith("unknown command"))
         return { problems: [], warnings: [uncheckedText(name, "one of its arguments has a space")] };
@@ -104,9 +104,9 @@ async function tryPod({ run }: NodeFiles, { component, image }: UpgradedManifest
     const errors = errorOf(validation);
     // Without the deliberate error, the binary has failed before its validation, probably because it runs outside its
     // pod.
-    if (!errors.includes(STOP_WORD)) return { unchecked: errors };
+    if (!errors.includes(INVALID_VALUE)) return { unchecked: errors };
     const others = errors.startsWith("[") ? errors.slice(1, -1).split(", ") : [];
-    const rejected = others.filter((error) => !error.includes(STOP_WORD)).join(", ");
+    const rejected = others.filter((error) => !error.includes(INVALID_VALUE)).join(", ");
     return rejected === "" ? {} : { rejected };
 }
 

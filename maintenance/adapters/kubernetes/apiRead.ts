@@ -100,16 +100,21 @@ class BodyApi {
         { path, query = {}, accept = "application/json" }: GetRequest,
         options: ConfigurationOptions,
     ): Promise<Buffer> {
-        return this.ask(this.configuration.baseServer.makeRequestContext(path, HttpMethod.GET), accept, query, options);
+        return this.sendRequest(
+            this.configuration.baseServer.makeRequestContext(path, HttpMethod.GET),
+            accept,
+            query,
+            options,
+        );
     }
 
     send(method: HttpMethod, { path, query = {}, object }: Write, options: ConfigurationOptions): Promise<Buffer> {
         const request = this.configuration.baseServer.makeRequestContext(path, method);
         if (object !== undefined) request.setBody(stringifyExact(object));
-        return this.ask(request, "application/json", query, options);
+        return this.sendRequest(request, "application/json", query, options);
     }
 
-    private async ask(
+    private async sendRequest(
         initial: RequestContext,
         accept: string,
         query: Readonly<Record<string, string>>,
@@ -149,7 +154,7 @@ interface RawResponse {
 
 function exchange(request: RequestContext): Promise<RawResponse> {
     const url = request.getUrl();
-    const ask: typeof requestPlainly = url.startsWith("https:") ? requestSafely : requestPlainly;
+    const sendRequest: typeof requestPlainly = url.startsWith("https:") ? requestSafely : requestPlainly;
     const options = {
         method: request.getHttpMethod(),
         headers: request.getHeaders(),
@@ -157,7 +162,7 @@ function exchange(request: RequestContext): Promise<RawResponse> {
         signal: request.getSignal(),
     };
     return new Promise((resolve, reject) => {
-        const sent = ask(url, options, (response) => {
+        const sent = sendRequest(url, options, (response) => {
             const chunks: Buffer[] = [];
             response.on("data", (chunk: Buffer) => chunks.push(chunk));
             response.on("error", reject);

@@ -17,7 +17,10 @@ export function combinedKubeconfig(sources: readonly KubeconfigSource[]): Kubeco
         list,
         // Duplicate names may stay in the list, because the first entry wins when it is read.
         files.flatMap(({ data, directory }) =>
-            entriesOf(data, list).map(({ name, settings }) => ({ name, [LISTS[list]]: anchored(settings, directory) })),
+            entriesOf(data, list).map(({ name, settings }) => ({
+                name,
+                [LISTS[list]]: withAbsolutePaths(settings, directory),
+            })),
         ),
     ]);
     const current = files.map(({ data }) => data["current-context"]).find(Boolean);
@@ -27,9 +30,9 @@ export function combinedKubeconfig(sources: readonly KubeconfigSource[]): Kubeco
     };
 }
 
-function anchored(settings: KubeconfigEntry["settings"], directory: string): KubeconfigEntry["settings"] {
+function withAbsolutePaths(settings: KubeconfigEntry["settings"], directory: string): KubeconfigEntry["settings"] {
     const anchor = (key: string, value: unknown): unknown => {
-        if (key === "exec" && value instanceof Object) return anchored({ ...value }, directory);
+        if (key === "exec" && value instanceof Object) return withAbsolutePaths({ ...value }, directory);
         if (typeof value !== "string" || value === "") return value;
         // A command without a slash is looked up in PATH.
         return FILE_KEYS.includes(key) || (key === "command" && value.includes("/"))

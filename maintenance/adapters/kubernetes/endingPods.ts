@@ -10,7 +10,7 @@ const JOB_FINALIZER = "batch.kubernetes.io/job-tracking";
 const FINALIZER_ADVICE = "wait for its controller to finish, or remove the finalizer (`kubectl edit pod`)";
 
 /** A finding, without the pod that it is about. */
-export type Found = Omit<PodObstacle, "pod" | "node">;
+export type PartialObstacle = Omit<PodObstacle, "pod" | "node">;
 
 /** Whether a finished, deleted pod is held by a finalizer. No drain waits for it, but its namespace's deletion may. */
 export function isHeld(pod: Pod): boolean {
@@ -18,7 +18,7 @@ export function isHeld(pod: Pod): boolean {
 }
 
 /** The finding for a pod that {@link isHeld}. */
-export function held(pod: Pod, namespaces: readonly V1Namespace[]): Found {
+export function held(pod: Pod, namespaces: readonly V1Namespace[]): PartialObstacle {
     const own = namespaces.find(({ metadata }) => metadata?.name === pod.metadata?.namespace);
     const waiting = own?.metadata?.deletionTimestamp ? ", which blocks the deletion of its namespace" : "";
     const why = `has terminated, but is held by the finalizer ${foreignFinalizers(pod)}${waiting}`;
@@ -26,7 +26,7 @@ export function held(pod: Pod, namespaces: readonly V1Namespace[]): Found {
 }
 
 /** The finding for a pod that is stuck terminating. @param milliseconds the time since its grace period ended */
-export function overdue(pod: Pod, milliseconds: number): Found[] {
+export function overdue(pod: Pod, milliseconds: number): PartialObstacle[] {
     if (milliseconds < OVERDUE_MILLISECONDS) return [];
     const finalizers = foreignFinalizers(pod);
     const since = `has been terminating for ${Math.floor(milliseconds / 60_000)} min past its grace period`;
@@ -38,7 +38,7 @@ export function overdue(pod: Pod, milliseconds: number): Found[] {
 }
 
 /** The finding for a running pod with a finalizer, which could delay its eviction. */
-export function mayBeHeld(pod: Pod): Found[] {
+export function mayBeHeld(pod: Pod): PartialObstacle[] {
     const finalizers = foreignFinalizers(pod);
     if (finalizers === "") return [];
     const why = `leaves its node only when its finalizer ${finalizers} is removed`;

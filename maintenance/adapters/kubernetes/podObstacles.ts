@@ -2,7 +2,7 @@ import type { V1Job, V1Namespace, V1PersistentVolume, V1ResourceQuota } from "@k
 import { isServingOwner, kindToAwait } from "../../cluster/awaitedOwners";
 import type { PodObstacle } from "../../cluster/pods";
 import { type ClusterReads, readEach } from "./clusterReads";
-import { held, isHeld, mayBeHeld, overdue, type Found } from "./endingPods";
+import { held, isHeld, mayBeHeld, overdue, type PartialObstacle } from "./endingPods";
 import type { Node } from "./node";
 import { CORDONED_BY } from "./nodeControl";
 import { isSchedulable, schedulingProblem } from "./placement";
@@ -10,7 +10,7 @@ import { INDEX_FAILURES, type Pod } from "./pod";
 import { ownerNames } from "./podOwners";
 import { podsOnNodes } from "./podsOnNodes";
 import { exceededBy } from "./quotas";
-import { crowded, replicaLimits, replicasOf, type Replicas } from "./replicaLimits";
+import { replicaLimitProblem, replicaLimits, replicasOf, type Replicas } from "./replicaLimits";
 import {
     belongsToNode,
     claimsOf,
@@ -87,7 +87,7 @@ function isTainted({ spec }: Node): boolean {
     return (spec?.taints ?? []).length > 0;
 }
 
-function forPod({ metadata, spec }: Pod, found: Found): PodObstacle {
+function forPod({ metadata, spec }: Pod, found: PartialObstacle): PodObstacle {
     return { pod: `${metadata?.namespace}/${metadata?.name}`, node: spec?.nodeName ?? "", ...found };
 }
 
@@ -98,7 +98,7 @@ function daemonSetVolumeFindings(pod: Pod): PodObstacle[] {
     const { name, uid } = controllerOf(pod) ?? {};
     const why = `belongs to DaemonSet ${name} and is not evicted, so the host reboots with the volume of ${claims.join(" and ")} attached`;
     const next = "make sure that it terminates within `kubelet.shutdownGracePeriod`";
-    return [forPod(pod, { isPermanent: false, why, next, kin: uid })];
+    return [forPod(pod, { isPermanent: false, why, next, groupKey: uid })];
 }
 
 function claimOf({ spec }: V1PersistentVolume): string {
@@ -110,7 +110,7 @@ function isInUse({ status }: V1PersistentVolume): boolean {
     return status?.phase !== "Released" && status?.phase !== "Failed";
 }
 
-function obstaclesOf(pod: Pod, owner: string, state: ClusterState): Found[] {
+function obstaclesOf(pod: Pod, owner: string, state: ClusterState): PartialObstacle[] {
     if (isFinished(pod)) return [held(pod, state.namespaces)];
     const ended = pod.metadata?.deletionTimestamp;
     if (ended !== undefined) return overdue(pod, Date.now() - new Date(ended).getTime());
@@ -122,9 +122,13 @@ function obstaclesOf(pod: Pod, owner: string, state: ClusterState): Found[] {
     ];
 }
 
-function placementFindings(pod: Pod, owner: string, { nodes, cordoned, volumes, replicas }: ClusterState): Found[] {
+function placementFindings(
+    pod: Pod,
+    owner: string,
+    { nodes, cordoned, volumes, replicas }: ClusterState,
+): PartialObstacle[] {
     const own = lastingClaimsOf(pod).flatMap((claim) => volumes.get(claim) ?? []);
-    const found = schedulingProblem(pod, own, nodes) ?? crowded(pod, own, nodes, replicas);
+    const found = schedulingProblem(pod, own, nodes) ?? replicaLimitProblem(pod, own, nodes, replicas);
     if (found === undefined) return [];
     // A pod that tolerates the cordon needs no other node: it returns to this one, and stays through the reboot.
     const needsPlace = isServingOwner(owner) && !toleratesCordon(pod);
@@ -140,7 +144,7 @@ function placementFindings(pod: Pod, owner: string, { nodes, cordoned, volumes, 
  * A quota at its limit admits the replacement once the old pod is gone. A quota that was lowered below its usage does
  * not.
  */
-function quotaFindings({ metadata }: Pod, { exceeded }: ClusterState): Found[] {
+function quotaFindings({ metadata }: Pod, { exceeded }: ClusterState): PartialObstacle[] {
     return exceeded
         .filter((quota) => quota.metadata?.namespace === metadata?.namespace)
         .map((quota) => ({
@@ -164,7 +168,7 @@ const FAILS_JOB = {
  * An eviction counts as a failure of a Job's pod, unless its podFailurePolicy ignores disruptions
  * (kubernetes.io/docs/concepts/workloads/controllers/job).
  */
-function jobFindings(pod: Pod, { jobs }: ClusterState): Found[] {
+function jobFindings(pod: Pod, { jobs }: ClusterState): PartialObstacle[] {
     const job = jobs.get(controllerOf(pod)?.uid);
     if (job === undefined) return [];
     const name = `Job ${job.metadata?.name}`;

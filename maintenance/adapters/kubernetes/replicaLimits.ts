@@ -65,7 +65,7 @@ export function replicasOf(pods: readonly Pod[]): Replicas {
  * Why a pod fits no other node because of its owner's other replicas; undefined if it fits one.
  * @param volumes the PersistentVolumes of its PVCs
  */
-export function crowded(
+export function replicaLimitProblem(
     pod: Pod,
     volumes: readonly V1PersistentVolume[],
     nodes: readonly Node[],

@@ -10,7 +10,7 @@ import { movableIngress } from "../kubernetes/movableIngress";
 import { httpRoutes } from "./httpRoutes";
 import { ingressRoutes } from "./ingressRoutes";
 import {
-    ANSWERS,
+    REQUIRED_RESPONSES,
     closedPortsScript,
     ingressChoiceScript,
     ingressScript,
@@ -66,7 +66,7 @@ export async function ingressCheck(remote: Remote, options: IngressCheckOptions,
         const isComplete = good.length + byPort.length === targets.length;
         return { passed: false, seen, ...(isComplete && { failures: Object.fromEntries(byPort) }) };
     }
-    const summary = `${good.join(" and ")} responded ${ANSWERS} times in a row`;
+    const summary = `${good.join(" and ")} responded ${REQUIRED_RESPONSES} times in a row`;
     if (proven.length > 0 || targets.length === 0) return { passed: true, seen: summary };
     const optional = await optionalCheck(remote, options, host);
     if (optional?.passed) return optional;

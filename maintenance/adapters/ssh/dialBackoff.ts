@@ -21,12 +21,12 @@ const LONG_PAUSES = [
     { after: Duration.seconds(18), pause: Duration.seconds(11) },
 ];
 /** Without attempts for this long, a firewall has forgotten them. */
-const FORGOTTEN = Duration.seconds(60);
+const RESET_AFTER = Duration.seconds(60);
 /**
  * An attempt that fails after this time without a refusal shows an unreachable host. A shorter one may only have run
  * out of time.
  */
-const SILENCE = Duration.milliseconds(900);
+const UNREACHABLE_AFTER = Duration.milliseconds(900);
 /** The failures of connections that have reached the host: from its kernel, its firewall or its sshd. */
 const REFUSED =
     /ECONNRE(FUSED|SET)|Connection (refused|closed|reset|lost)|during the handshake|login .* refused|host key/;
@@ -41,7 +41,7 @@ export function dialBackoff(clock: Pick<Clock, "monotonic"> = systemClock): Dial
     return async (connect) => {
         const start = clock.monotonic();
         connections = connections.filter((time) => start - time <= WINDOW.milliseconds);
-        if (refusals && start - refusals.last > FORGOTTEN.milliseconds) refusals = undefined;
+        if (refusals && start - refusals.last > RESET_AFTER.milliseconds) refusals = undefined;
         if (refusals && start - refusals.last < pauseAfter(connections.length, refusals.last - refusals.first))
             throw refusals.error;
         try {
@@ -54,7 +54,7 @@ export function dialBackoff(clock: Pick<Clock, "monotonic"> = systemClock): Dial
             if (error instanceof Error && REFUSED.test(error.message)) {
                 connections = [...connections, now];
                 refusals = { first: refusals?.first ?? now, last: now, error };
-            } else if (now - start >= SILENCE.milliseconds) {
+            } else if (now - start >= UNREACHABLE_AFTER.milliseconds) {
                 connections = [];
                 refusals = undefined;
             }

@@ -142,7 +142,7 @@ export const podCaveats: Check<DisruptionFacts> = {
         const caveats = view.obstacles.filter(
             ({ node, isPermanent, isBound, failsJob }) => !isPermanent && !isBound && !failsJob && !staysUp(view, node),
         );
-        return [...groupBy(caveats, (one) => one.kin ?? one).values()].flatMap(mergeAlike);
+        return [...groupBy(caveats, (one) => one.groupKey ?? one).values()].flatMap(mergeAlike);
     },
 };
 

@@ -9,7 +9,7 @@ const work = () => require("./runResume") as typeof import("./runResume");
 
 /** `quorate resume`: finishes a run that was killed or has stopped. */
 export function resumeCommand(io: Io): Command {
-    return continuing(new Command("resume"), [["--cluster cluster.yaml", "finish the interrupted run"]])
+    return addResumeOptions(new Command("resume"), [["--cluster cluster.yaml", "finish the interrupted run"]])
         .summary("finish an interrupted run")
         .description(
             "Finishes the command that holds the host lock, such as a restore, from any machine. Without one, continues the newest reboot, upgrade or certificate renewal started on this machine, with the plan and settings that it started with.",
@@ -24,7 +24,9 @@ export function resumeCommand(io: Io): Command {
 
 /** `quorate abort`: rolls back exactly what a run has changed. */
 export function abortCommand(io: Io): Command {
-    return continuing(new Command("abort"), [["--cluster cluster.yaml --no-probe", "roll back the interrupted run"]])
+    return addResumeOptions(new Command("abort"), [
+        ["--cluster cluster.yaml --no-probe", "roll back the interrupted run"],
+    ])
         .summary("roll back an interrupted run")
         .description(
             "Rolls back the run that `quorate resume` would finish. A host that is past the point of no return, such as one that was told to reboot, is finished instead. A host that fails twice in the same phase stays out of service until `quorate undrain`, and the lock is released.",
@@ -32,7 +34,7 @@ export function abortCommand(io: Io): Command {
         .action(async (options: ContinueOptions) => io.exit(await work().runResume("abort", options, io)));
 }
 
-function continuing(command: Command, lines: Parameters<typeof examples>[1]): Command {
+function addResumeOptions(command: Command, lines: Parameters<typeof examples>[1]): Command {
     addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
     const run = new Option("--run <id>", "ID of the run (default: the one with the host lock, else the newest)");
     [...inGroup("The run:", [run, yesOption(), takeOverOption(), outOfServiceOption()]), ...RUN_OPTIONS].forEach(

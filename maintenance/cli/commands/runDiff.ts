@@ -43,13 +43,13 @@ export function runDiff(options: ClusterOptions & HostSelection, io: Io): Promis
 
 /** Repairs the drift, and returns the exit status. @throws ConfigError, RefusedError, LockHeldError */
 export function runReconcile(options: RunOptions & HostSelection, io: Io): Promise<number> {
-    return withCluster(options, io, async (whole) => {
-        const cluster = withoutDeclared(whole, options);
+    return withCluster(options, io, async (fullCluster) => {
+        const cluster = withoutDeclared(fullCluster, options);
         const request = await resolveHosts(options, cluster);
         refuseUnknownHosts(request.host, cluster.inventory);
         if (await needsRepairWithoutApi(cluster))
             return run(reconcileWithoutApiJob(cluster, request.host), sessionOf({ ...options, probe: false }, io));
-        const job = reconcileJob(whole, io, request, await readDrains(whole));
-        return run(job, await probedSession(whole, options, io));
+        const job = reconcileJob(fullCluster, io, request, await readDrains(fullCluster));
+        return run(job, await probedSession(fullCluster, options, io));
     });
 }

@@ -26,7 +26,7 @@ export async function exportCluster(api: ApiCaller, folder: string, options: Exp
     const { secrets, selector } = options;
     const choice = { namespaces: [...new Set(options.namespace)].sort(), selector, secrets };
     const stop = new StopRequest();
-    io.onInterrupt?.(() => stop.ask("a signal; nothing was written"));
+    io.onInterrupt?.(() => stop.request("a signal; nothing was written"));
     const summary = await withProgress(io, (report) =>
         writeDirectoryAtomically({ folder, marker: marker(choice) }, async (write, isReplacing) => {
             const found = await exportObjects(api, choice, write, (kind) => {

@@ -41,7 +41,7 @@ export async function importInto(
     if (objects.length === 0 && namespaces.length > 0)
         throw nothingToImport("--namespace", `no objects found in ${namespaces.join(" or ")}`);
     const stop = new StopRequest();
-    io.onInterrupt?.(() => stop.ask("a signal; the import is incomplete, run the same command again to resume"));
+    io.onInterrupt?.(() => stop.request("a signal; the import is incomplete, run the same command again to resume"));
     const imported = await withProgress(io, (report) =>
         importObjects(
             api,

@@ -45,7 +45,7 @@ export async function runLeave({ timeout }: { readonly timeout: Duration }, io: 
     const stopping = "stopping: what can still be rolled back is rolled back, and the rest is finished";
     io.onInterrupt?.(
         () => {
-            stop.ask("a signal");
+            stop.request("a signal");
             warn(stopping);
         },
         () => warn("one more signal exits at once; the next `pulumi up` then continues from there"),

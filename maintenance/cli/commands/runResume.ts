@@ -43,18 +43,18 @@ export function runResume(verb: "resume" | "abort", options: ContinueOptions, io
  * stopped the API that a rolling run needs.
  */
 export async function continueRun(
-    whole: MaintenanceCluster,
+    fullCluster: MaintenanceCluster,
     verb: "resume" | "abort",
     options: ContinueOptions & Tolerance,
     io: Io,
 ): Promise<number> {
-    const cluster = withoutDeclared(whole, options);
+    const cluster = withoutDeclared(fullCluster, options);
     const identities = options.key === undefined ? undefined : readAgeKeyFile(options.key);
     const survey = await cluster.recovery.survey();
     const lock = options.run === undefined ? firstLock(survey) : hostsLockedBy(survey, options.run)[0]?.[1];
     if (lock === undefined && verb === "resume") warnIfUnmeasured(cluster, options, io);
     if (lock === undefined) return workOnRun(cluster, options, io, verb === "abort" ? rollBackRun : executePlan);
-    const job = interruptedJob(whole, lock, { abort: verb === "abort", identities });
+    const job = interruptedJob(fullCluster, lock, { abort: verb === "abort", identities });
     return run(job, sessionOf({ ...options, probe: false }, io));
 }
 
@@ -91,7 +91,7 @@ export async function workOnRun(
     const planned = { ...opened.context, action, plan };
     if (plannedOutages(planned).some(stopsApi))
         lock.expectOutage(join(runs, runId), () => isInApiOutage(planned, readRun(runs, runId)));
-    io.onInterrupt?.(() => session.stop.ask("a signal"));
+    io.onInterrupt?.(() => session.stop.request("a signal"));
     return lock.hold(() => {
         // Reopen the journal: until the lock was taken, the run may still have been writing to it.
         const journal = openJournalFile(journalPath(runs, runId), systemClock);

@@ -1,7 +1,7 @@
 import { groupBy } from "../../../model/groupBy";
 import type { InventoryHandWritten, InventoryHost } from "../../../model/inventory";
 import type { AvailabilityGap, GapEdit } from "../../cluster/gaps";
-import type { ConfigLine, Described, Supervisor } from "../../adapters/host/described";
+import type { ConfigLine, ScriptDescription, Supervisor } from "../../adapters/host/described";
 import {
     backendsOf,
     configuredServers,
@@ -36,7 +36,7 @@ export interface BalancerSetup {
     /** Resolves the host names in HAProxy's configuration. */
     readonly resolve: Resolver;
     /** The results of trying a /readyz health check on the backends that have none ({@link withoutReadyz}). */
-    readonly readyz: Described;
+    readonly readyz: ScriptDescription;
 }
 
 const INDENT = "    ";
@@ -156,7 +156,7 @@ function readyzCheck(
     balancer: InventoryHandWritten,
     haproxy: HaproxySetup,
     resolve: Resolver,
-    tried: Described,
+    tried: ScriptDescription,
 ): AvailabilityGap[] {
     const blind = withoutReadyz(balancer, haproxy);
     const isUnloaded = declared(balancer, haproxy, "api").some(({ hasNonHttpCheck }) => hasNonHttpCheck);

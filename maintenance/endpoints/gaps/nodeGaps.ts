@@ -1,7 +1,7 @@
 import type { Remedies } from "../../../model/remedies";
 import { MANIFESTS } from "../../../steps/handWritten/handWrittenScripts";
 import type { AvailabilityGap, GapEdit } from "../../cluster/gaps";
-import type { Described } from "../../adapters/host/described";
+import type { ScriptDescription } from "../../adapters/host/described";
 
 const DELAY = "shutdown-delay-duration";
 const RETRY_AFTER = "shutdown-send-retry-after";
@@ -14,7 +14,7 @@ const DEFAULT_GRACE_SECONDS = 30;
 const REQUEST_SECONDS = 60;
 const UNITS: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1, ms: 0.001 };
 
-function flagOf(node: Described, name: string): string | undefined {
+function flagOf(node: ScriptDescription, name: string): string | undefined {
     return node.values("flag").findLast((flag) => flag.split("=")[0] === `--${name}`);
 }
 
@@ -24,7 +24,7 @@ function flagOf(node: Described, name: string): string | undefined {
  */
 export function shutdownGaps(
     host: string,
-    node: Described,
+    node: ScriptDescription,
     noticeSeconds: number,
     remedies: Remedies,
 ): AvailabilityGap[] {

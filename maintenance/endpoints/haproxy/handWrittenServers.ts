@@ -16,7 +16,7 @@ export type ListServers = (host: RemoteHost, balancer: InventoryHandWritten) => 
 /** Looks each socket up once, and again when it fails: in a container, its path changes with every start. */
 export function openHandWrittenServers(remote: Remote): ListServers {
     const sockets = new Map<string, string>();
-    const ask = async (host: RemoteHost, balancer: InventoryHandWritten, adminSocket: string) => {
+    const query = async (host: RemoteHost, balancer: InventoryHandWritten, adminSocket: string) => {
         const servers = nodeServers(await haproxyServers(remote, { host, adminSocket }), balancer);
         if (servers.length === 0)
             throw new RemoteError(
@@ -29,13 +29,13 @@ export function openHandWrittenServers(remote: Remote): ListServers {
     return async (host, balancer) => {
         const known = sockets.get(host.name);
         try {
-            if (known !== undefined) return await ask(host, balancer, known);
+            if (known !== undefined) return await query(host, balancer, known);
         } catch (error) {
             sockets.delete(host.name);
             if (!(error instanceof RemoteError) || error.exit === undefined) throw error;
         }
         const { adminSocket } = await runningHaproxy(remote, host, balancer);
-        return adminSocket === undefined ? undefined : ask(host, balancer, adminSocket);
+        return adminSocket === undefined ? undefined : query(host, balancer, adminSocket);
     };
 }
 

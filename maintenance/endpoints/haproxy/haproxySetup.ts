@@ -5,7 +5,7 @@ import { showHaproxyScript } from "../../../steps/handWritten/handWrittenScripts
 import { type Remote, RemoteError, type RemoteHost } from "../../adapters/ssh/remote";
 import {
     type ConfigLine,
-    type Described,
+    type ScriptDescription,
     describedBy,
     type Supervisor,
     supervisorOf,
@@ -72,7 +72,7 @@ export async function runningHaproxy(
 }
 
 /** See {@link readHaproxy}. Pure. */
-export function parseHaproxy(described: Described): HaproxySetup | undefined {
+export function parseHaproxy(described: ScriptDescription): HaproxySetup | undefined {
     const [pid] = described.values("pid");
     if (pid === undefined) return undefined;
     const state = described.values("state");

@@ -2,7 +2,7 @@ import { tryReadyzScript } from "../../../steps/handWritten/handWrittenScripts";
 import { printable } from "../../base/textWidth";
 import type { AvailabilityGap } from "../../cluster/gaps";
 import type { Remote, RemoteHost } from "../../adapters/ssh/remote";
-import { type Described, describedBy, parseDescribed } from "../../adapters/host/described";
+import { type ScriptDescription, describedBy, parseDescribed } from "../../adapters/host/described";
 import {
     configuredServers,
     defines,
@@ -103,7 +103,7 @@ export async function tryReadyz(
     haproxy: HaproxySetup | undefined,
     backends: readonly Section[],
     resolve: Resolver,
-): Promise<Described> {
+): Promise<ScriptDescription> {
     const nothing = parseDescribed("");
     const count = serverNames(backends, resolve).length;
     if (haproxy === undefined || count === 0 || backends.some((each) => readyzLines(each).length === 0)) return nothing;
@@ -139,7 +139,7 @@ function hasUnknownServer(backend: Section, resolve: Resolver): boolean {
 export function readyzObstacle(
     backends: readonly Section[],
     resolve: Resolver,
-    tried: Described,
+    tried: ScriptDescription,
 ): Pick<AvailabilityGap, "next"> | undefined {
     const untried = (why: string) => ({
         next: `quorate cannot try a check of /readyz (${why}); keep the check's other settings, and test that path on a load balancer without the VIP first`,

@@ -15,10 +15,10 @@ export function serversOf({ backends }: Pick<InventoryBalancerHook, "backends">)
  * Parses the output of the hook's `state` command: one line for each requested server.
  * @throws Error for any other line, or if a server is missing
  */
-export function parseStates(output: string, asked: readonly Server[]): BalancerServer[] {
+export function parseStates(output: string, requested: readonly Server[]): BalancerServer[] {
     const lines = output.split("\n").filter((line) => line.trim() !== "");
     const reported = new Map(lines.map((line) => parseLine(line)));
-    return asked.map((server) => {
+    return requested.map((server) => {
         const state = reported.get(label(server));
         if (state === undefined)
             throw new Error(`the balancer hook printed no line for ${label(server)}; expected its state`);

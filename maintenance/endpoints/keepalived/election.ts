@@ -1,4 +1,4 @@
-import { standByScript } from "../../../steps/virtualAddress/addressScripts";
+import { leaveElectionScript } from "../../../steps/virtualAddress/addressScripts";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { unlessUnreachable } from "../../adapters/ssh/remote";
 import { type EndpointContext, runOn } from "../context";
@@ -20,5 +20,5 @@ export async function narrowElection(context: EndpointContext, backups: readonly
         .flat()
         .sort((one, other) => other.effectivePriority - one.effectivePriority);
     for (const { host, routerId } of ranked.slice(1))
-        if (routerId !== undefined) await runOn(context, host, standByScript(routerId), "keeping it a backup");
+        if (routerId !== undefined) await runOn(context, host, leaveElectionScript(routerId), "keeping it a backup");
 }

@@ -13,7 +13,7 @@ import { portsByUse, runningHaproxy } from "../haproxy/haproxySetup";
 import type { Vip } from "../vip";
 import { narrowElection } from "./election";
 import { readKeepalived, takesVipBack } from "./keepalivedSetup";
-import { findSuccessor, type Fitness } from "./successor";
+import { findSuccessor, type SuccessorChecks } from "./successor";
 import { IPVS, whyNotServing } from "./withoutHaproxy";
 
 /**
@@ -46,7 +46,7 @@ export function openExistingKeepalived(context: EndpointContext): Vip {
         const [own, all] = [found[hosts.indexOf(host)], found.filter((each) => each !== undefined)];
         return own?.supervisor.kind === "pod" && !takesVipBack(own, all);
     };
-    const fitness: Fitness = {
+    const successorChecks: SuccessorChecks = {
         async assertCanTake(host) {
             if (!(await keepalivedOn(host))) throw new Error(`${host}: no keepalived with the VIP is running`);
         },
@@ -66,7 +66,7 @@ export function openExistingKeepalived(context: EndpointContext): Vip {
         choosesOwner: false,
         cannotForward: inventory.loadBalancers.some((each) => each.kind === "keepalived" && each.proxy === IPVS),
         async successors(owner, leaving, report) {
-            await findSuccessor(context, fitness, owner, leaving, report);
+            await findSuccessor(context, successorChecks, owner, leaving, report);
             if (unitOn(owner) || (await returnsAsBackup(owner))) return hosts.filter((host) => host !== owner);
             warn?.(`the VIP stays on ${owner} until it reboots: its keepalived cannot be kept from taking it back`);
             return [];

@@ -2,7 +2,7 @@ import { SHOW_KEEPALIVED } from "../../../steps/handWritten/handWrittenScripts";
 import type { Remote, RemoteHost } from "../../adapters/ssh/remote";
 import {
     type ConfigLine,
-    type Described,
+    type ScriptDescription,
     describedBy,
     type Supervisor,
     supervisorOf,
@@ -56,7 +56,7 @@ export async function keepalivedAddresses(remote: Remote, host: RemoteHost): Pro
 }
 
 /** See {@link readKeepalived}. Pure. */
-export function parseKeepalived(described: Described, address: string): KeepalivedSetup | undefined {
+export function parseKeepalived(described: ScriptDescription, address: string): KeepalivedSetup | undefined {
     const blocks = blocksOf(described.lines);
     const instances = instancesOf(described);
     const found = instances.find(({ addresses }) => addresses.includes(address));
@@ -84,7 +84,7 @@ type Instance = Pick<
 };
 
 /** As the running keepalived reports them; without a report, as the plain lines of its files define them. */
-function instancesOf(described: Described): Instance[] {
+function instancesOf(described: ScriptDescription): Instance[] {
     const blocks = named(blocksOf(described.lines), "vrrp_instance");
     const reports = described
         .values("running")

@@ -14,7 +14,7 @@ import { execOk, unlessUnreachable } from "../../adapters/ssh/remote";
 import { type EndpointContext, runOn } from "../context";
 import { API_SECONDS, LAST_REQUESTS_SECONDS } from "../forwarding";
 import type { Vip } from "../vip";
-import { findSuccessor, type Fitness } from "./successor";
+import { findSuccessor, type SuccessorChecks } from "./successor";
 
 /** The timeout for removing a peer: keepalived reloads, possibly after waiting for the host's lock. */
 const FORGET = Duration.seconds(60);
@@ -24,13 +24,15 @@ export function openManagedKeepalived(context: EndpointContext): Vip {
     const moving = movingAddress(context.inventory);
     const prefer = async (host: string, preference: -1 | 0 | 1): Promise<void> =>
         void (await runOn(context, host, `echo ${preference} >${PREFERENCE_FILE}`, "setting keepalived's priority"));
-    const fitness: Fitness = {
+    const successorChecks: SuccessorChecks = {
         assertCanTake: (host) => runOn(context, host, CAN_TAKE_ADDRESS, "checking whether it can take the VIP"),
         unserved: (host) => runOn(context, host, unservedScript(moving), "checking its HAProxy's backends"),
     };
     return {
         choosesOwner: true,
-        successors: async (owner, leaving, report) => [await findSuccessor(context, fitness, owner, leaving, report)],
+        successors: async (owner, leaving, report) => [
+            await findSuccessor(context, successorChecks, owner, leaving, report),
+        ],
         async resign(host, successors) {
             // Raise the successor's priority first. Otherwise any backup could preempt the owner once it has lowered
             // its own.

@@ -11,7 +11,7 @@ import type { EndpointContext } from "../context";
 const DEADLINE = Duration.seconds(10);
 
 /** Whether a host could serve the VIP. */
-export interface Fitness {
+export interface SuccessorChecks {
     /** @throws Error with the reason why this load balancer cannot take the VIP */
     assertCanTake(host: string): Promise<unknown>;
     /** Its backends that have no server up, one per line. */
@@ -26,7 +26,7 @@ export interface Fitness {
  */
 export async function findSuccessor(
     { inventory, clock }: EndpointContext,
-    fitness: Fitness,
+    checks: SuccessorChecks,
     owner: string,
     leaving: readonly string[],
     report: Report,
@@ -42,9 +42,9 @@ export async function findSuccessor(
             clock,
             observe: async () => {
                 const blockers = (
-                    await Promise.all(others.map(async (host) => fitness.blockers?.(host).catch(errorLine) ?? []))
+                    await Promise.all(others.map(async (host) => checks.blockers?.(host).catch(errorLine) ?? []))
                 ).flat();
-                reasons = blockers.length > 0 ? blockers : await whyUnfit(fitness, owner, others);
+                reasons = blockers.length > 0 ? blockers : await whyUnfit(checks, owner, others);
                 return others[reasons.indexOf("")] ?? "";
             },
             satisfied: (name) => name !== "",
@@ -58,14 +58,14 @@ export async function findSuccessor(
 }
 
 /** For each other load balancer, why it cannot take the VIP; empty if it can. */
-async function whyUnfit(fitness: Fitness, owner: string, others: readonly string[]): Promise<string[]> {
-    const unserved = async (host: string) => (await fitness.unserved(host)).split("\n").filter(Boolean);
+async function whyUnfit(checks: SuccessorChecks, owner: string, others: readonly string[]): Promise<string[]> {
+    const unserved = async (host: string) => (await checks.unserved(host)).split("\n").filter(Boolean);
     // If the owner is unreachable, it is unknown which backends it serves, so that comparison is skipped.
     const before = await unserved(owner).catch(() => undefined);
     return Promise.all(
         others.map(async (host) => {
             try {
-                await fitness.assertCanTake(host);
+                await checks.assertCanTake(host);
                 const lost = (await unserved(host)).filter((backend) => before?.includes(backend) === false);
                 return lost.length === 0 ? "" : `${host}: its HAProxy has no server that is up for ${lost.join(", ")}`;
             } catch (error) {

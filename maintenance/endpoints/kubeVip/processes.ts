@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import type { ClusterInventory } from "../../../model/inventory";
 import { KUBE_VIP_SETTINGS, SHOW_KUBE_VIP } from "../../../steps/kubeVip/kubeVipScripts";
-import { type Described, parseDescribed, supervisorOf } from "../../adapters/host/described";
+import { type ScriptDescription, parseDescribed, supervisorOf } from "../../adapters/host/described";
 import { execOk, type Remote, type RemoteHost } from "../../adapters/ssh/remote";
 
 /** A running kube-vip. A host may have one for the control plane and another for Services. */
@@ -50,7 +50,7 @@ export function servesEndpoint(
     return addresses.some((each) => each === (isIP(each) === 0 ? name : address));
 }
 
-function processOf(host: string, described: Described): KubeVipProcess {
+function processOf(host: string, described: ScriptDescription): KubeVipProcess {
     const values = new Map(described.values("setting").map((line) => [line.split("=")[0], line.replace(/^.*?=/, "")]));
     const text = (key: Setting): string | undefined =>
         KUBE_VIP_SETTINGS[key].map((name) => values.get(name)).find(Boolean);

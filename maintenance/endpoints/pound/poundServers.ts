@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { InventoryPound } from "../../../model/inventory";
-import { poundServersScript } from "../../../steps/loadBalancer/balancerQuestions";
+import { poundServersScript } from "../../../steps/loadBalancer/balancerQueries";
 import { execOk, type Remote, type RemoteHost } from "../../adapters/ssh/remote";
 import { backendsOfPound, parsePound, type PoundServer } from "./poundOutput";
 

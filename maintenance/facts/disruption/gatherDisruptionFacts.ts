@@ -26,9 +26,9 @@ export interface FactsWanted {
     /** Nodes whose pods would be evicted. */
     readonly drained: readonly string[];
     /** The hosts to query for whether they need a reboot. */
-    readonly sentinelOf: readonly string[];
+    readonly rebootRequiredOf: readonly string[];
     /** The hosts that this run has taken down, which are not queried. */
-    readonly underWay: readonly string[];
+    readonly inProgress: readonly string[];
     /**
      * Set before a plan. It adds the pods that cannot be evicted, and the unhealthy pods on which a drain would time
      * out. `report` receives progress while pods that are starting get time to become ready.
@@ -50,13 +50,13 @@ export interface FactsWanted {
 export async function gatherDisruptionFacts(
     inventory: ClusterInventory,
     ports: ClusterPorts,
-    { drained, sentinelOf, underWay, beforePlan }: FactsWanted,
+    { drained, rebootRequiredOf, inProgress, beforePlan }: FactsWanted,
 ): Promise<DisruptionFacts> {
-    const queried = inventory.hosts.map(({ name }) => name).filter((name) => !underWay.includes(name));
+    const queried = inventory.hosts.map(({ name }) => name).filter((name) => !inProgress.includes(name));
     const controlPlanes = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
     const [boots, sentinels, apiServers, listed, etcd, balancers, addressOwners, rebooters] = await Promise.all([
         queryEach(queried, (name) => ports.hosts.bootId(name)),
-        queryEach(sentinelOf, (name) => ports.hosts.rebootRequired(name)),
+        queryEach(rebootRequiredOf, (name) => ports.hosts.rebootRequired(name)),
         queryEach(controlPlanes, (name) => ports.hosts.unreadyApiServer(name)),
         // Requests are needed only to check the capacity for evicted pods.
         ports.nodes.list({ withRequests: drained.length > 0 }),
@@ -88,7 +88,7 @@ export async function gatherDisruptionFacts(
         baseline.downServers = await readDownServers(balancers, ports);
     const unreachable = { ...sentinels.failed, ...boots.failed };
     const hostsReporting = (answer: boolean | undefined) =>
-        sentinelOf.filter((name) => name in sentinels.answers && sentinels.answers[name] === answer);
+        rebootRequiredOf.filter((name) => name in sentinels.answers && sentinels.answers[name] === answer);
     return {
         inventory,
         unreachable,
@@ -192,14 +192,14 @@ interface Answers<T> {
 }
 
 /** Queries these hosts concurrently. */
-export async function queryEach<T>(hosts: readonly string[], ask: (host: string) => Promise<T>): Promise<Answers<T>> {
+export async function queryEach<T>(hosts: readonly string[], query: (host: string) => Promise<T>): Promise<Answers<T>> {
     const limit = pLimit(PARALLEL);
     const answers: Record<string, T> = {};
     const failed: Record<string, string> = {};
     const queries = hosts.map((name) =>
         limit(async () => {
             try {
-                answers[name] = await ask(name);
+                answers[name] = await query(name);
             } catch (error) {
                 failed[name] = errorLine(error);
             }

@@ -14,7 +14,7 @@ interface Attempt {
     readonly result: EvictionResult;
 }
 
-interface Tried {
+interface DryRunResult {
     readonly blocked: readonly BlockedPod[];
     /** The API server's message if these credentials may not evict pods; otherwise empty. */
     readonly forbidden: string;
@@ -28,7 +28,7 @@ export async function tryEvictions(
     pods: readonly EvictablePod[],
     budgets: readonly BudgetView[],
     ports: ClusterPorts,
-): Promise<Tried> {
+): Promise<DryRunResult> {
     const evictable = pods.filter(({ ending }) => !ending);
     const hasAdmission = evictable.length > 0 && (await ports.pods.evictionsAreWatched());
     const alike = hasAdmission ? alikeForAdmission(evictable, budgets) : alikeForBudgets(evictable, budgets);

@@ -26,11 +26,11 @@ export function checkReplacement({ members }: Pick<EtcdView, "members">, options
     const own = members.find((member) => member.host === host);
     const others = members.filter((member) => member !== own && !isHealthyVoter(member));
     // The member stops before it is removed, so the others need a quorum without it.
-    const lack = hasNewMember ? "" : lackOfQuorumWithout({ members }, host);
+    const noQuorum = hasNewMember ? "" : lackOfQuorumWithout({ members }, host);
     const isUnnecessary = own !== undefined && isHealthyVoter(own) && !evenHealthy;
     const reasons = [
         ...others.map(({ host: other, id }) => `the member ${other || id} is not a healthy voter`),
-        ...(lack === "" ? [] : [lack]),
+        ...(noQuorum === "" ? [] : [noQuorum]),
         ...(isUnnecessary ? ["its member is healthy"] : []),
     ];
     if (reasons.length === 0) return;

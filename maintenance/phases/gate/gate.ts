@@ -11,11 +11,11 @@ import { readCertificates } from "../../facts/disruption/readCertificates";
 import { GATE } from "../../checks/checks";
 import { renewalGate, unreadyWorkers } from "../../checks/expiredWorkers";
 import { reasons } from "../../checks/evaluate";
-import { otherBoot, withReady } from "../../checks/nodesReady";
+import { bootIdMismatch, withReady } from "../../checks/nodesReady";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import type { NodeLocalPods } from "../../cluster/nodes";
 import { isSingleNode } from "../../cluster/outages";
-import { STILL_TRUE, type HostScope } from "../hostScope";
+import { GATE_VALIDITY, type HostScope } from "../hostScope";
 import { gateFacts } from "./gateFacts";
 
 /** How long a host that has just returned may take to settle. A problem that lasts longer is a refusal. */
@@ -101,7 +101,7 @@ async function evaluateFresh(
     const { clock } = scope.ports;
     const timed = async () => ({ checkedAt: readClock(clock), ...(await evaluateOnce(scope, options)) });
     const seen = await timed();
-    return ageOf(seen.checkedAt, clock) > STILL_TRUE.milliseconds ? timed() : seen;
+    return ageOf(seen.checkedAt, clock) > GATE_VALIDITY.milliseconds ? timed() : seen;
 }
 
 async function evaluateOnce(scope: HostScope, options: GateOptions): Promise<GateResult> {
@@ -148,7 +148,7 @@ async function found(scope: HostScope, options: GateOptions) {
 function wrongMachineReasons({ nodes, bootIds }: DisruptionFacts, host: string): string[] {
     return nodes
         .filter(({ name, cordoned }) => name === host && cordoned)
-        .flatMap((node) => otherBoot(node, nodes, bootIds[host]))
+        .flatMap((node) => bootIdMismatch(node, nodes, bootIds[host]))
         .map(({ found, next }) => `${host}: ${found}: ${next}`);
 }
 

@@ -30,7 +30,7 @@ export async function gateFacts(scope: HostScope): Promise<GateFacts> {
 async function clusterFacts(scope: HostScope): Promise<GateFacts> {
     const { inventory, ports, batch } = scope;
     const [facts, { step }, [lock], shutdown] = await Promise.all([
-        gatherDisruptionFacts(inventory, ports, { drained: [], sentinelOf: [], underWay: batch }),
+        gatherDisruptionFacts(inventory, ports, { drained: [], rebootRequiredOf: [], inProgress: batch }),
         pulumiActivity(ports.hosts, sharedHosts(inventory)),
         // Check the host locks too, because a recovery starts without the Lease if it cannot read it.
         hostLocks(lockableHosts(inventory), (name) => ports.hosts.hostLock(name)),

@@ -29,18 +29,18 @@ const DIAL_PAUSE = Duration.seconds(15);
 /** How long a failed query for the boot ID is retried. */
 const BOOT_ID_TIMEOUT = Duration.seconds(10);
 /** Long enough to give up on an API server that hangs, and get a response from another. */
-const VERIFICATION = Duration.seconds(25);
+const VERIFY_NODE_TIMEOUT = Duration.seconds(25);
 /** How long to wait for shutdown inhibitors. Short, because the result of the last gate gets older meanwhile. */
-const INHIBITORS = Duration.seconds(60);
+const INHIBITOR_TIMEOUT = Duration.seconds(60);
 /** How long a worker's kubelet is sure to stay disconnected from the API, leaving time for the shutdown to start. */
-const DISCONNECTED = Duration.seconds(RECONNECT_SECONDS - 15);
+const DISCONNECTED_FOR = Duration.seconds(RECONNECT_SECONDS - 15);
 /**
  * Retry limits for taking pods out of their Services. They are reached only if the gate or the host is slow every time.
  */
-const LEAVE = { attempts: 15, failures: 3 } as const;
+const WITHDRAWAL_LIMITS = { attempts: 15, failures: 3 } as const;
 
 /** A host's boot ID, or the error if it did not respond. */
-type BootIdResult = { readonly bootId: string } | { readonly silent: string };
+type BootIdResult = { readonly bootId: string } | { readonly unreachable: string };
 
 /** Reboots the host. Only a new boot ID verifies the reboot; an open SSH port does not (TRAPS 42). */
 export const rebootHost: Phase<HostScope> = {
@@ -68,7 +68,7 @@ export async function requestRebootOnce(scope: HostScope): Promise<string> {
 async function requestWhenUninhibited(scope: HostScope, isResumed: boolean): Promise<boolean> {
     const result = await until<boolean | RebootInhibitedError>({
         what: `the inhibitor locks on ${scope.host.name} to be released (see systemd-inhibit --list)`,
-        deadline: INHIBITORS,
+        deadline: INHIBITOR_TIMEOUT,
         clock: scope.ports.clock,
         observe: () =>
             requestReboot(scope, isResumed).catch((error: unknown) => {
@@ -94,7 +94,11 @@ async function requestReboot(scope: HostScope, isResumed: boolean): Promise<bool
         (await ports.hosts.bootId(host.name)) !== notes.read(BOOT_ID_NOTE);
     // The gate runs after the pods have left their Services. If it was slow, or this process was suspended, the host
     // has reconnected kubelet meanwhile, so both are repeated.
-    for (let attempts = 0, failures = 0; attempts < LEAVE.attempts && failures < LEAVE.failures; attempts++) {
+    for (
+        let attempts = 0, failures = 0;
+        attempts < WITHDRAWAL_LIMITS.attempts && failures < WITHDRAWAL_LIMITS.failures;
+        attempts++
+    ) {
         const start = readClock(ports.clock);
         const outcome = await leaveServices(scope, isResumed ? { hasRebooted } : {});
         if (outcome === "rebooted") return false;
@@ -102,7 +106,7 @@ async function requestReboot(scope: HostScope, isResumed: boolean): Promise<bool
         await withdrawAgain(scope);
         if (runsMember(scope)) await requireQuorumWithout(scope);
         if (!(await scope.confirmOut())) return false;
-        if (ageOf(start, ports.clock) < DISCONNECTED.milliseconds) break;
+        if (ageOf(start, ports.clock) < DISCONNECTED_FOR.milliseconds) break;
     }
     const isAcknowledged = await ports.hosts.reboot(host.name);
     if (!isAcknowledged && (await hasNotRebootedYet(scope)) && (await scope.confirmOut())) {
@@ -122,14 +126,14 @@ async function hasNotRebootedYet(scope: HostScope): Promise<boolean> {
     const before = scope.notes.read(BOOT_ID_NOTE);
     if (before === undefined) return true;
     const seen = await readBootIdWithRetries(scope).catch((error: unknown): BootIdResult => ({
-        silent: errorLine(error),
+        unreachable: errorLine(error),
     }));
     return "bootId" in seen && seen.bootId === before;
 }
 
 async function noteBootId(scope: HostScope): Promise<string> {
     const seen = await readBootIdWithRetries(scope);
-    if ("silent" in seen) throw new Error(noBootIdMessage(scope.host.name, seen.silent));
+    if ("unreachable" in seen) throw new Error(noBootIdMessage(scope.host.name, seen.unreachable));
     // Never reboot the machine that runs quorate. Plans skip it, but a resumed plan may come from an older version or
     // another machine.
     if (isOwnMachine(seen.bootId))
@@ -150,7 +154,7 @@ function verifyNode(scope: HostScope, bootId: string): Promise<void> {
     const { host, ports } = scope;
     return awaitNonePending(scope, {
         what: `node ${host.name} to report the boot ID of the machine that SSH reaches, so no reboot was requested`,
-        deadline: VERIFICATION,
+        deadline: VERIFY_NODE_TIMEOUT,
         async missing() {
             const reported = (await ports.nodes.node(host.name))?.bootId;
             if (reported === bootId) return [];
@@ -179,7 +183,7 @@ export async function awaitNewBoot(scope: HostScope, before: string): Promise<vo
     let lastAt = 0;
     // Firewalls rate-limit SSH connections, so connect rarely until the node reports a new boot ID.
     const observe = async (): Promise<BootIdResult> => {
-        const hasJustFailed = "silent" in last && ports.clock.monotonic() - lastAt < DIAL_PAUSE.milliseconds;
+        const hasJustFailed = "unreachable" in last && ports.clock.monotonic() - lastAt < DIAL_PAUSE.milliseconds;
         if (hasJustFailed && (await nodeBootId(scope)) === before) return last;
         last = await readBootId(scope, POLL_TIMEOUT);
         lastAt = ports.clock.monotonic();
@@ -193,7 +197,7 @@ export async function awaitNewBoot(scope: HostScope, before: string): Promise<vo
             clock: ports.clock,
             observe,
             satisfied: (seen) => "bootId" in seen && seen.bootId !== before,
-            describe: (seen) => ("bootId" in seen ? "it responds, but has not rebooted yet" : seen.silent),
+            describe: (seen) => ("bootId" in seen ? "it responds, but has not rebooted yet" : seen.unreachable),
             report: (line) => progress.report(line),
         });
     } catch (error) {
@@ -225,7 +229,7 @@ async function readBootId({ host, ports }: HostScope, timeout?: Duration): Promi
         return { bootId: await ports.hosts.bootId(host.name, timeout) };
     } catch (error) {
         if (error instanceof HostKeyError) throw error;
-        return { silent: errorLine(error) };
+        return { unreachable: errorLine(error) };
     }
 }
 
@@ -258,6 +262,6 @@ function timeoutMessage(scope: HostScope, last: BootIdResult, before: string): s
     }
     return (
         `${host} did not come back: no response with a new boot ID within ${deadline} of the reboot ` +
-        `(${last.silent}); check its console, ${start}, then run \`quorate resume\``
+        `(${last.unreachable}); check its console, ${start}, then run \`quorate resume\``
     );
 }

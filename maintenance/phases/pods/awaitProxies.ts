@@ -4,7 +4,7 @@ import { LockLostError } from "../../base/lockErrors";
 import { shortList } from "../../base/shortList";
 import { untilOrLast } from "../../base/until";
 import type { LastSync, ProxyControl, ServiceProxy } from "../../cluster/proxies";
-import { type HostScope, STILL_TRUE } from "../hostScope";
+import { type HostScope, GATE_VALIDITY } from "../hostScope";
 
 /** After an outage, client-go waits for up to 60 s before it watches again, and as long again if it must relist. */
 const DEADLINE = Duration.seconds(150);
@@ -43,7 +43,7 @@ export async function awaitProxies(scope: HostScope): Promise<void> {
         unchecked: new Set(),
     };
     observations.set(proxies, seen);
-    if (clock.monotonic() - (seen.checkedAt.get(scope.host.name) ?? -Infinity) < STILL_TRUE.milliseconds) return;
+    if (clock.monotonic() - (seen.checkedAt.get(scope.host.name) ?? -Infinity) < GATE_VALIDITY.milliseconds) return;
     await (seen.check ??= check(scope, seen).finally(() => (seen.check = undefined)));
     seen.checkedAt.set(scope.host.name, clock.monotonic());
 }

@@ -12,7 +12,7 @@ import { AFTER_SLEEP } from "../../base/until";
 const FIRST_PAUSE_MILLISECONDS = 250;
 const LONGEST_PAUSE_MILLISECONDS = 2000;
 
-type Blocked = Extract<EvictionResult, { kind: "blocked" }>;
+type BlockedEviction = Extract<EvictionResult, { kind: "blocked" }>;
 
 /**
  * Retries an eviction until it succeeds or times out, and reports each new reason for a refusal.
@@ -63,7 +63,7 @@ export async function evictOnce(
     }
 }
 
-function describe({ namespace, name }: EvictablePod, { budget, reason }: Blocked): string {
+function describe({ namespace, name }: EvictablePod, { budget, reason }: BlockedEviction): string {
     const holder = budget === "" ? "cannot be evicted" : `is blocked by PodDisruptionBudget ${budget}`;
     return `pod ${namespace}/${name} ${holder} (${reason})`;
 }

@@ -27,11 +27,11 @@ ${data(report, rows)}</section>`;
 
 function legend({ phases }: ProbeReport, rows: readonly Row[]): Markup {
     if (rows.length === 0) return nothing;
-    const looks = rows.flatMap(({ bars }) => bars.map(({ look }) => look));
-    const states = Object.entries(STATE_WORDS).filter(([look]) => looks.includes(`state ${look}`));
+    const looks = rows.flatMap(({ bars }) => bars.map(({ cssClass }) => cssClass));
+    const states = Object.entries(STATE_WORDS).filter(([cssClass]) => looks.includes(`state ${cssClass}`));
     const entries = [
         ...[...purposes(phases)].map(([purpose, colour]) => markup`<li class="${colour}"><i></i>${purpose}</li>`),
-        ...states.map(([look, words]) => markup`<li class="state ${look}"><i></i>${words}</li>`),
+        ...states.map(([cssClass, words]) => markup`<li class="state ${cssClass}"><i></i>${words}</li>`),
     ];
     return markup`<ul class="legend">${entries}<li class="failure"><i></i>failed requests</li></ul>`;
 }
@@ -46,7 +46,7 @@ function data({ start, end, timeline, phases }: ProbeReport, rows: readonly Row[
 function states(rows: readonly Row[]): { readonly text: string; readonly start: number; readonly end: number }[] {
     return rows.flatMap(({ kind, bars }) =>
         bars
-            .filter(({ look }) => kind === "cluster" || (kind === "state" && look !== "state on"))
+            .filter(({ cssClass }) => kind === "cluster" || (kind === "state" && cssClass !== "state on"))
             .map(({ label, start, end }) => ({ text: label, start, end })),
     );
 }

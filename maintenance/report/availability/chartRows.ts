@@ -20,7 +20,7 @@ export interface Bar {
     /** The text together with its subject. */
     readonly label: string;
     /** The CSS classes for its colour. */
-    readonly look: string;
+    readonly cssClass: string;
     /** Its track within the row, and the number of tracks. */
     readonly track: number;
     readonly tracks: number;
@@ -63,8 +63,8 @@ function stateRow({ host, name, spans }: HostState, label: string): Row {
 }
 
 function stateBar({ value, start, end }: ValueSpan, what: string): Bar {
-    const look = `state ${stateStyle(value)}`;
-    return { start, end, text: value, label: `${what}: ${value}`, look, track: 0, tracks: 1 };
+    const cssClass = `state ${stateStyle(value)}`;
+    return { start, end, text: value, label: `${what}: ${value}`, cssClass, track: 0, tracks: 1 };
 }
 
 function phaseRow(label: string, spans: readonly PhaseSpan[], colours: ReadonlyMap<string, string>): Row {
@@ -72,7 +72,7 @@ function phaseRow(label: string, spans: readonly PhaseSpan[], colours: ReadonlyM
         ...{ start, end, track, tracks },
         text: phase,
         label: `${host}: ${phase}, ${state}`,
-        look: `${colours.get(purposeOf({ phase, purpose })) ?? ""} ${state}`,
+        cssClass: `${colours.get(purposeOf({ phase, purpose })) ?? ""} ${state}`,
     }));
     return { label, kind: "host", bars };
 }

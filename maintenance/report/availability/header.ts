@@ -4,7 +4,7 @@ import { totals } from "../totals";
 import { markup, nothing, type Markup } from "./markup";
 import { formatCount, formatLength, plural } from "./words";
 
-const LOOKS: Readonly<Record<ProbeReport["verdict"], string>> = {
+const VERDICT_CLASSES: Readonly<Record<ProbeReport["verdict"], string>> = {
     "within budget": "good",
     "over budget": "bad",
     invalid: "warn",
@@ -17,7 +17,7 @@ export function header(report: ProbeReport): Markup {
     const reasons = [...scope, ...report.invalid, ...report.exceeded];
     return markup`<header><p class="cluster">Availability of cluster <b>${report.cluster}</b></p>
 <h1><span class="number">${formatCount(failed)}</span> of ${plural(judged, "request")} failed</h1>
-<p class="verdict ${LOOKS[report.verdict]}"><strong>${formatVerdict(report)}</strong> ${period(report)}</p>
+<p class="verdict ${VERDICT_CLASSES[report.verdict]}"><strong>${formatVerdict(report)}</strong> ${period(report)}</p>
 ${reasons.length === 0 ? nothing : markup`<ul class="reasons">${reasons.map((reason) => markup`<li>${reason}</li>`)}</ul>`}
 <dl class="tiles">${tiles(report).map(({ term, value, note }) => markup`<div><dt>${term}</dt><dd>${value}</dd><dd class="note">${note}</dd></div>`)}</dl></header>`;
 }

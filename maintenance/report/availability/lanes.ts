@@ -23,8 +23,8 @@ export function lanes(rows: readonly Row[], scale: TimeScale): Markup {
     const hosts = rows.filter(({ kind }) => kind !== "state").length;
     const heights = hosts > 60 ? DENSE : hosts > 24 ? CLOSE : LOOSE;
     const drawn = rows.map((row) => drawRow(row, scale, row.kind === "state" ? heights.state : heights.row));
-    const look = heights === DENSE ? "lanes dense" : "lanes";
-    return markup`<div class="${look}" style="--row:${heights.row}px;--state:${heights.state}px">${drawn}</div>`;
+    const cssClass = heights === DENSE ? "lanes dense" : "lanes";
+    return markup`<div class="${cssClass}" style="--row:${heights.row}px;--state:${heights.state}px">${drawn}</div>`;
 }
 
 function drawRow({ label, kind, bars }: Row, scale: TimeScale, height: number): Markup {
@@ -37,13 +37,13 @@ function drawRow({ label, kind, bars }: Row, scale: TimeScale, height: number): 
 const CHARACTER = 0.72;
 
 function drawBar(bar: Bar, scale: TimeScale, row: number, kind: Row["kind"]): Markup {
-    const { start, end, text, look, track, tracks } = bar;
+    const { start, end, text, cssClass, track, tracks } = bar;
     const gap = kind === "state" ? 1 : 2;
     const height = (row - 2 * gap) / tracks;
     const width = scale.width(start, end);
     const words = height >= MIN_TEXT_HEIGHT && width > CHARACTER * (text.length + 1) ? text : "";
     const left = scale.at(start);
-    return markup`<svg x="${left}%" width="${Math.max(width, 0.15)}%" y="${gap + track * height}" height="${height}" class="bar ${look}"><title>${titleOf(bar)}</title><rect width="100%" height="100%" rx="3"/>${words === "" ? nothing : markup`<text x="6" y="${height / 2 + 4}">${words}</text>`}</svg>`;
+    return markup`<svg x="${left}%" width="${Math.max(width, 0.15)}%" y="${gap + track * height}" height="${height}" class="bar ${cssClass}"><title>${titleOf(bar)}</title><rect width="100%" height="100%" rx="3"/>${words === "" ? nothing : markup`<text x="6" y="${height / 2 + 4}">${words}</text>`}</svg>`;
 }
 
 function titleOf({ label, start, end }: Bar): string {

@@ -1,18 +1,18 @@
 /** The vertical position of a span among those that overlap it. */
-export interface Placed {
+export interface TrackPosition {
     /** From 0. */
     readonly track: number;
     /** The number of tracks that are needed while it lasts. */
     readonly tracks: number;
 }
 
-interface Timed {
+interface TimeSpan {
     readonly start: number;
     readonly end: number;
 }
 
 /** Puts overlapping spans on separate tracks. A span that overlaps none gets the full height. Sorted by start. Pure. */
-export function sideBySide<T extends Timed>(spans: readonly T[]): (T & Placed)[] {
+export function sideBySide<T extends TimeSpan>(spans: readonly T[]): (T & TrackPosition)[] {
     const groups: { end: number; tracks: number[]; members: { span: T; track: number }[] }[] = [];
     for (const span of spans.toSorted((left, right) => left.start - right.start)) {
         let group = groups.at(-1);

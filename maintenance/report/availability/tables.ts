@@ -90,8 +90,8 @@ export function targetTable({ targets }: ProbeReport): Markup {
             formatCount(target.retriedOnFreshConnection),
             formatCount(target.notJudged),
         ].map((cell) => markup`<td class="n">${cell}</td>`);
-        const look = target.counted ? (target.failed > 0 ? "failing" : "") : "uncounted";
-        return markup`<tr class="${look}"><th scope="row">${target.name}</th><td>${target.protocol}</td>${cells}<td>${statusCodesText(target)}</td></tr>`;
+        const cssClass = target.counted ? (target.failed > 0 ? "failing" : "") : "uncounted";
+        return markup`<tr class="${cssClass}"><th scope="row">${target.name}</th><td>${target.protocol}</td>${cells}<td>${statusCodesText(target)}</td></tr>`;
     });
     const notes = [...applicationLines(targets), formatSessions(targets) ?? []].flat();
     return markup`<section aria-labelledby="requests"><h2 id="requests">Requests</h2><div class="scroll"><table><thead><tr>${heads}<th scope="col">Status codes</th></tr></thead><tbody>${rows}</tbody></table></div>

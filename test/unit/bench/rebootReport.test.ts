@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Figures, type Measured, figures } from "../../../bench/reboot/figures";
+import { type Figures, type RunMeasurement, figures } from "../../../bench/reboot/figures";
 import { renderReport } from "../../../bench/reboot/report";
 import { METRICS, restOf, runsOf, spreadOf } from "../../../bench/reboot/results";
 import { probeReport } from "../../../maintenance/probe/probeReport";
@@ -14,7 +14,7 @@ const phase = (host: string, name: string, start: number, end: number) =>
     ] as const;
 
 /** One target of ten requests a second for 10 s; those planned at these times fail. */
-function measured(failing: readonly number[], extra: Partial<Measured> = {}): Measured {
+function measured(failing: readonly number[], extra: Partial<RunMeasurement> = {}): RunMeasurement {
     const run = measurement(every(100, (planned) => ({ ok: !failing.includes(planned) })));
     return {
         report: probeReport(run, BUDGET),

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { installBalancerScript } from "../../../steps/certificates/balancerScripts";
 import * as certificates from "../../../steps/certificates/certificateScripts";
-import { STEP_UNDER_WAY } from "../../../steps/host/stepUnderWay";
+import { SHOW_RUNNING_STEP } from "../../../steps/host/runningStep";
 import { rebootScript } from "../../../steps/reboot/rebootScripts";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { bashHost } from "./bashHost";
@@ -41,7 +41,7 @@ describe("the lock of a host", function () {
     });
 
     it("reports a step of pulumi up, but not a change that a killed run left running", () => {
-        assert.equal(runWhileLocked("--exclusive", STEP_UNDER_WAY).stdout, "kubelet\n");
-        assert.equal(runWhileLocked("--shared", STEP_UNDER_WAY).stdout, "");
+        assert.equal(runWhileLocked("--exclusive", SHOW_RUNNING_STEP).stdout, "kubelet\n");
+        assert.equal(runWhileLocked("--shared", SHOW_RUNNING_STEP).stdout, "");
     });
 });

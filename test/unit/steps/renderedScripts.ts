@@ -95,7 +95,7 @@ import { renderSnapshotCredentials } from "../../../steps/snapshot/snapshotScrip
 import { SHOW_API_VERSION, uninstalledProgram } from "../../../steps/snapshot/uninstalledProgram";
 import * as teardown from "../../../steps/teardown/teardownScripts";
 import { showServicesScript } from "../../../steps/host/showServices";
-import { STEP_UNDER_WAY } from "../../../steps/host/stepUnderWay";
+import { SHOW_RUNNING_STEP } from "../../../steps/host/runningStep";
 import * as address from "../../../steps/virtualAddress/addressScripts";
 import { renderWorkerJoin } from "../../../steps/workers/joinScript";
 import { renderJoinToken, renderWithdrawTokens } from "../../../steps/workers/joinTokenScripts";
@@ -264,7 +264,7 @@ export const SENT: readonly string[] = [
     SHOW_AUTOMATIC_REBOOTS,
     SHOW_LOCK_HOLDER,
     kubernetesPackagesScript("download", "v1.36.3"),
-    STEP_UNDER_WAY,
+    SHOW_RUNNING_STEP,
     rebootScript(controlPlane),
     holdScript(["keepalived"]),
     startUnitScript("keepalived"),
@@ -336,7 +336,7 @@ export const SENT: readonly string[] = [
         members.checkDiskSpaceScript(0),
         FIND_API_SERVERS,
         members.setDataAsideScript(inventory, "0a"),
-        members.beginMemberScript(inventory, "cp1=https://10.89.0.21:2380"),
+        members.startNewMemberScript(inventory, "cp1=https://10.89.0.21:2380"),
         members.showReplacementScript(inventory, "0a"),
         recover.inspectDataScript(inventory),
         recover.showLastEntryScript(inventory),
@@ -348,7 +348,7 @@ export const SENT: readonly string[] = [
         const host = inventory.hosts.find(({ role }) => role === "control-plane")!;
         return [
             restore.stopMemberScript(inventory, host),
-            members.beginMemberScript(inventory, "cp1=https://10.89.0.21:2380", host),
+            members.startNewMemberScript(inventory, "cp1=https://10.89.0.21:2380", host),
             members.finishJoinScript(inventory, host),
             recover.inspectDataScript(inventory, host),
             recover.hasDataScript(inventory, host),
@@ -383,8 +383,8 @@ export const SENT: readonly string[] = [
     ),
     address.CAN_TAKE_ADDRESS,
     address.unservedScript(moving),
-    address.passOnScript(moving, "10.89.0.12", "10.89.0.11"),
-    address.standByScript(51),
+    address.startForwardingScript(moving, "10.89.0.12", "10.89.0.11"),
+    address.leaveElectionScript(51),
     address.reconnectScript(moving),
     address.closeSocketsScript({ address: moving.address, port: 6443 }, 30, 15),
     address.STOP_PASSING_ON,

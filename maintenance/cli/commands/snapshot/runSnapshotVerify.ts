@@ -7,7 +7,7 @@ import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
 import { withProgress } from "../../../report/progressLine";
 import { dataText } from "../../../report/dataText";
-import { snapshotVerificationText, type Copy, type Opened } from "../../../report/snapshotVerification";
+import { snapshotVerificationText, type Copy, type DecryptedContent } from "../../../report/snapshotVerification";
 import { errorLine } from "../../../base/errorLine";
 import { findSnapshot, type SnapshotCluster, snapshotProblems } from "../../../cluster/findSnapshot";
 import { withSnapshots } from "../../hostsOfCluster";
@@ -35,11 +35,11 @@ export async function verifySnapshot(
     const { snapshot, places } = findSnapshot(contents, cluster.inventory, pulled?.name ?? name);
     const copies: Copy[] = [];
     for (const place of places) copies.push(await readCopy(cluster, place, snapshot, io));
-    const whole = places.find((_, index) => copies[index]?.problem === undefined);
+    const intact = places.find((_, index) => copies[index]?.problem === undefined);
     const opened =
-        identities === undefined || whole === undefined
+        identities === undefined || intact === undefined
             ? undefined
-            : await open(cluster, whole, snapshot, { identities, deep: options.deep }, io);
+            : await open(cluster, intact, snapshot, { identities, deep: options.deep }, io);
     const verification = { name: snapshot.name, sha256: snapshot.sha256, copies, ...(opened && { opened }) };
     const format = dataFormat(options);
     io.stdout.write(format === undefined ? snapshotVerificationText(verification) : dataText(verification, format));
@@ -77,7 +77,7 @@ async function open(
     snapshot: SnapshotManifest,
     how: { readonly identities: string; readonly deep: boolean },
     io: Io,
-): Promise<Opened> {
+): Promise<DecryptedContent> {
     try {
         const opened = await withProgress(io, (report) => snapshots.open(place, snapshot, how, report));
         const { objects } = opened;

@@ -104,7 +104,7 @@ describe("executing a run", () => {
         const { execution, printed } = await start(world);
         atLastReboot(execution, () => {
             world.hosts.get("w2")!.readyAt = Infinity;
-            execution.session.stop.ask("a signal");
+            execution.session.stop.request("a signal");
         });
         assert.equal(await executePlan(execution), 130);
         assert.match(

@@ -59,7 +59,7 @@ describe("the final wait of a reboot run", () => {
 
     it("is skipped after a stop request", async () => {
         const stop = new StopRequest();
-        stop.ask("SIGINT");
+        stop.request("SIGINT");
         const { context: run, polls } = context(5, { stop });
         assert.match(await settleAfter(run, ["w1"]), /w2: the node is not Ready/);
         assert.equal(polls.left, 4);

@@ -43,22 +43,22 @@ const within = (time: number, [from, to]: Span) => time >= from && time < to;
 export function starvedProber({ stalls, outage, latency }: World): Measured {
     const watch = stallTracker(0);
     const samples: Sample[] = [];
-    let underWay: UnderWay[] = [];
+    let inProgress: UnderWay[] = [];
     let [next, lastTick, missed, unanswered] = [0, 0, 0, 0];
     const settle = (request: UnderWay, now: number, ok: boolean) => {
         const end = watch.moment(now);
         const [start, stalled] = [request.start.at, stalledBetween(request.start, end)];
         const outcome = { start, end: now, stalled, ok, error: ok ? null : ("timeout" as const) };
         samples.push(sample({ planned: request.planned, ...outcome, judged: isConclusive(outcome, TIMEOUT) }));
-        underWay = underWay.filter((other) => other !== request);
+        inProgress = inProgress.filter((other) => other !== request);
     };
-    for (let now = 0; now < RUN || underWay.length > 0; now += STEP) {
+    for (let now = 0; now < RUN || inProgress.length > 0; now += STEP) {
         if (stalls.some((stall) => within(now, stall))) continue;
-        for (const request of underWay) {
+        for (const request of inProgress) {
             if (watch.moment(now).awake - request.start.awake >= TIMEOUT) settle(request, now, false);
         }
         if (now - lastTick >= TICK) watch.tick((lastTick = now));
-        for (const request of underWay) if (request.answered <= now) settle(request, now, true);
+        for (const request of inProgress) if (request.answered <= now) settle(request, now, true);
         for (; next <= now && next < RUN; next += INTERVAL) {
             if (now - next > LATEST) {
                 missed += 1;
@@ -66,7 +66,7 @@ export function starvedProber({ stalls, outage, latency }: World): Measured {
             }
             const lost = within(now, outage);
             if (lost) unanswered += 1;
-            underWay.push({ planned: next, start: watch.moment(now), answered: lost ? Infinity : now + latency });
+            inProgress.push({ planned: next, start: watch.moment(now), answered: lost ? Infinity : now + latency });
         }
     }
     return { samples, unanswered, missed };

@@ -3,7 +3,7 @@ import { rmSync } from "node:fs";
 import { openRecovery } from "../../../../maintenance/adapters/host/recoveryControl";
 import { inventoryHost } from "../../../../maintenance/adapters/ssh/inventoryHost";
 import {
-    beginMemberScript,
+    startNewMemberScript,
     finishJoinScript,
     setDataAsideScript,
     showReplacementScript,
@@ -82,7 +82,7 @@ for (const { kind, layout, file, content, firstStart, problems } of LAYOUTS)
             assertSameStateAfterKills(host(), setDataAsideScript(inventory, "0a", cp1), {
                 check: () => assert.equal(stage(), "aside\n"),
             });
-            assertSameStateAfterKills(host(), beginMemberScript(inventory, MEMBERS, cp1), {
+            assertSameStateAfterKills(host(), startNewMemberScript(inventory, MEMBERS, cp1), {
                 check: () => assert.match(host().read(firstStart), new RegExp(`=${MEMBERS}\n.*=existing\n`)),
             });
             assertSameStateAfterKills(host(), finishJoinScript(inventory, cp1), {

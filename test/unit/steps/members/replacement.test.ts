@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import {
-    beginMemberScript,
+    startNewMemberScript,
     checkDiskSpaceScript,
     setDataAsideScript,
     showReplacementScript,
@@ -57,7 +57,7 @@ describe("the host of a member that is being replaced", function () {
     it("starts the new member with the existing ones, wherever it was interrupted @simulation", () => {
         assert.equal(host().run(setDataAsideScript(sampleInventory(), "0a")).code, 0);
         const members = "cp1=https://a,cp2=https://b";
-        assertSameStateAfterKills(host(), beginMemberScript(sampleInventory(), members), {
+        assertSameStateAfterKills(host(), startNewMemberScript(sampleInventory(), members), {
             check: () => {
                 const flags = [`--initial-cluster=${members}`, "--initial-cluster-state=existing", "--name=cp1"];
                 assert.equal(host().read(MANIFEST), manifestWith(...flags));

@@ -77,7 +77,7 @@ describe("quorate drill", () => {
     it("injects no further fault after a signal, and clears the current one", async () => {
         const { drill, calls, faults, stop } = simDrill();
         const { inject } = faults;
-        faults.inject = (host, fault) => (stop.ask("a signal"), inject(host, fault));
+        faults.inject = (host, fault) => (stop.request("a signal"), inject(host, fault));
         assert.equal(await drill(["memory-pressure", "cpu-pressure"]), 130);
         assert.match(calls.join(","), /^memory (cp\d),clear \1$/);
     });
@@ -317,7 +317,7 @@ describe("two faults in one drill", () => {
         assert.match(calls.join(), /^overload,kill (cp\d),stop overload,clear \1$/);
         assert.deepEqual(results()[0].overload, { sent: 9, served: 7 });
         const { overload } = faults;
-        faults.overload = () => (stop.ask("a signal"), overload());
+        faults.overload = () => (stop.request("a signal"), overload());
         assert.equal(await drill(["api-overloaded"]), 130);
         assert.deepEqual(calls.slice(4), ["overload", "stop overload"]);
     });

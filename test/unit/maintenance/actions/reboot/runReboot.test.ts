@@ -130,7 +130,7 @@ describe("a reboot from start to finish", () => {
     it("refuses to start while pulumi up is running on a serving host, even between two steps", async () => {
         const { world, ports, reboot } = setUp();
         const startedAt = world.now;
-        ports.hosts.stepUnderWay = (name) =>
+        ports.hosts.runningStep = (name) =>
             Promise.resolve(name === "cp2" && world.now >= startedAt + 500 ? "member" : "");
         const error: unknown = await reboot().catch((thrown: unknown) => thrown);
         assert.match(

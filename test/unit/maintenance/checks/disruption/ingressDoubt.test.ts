@@ -30,7 +30,12 @@ describe("an ingress check that would be inconclusive", () => {
         const world = idleWorld(sampleInventory());
         const ports = simPorts(world, random(1), () => undefined);
         const gather = (wanted = {}) =>
-            gatherDisruptionFacts(world.inventory, ports, { drained: [], sentinelOf: [], underWay: [], ...wanted });
+            gatherDisruptionFacts(world.inventory, ports, {
+                drained: [],
+                rebootRequiredOf: [],
+                inProgress: [],
+                ...wanted,
+            });
         const beforePlan = { report: () => undefined };
         ports.hosts.whyIngressInconclusive = () => Promise.resolve(REASON);
         const drained = ["cp1"];

@@ -75,7 +75,7 @@ describe("the plan where pods cannot be moved", () => {
     });
 
     it("warns once of all pods of a DaemonSet", () => {
-        const shared = { isPermanent: false, why: "stays", next: "look", kin: "logs" };
+        const shared = { isPermanent: false, why: "stays", next: "look", groupKey: "logs" };
         const obstacles = ["w1", "w2", "w3"].map((node) => ({ pod: `shop/logs-${node}`, node, ...shared }));
         const planned = plan({ obstacles }, "block");
         assert.ok(planned.kind === "plan");

@@ -59,7 +59,7 @@ describe("the lock for a host removal", () => {
 
     it("stops waiting on a signal", async () => {
         const { turn, stop } = whileHeld({ runId: departureRun("w2"), pid: ALIVE });
-        stop.ask("a signal");
+        stop.request("a signal");
         await assert.rejects(turn, /interrupted|signal/);
     });
 });

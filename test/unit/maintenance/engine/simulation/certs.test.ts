@@ -19,7 +19,11 @@ const RUNS = Number(process.env.QUORATE_SIMULATIONS ?? 300);
 
 async function planAll(world: World, rng: Random): Promise<RunPlan> {
     const ports = simPorts(world, rng, () => undefined);
-    const facts = await gatherDisruptionFacts(world.inventory, ports, { drained: [], sentinelOf: [], underWay: [] });
+    const facts = await gatherDisruptionFacts(world.inventory, ports, {
+        drained: [],
+        rebootRequiredOf: [],
+        inProgress: [],
+    });
     const certificates = Object.fromEntries(
         await Promise.all(
             certifiedHosts(world.inventory).map(

@@ -194,7 +194,7 @@ describe("a simulated rolling reboot @simulation", () => {
             const entries: JournalEntry[] = [];
             const session = await openSession(world, rng, entries, {
                 pid: 100,
-                faultPlan: { onEntry: (_entry, count, stop) => void (count === when && stop.ask("a signal")) },
+                faultPlan: { onEntry: (_entry, count, stop) => void (count === when && stop.request("a signal")) },
             });
             const outcome = await session.run(plan);
             assert.ok(["interrupted", "finished"].includes(outcome.kind), JSON.stringify(outcome));

@@ -323,7 +323,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
         packageState: () => Promise.resolve(CLEAN_PACKAGES),
         automaticReboots: () => Promise.resolve([]),
         rebootObstacles: () => Promise.resolve({ problems: [], warnings: [] }),
-        stepUnderWay: request(() => ""),
+        runningStep: request(() => ""),
         hostLock: () => Promise.resolve(undefined),
         unreadyApiServer: request((name: string) => (ready(name) ? "" : "connection refused")),
         stopApiServer: request((name: string, { withIngress }: StopOptions) => {

@@ -132,8 +132,8 @@ export async function planAll(world: World, random: Random, maxParallelWorkers: 
     const nodes = world.inventory.hosts.filter(({ role }) => role !== "load-balancer").map(({ name }) => name);
     const facts = await gatherDisruptionFacts(world.inventory, ports, {
         drained: nodes,
-        sentinelOf: [],
-        underWay: [],
+        rebootRequiredOf: [],
+        inProgress: [],
         beforePlan: { report: () => undefined },
     });
     const planned = checkedReboot(facts, {

@@ -43,7 +43,7 @@ export async function planIn(world: World, more: Partial<UpgradeOptions> = {}, e
         await (kubeadm ? gatherKubeadmFacts(query) : gatherUpgradeFacts(inventory, staged, options, ports)),
     );
     const drained = drainedBy(hostUpgradesOf(inventory, facts, options));
-    const request = { drained, sentinelOf: [], underWay: [], beforePlan: { report: () => undefined } };
+    const request = { drained, rebootRequiredOf: [], inProgress: [], beforePlan: { report: () => undefined } };
     const health = await gatherDisruptionFacts(inventory, ports, request);
     const planned = planUpgrade(health, facts, options);
     return checked(planned, disruptionFindings(planned.plan, health, options));

@@ -28,7 +28,7 @@ describe("a simulated reboot of hosts with replicated storage @simulation", () =
         world.apiErrors = rng.chance(0.3) ? 0.001 : 0;
         const faultPlans = () => ({
             killedAt: { entry: rng.between(0, 120), written: rng.chance(0.5) },
-            onEntry: (_entry, _count, stop) => void (rng.chance(0.005) && stop.ask("a signal")),
+            onEntry: (_entry, _count, stop) => void (rng.chance(0.005) && stop.request("a signal")),
         });
         await runToCompletion(world, rng, { plan, faultPlans, settings });
         assertNothingBroken(world);

@@ -97,7 +97,7 @@ describe("a simulated reboot of zones @simulation", () => {
         const [plan, entries] = [await planAll(world, rng, rng.between(1, 5)), []];
         const faultPlans = () => ({
             killedAt: { entry: rng.between(0, 200), written: rng.chance(0.5) },
-            onEntry: (_entry, _count, stop) => void (rng.chance(0.005) && stop.ask("a signal")),
+            onEntry: (_entry, _count, stop) => void (rng.chance(0.005) && stop.request("a signal")),
         });
         await runToCompletion(world, rng, { plan, entries, faultPlans, settings });
         assertNothingBroken(world);

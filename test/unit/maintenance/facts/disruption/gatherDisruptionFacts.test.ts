@@ -5,7 +5,7 @@ import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { idleWorld } from "../../engine/simulation/world";
 
-const NOTHING = { drained: [], sentinelOf: [], underWay: [] };
+const NOTHING = { drained: [], rebootRequiredOf: [], inProgress: [] };
 
 function setUp() {
     const world = idleWorld(sampleInventory());
@@ -20,7 +20,7 @@ describe("the facts before a reboot", () => {
     it("name unreachable hosts, except those that the run has taken down", async () => {
         const { world, gather } = setUp();
         for (const name of ["w1", "w2"]) world.hosts.get(name)!.upAt = Infinity;
-        assert.deepEqual((await gather({ underWay: ["w2"] })).unreachable, { w1: "w1: no answer" });
+        assert.deepEqual((await gather({ inProgress: ["w2"] })).unreachable, { w1: "w1: no answer" });
     });
 
     it("include each API server's own readiness", async () => {
@@ -109,7 +109,7 @@ describe("the facts before a reboot", () => {
         const answers: Record<string, boolean | undefined> = { w1: true, w2: false, cp1: undefined };
         ports.hosts.rebootRequired = (name) =>
             name in answers ? Promise.resolve(answers[name]) : Promise.reject(new Error("late"));
-        const facts = await gather({ sentinelOf: ["w1", "w2", "w3", "cp1"] });
+        const facts = await gather({ rebootRequiredOf: ["w1", "w2", "w3", "cp1"] });
         assert.deepEqual(
             [facts.rebootRequired, facts.rebootUnknown, facts.unreachable],
             [["w1"], ["cp1"], { w3: "late" }],

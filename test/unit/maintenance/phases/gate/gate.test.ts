@@ -84,7 +84,7 @@ describe("the gate before a host is touched", () => {
         it(`waits for a step of pulumi up on ${where}, and refuses if it does not finish`, async () => {
             const { world, ports, scope } = setUp("w1");
             const end = world.now + 90_000;
-            ports.hosts.stepUnderWay = (name) => Promise.resolve(name === busy && world.now < end ? "kubelet" : "");
+            ports.hosts.runningStep = (name) => Promise.resolve(name === busy && world.now < end ? "kubelet" : "");
             await assert.rejects(gate("gate").run(scope), new RegExp(`step kubelet on ${busy}\\) is in progress`));
             await gate("gate").run(scope);
             assert.ok(world.now >= end);
@@ -93,7 +93,7 @@ describe("the gate before a host is touched", () => {
 
     it("ignores a step of pulumi up on another worker", async () => {
         const { ports, scope } = setUp("w1");
-        ports.hosts.stepUnderWay = (name) => Promise.resolve(name === "w2" ? "kubelet" : "");
+        ports.hosts.runningStep = (name) => Promise.resolve(name === "w2" ? "kubelet" : "");
         await gate("gate").run(scope);
     });
 

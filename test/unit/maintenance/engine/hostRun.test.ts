@@ -139,7 +139,7 @@ describe("a host that is rolled back after its API server was stopped", () => {
         const hostRun = new HostRun("cp1");
         const session = await hostRun.session({
             onEntry(entry, _count, stop) {
-                if (isFinished(entry, "stop-api-server")) stop.ask("Ctrl-C");
+                if (isFinished(entry, "stop-api-server")) stop.request("Ctrl-C");
             },
         });
         assert.equal((await session.run(hostRun.plan)).kind, "interrupted");
@@ -186,7 +186,7 @@ describe("a host whose rollback fails", () => {
         const hostRun = new HostRun("cp1");
         const faultPlan: FaultPlan = {
             onEntry(entry, _count, stop) {
-                if (isFinished(entry, "cordon")) stop.ask("Ctrl-C");
+                if (isFinished(entry, "cordon")) stop.request("Ctrl-C");
             },
         };
         const session = await hostRun.session(faultPlan);

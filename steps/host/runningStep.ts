@@ -2,4 +2,4 @@ import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
 
 /** Prints the step of `pulumi up` that is running on the host, if any. */
-export const STEP_UNDER_WAY = maintenanceScript("step-under-way", {}, loadScript(__dirname, "stepUnderWay.sh"));
+export const SHOW_RUNNING_STEP = maintenanceScript("step-under-way", {}, loadScript(__dirname, "stepUnderWay.sh"));
