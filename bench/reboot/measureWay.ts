@@ -29,6 +29,8 @@ import { quorate, quorateReboot } from "./quorateProgram";
 import { WAYS, type WayName, handHosts, withDatabase } from "./ways";
 import { awaitApplication, awaitHealthy, awaitNodes } from "./whole";
 
+// Measures one "way", that is, one method of rebooting the lab's hosts, while a prober counts failed requests.
+
 const INGRESS_RATE = 100;
 /** Requests a second to each application. Half of them need a TLS handshake. */
 const HTTPS_RATE = 32;

@@ -1,6 +1,8 @@
 import { recordedCluster } from "./recordedCluster";
 import type { RecordedObject } from "./recordedObject";
 
+// A fake API server that serves the objects of a synthetic cluster.
+
 /** A request to the recorded API. */
 export interface ApiRequest {
     readonly method: string;

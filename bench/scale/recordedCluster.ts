@@ -3,6 +3,8 @@ import { recordedObject, uidOf, type Owner, type RecordedObject } from "./record
 import { labelsOf, podSpec, recordedPod } from "./recordedPod";
 import { CONTROL_PLANES, DRAINED, numbered, SIZE, WORKERS } from "./size";
 
+// A synthetic cluster of hundreds of nodes, as API objects, for measuring quorate's CPU cost without real hosts.
+
 /** Objects by the resource's path below `/api/v1/` or `/apis/`, without a namespace: `apps/v1/replicasets`. */
 export type RecordedCluster = ReadonlyMap<string, readonly RecordedObject[]>;
 

@@ -15,6 +15,9 @@ import { programError } from "../programError";
 import { type ArgsReader, inputAwareRule, problemsIn, withStandIns } from "./argsWithInputs";
 import { standInsFor } from "./standIns";
 
+// Lets components render their Kubernetes objects from plain values, although their arguments may contain Pulumi
+// Outputs. To find the fields that depend on an Output, the objects are rendered again with stand-in values for it.
+
 /** Kubernetes objects whose properties may be promises. Those that name an object's type are not. */
 export type Pending<T> = T extends { metadata: unknown }
     ? { [K in keyof T]: K extends "apiVersion" | "kind" ? T[K] : T[K] | Promise<T[K]> }

@@ -1,6 +1,9 @@
 import { rootCertificates } from "node:tls";
 import { z } from "zod";
 
+// Generates stand-ins: valid example values for a component's argument, used while its real value is an unresolved
+// Output.
+
 /** Two values of each format that an argument can have, as different as the format allows. */
 const SCALARS: readonly unknown[] = [
     ...[false, true],

@@ -16,6 +16,9 @@ import {
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 
+// The lab cannot download Pulumi's plugins, so it has stand-ins: its own implementations of the Node.js language host
+// and of the `command` and `kubernetes` plugins. This file installs them.
+
 /** The variables with which `pulumi` finds the installed engine; merge them over the process's own. */
 export interface EngineEnvironment {
     readonly PATH: string;

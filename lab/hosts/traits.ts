@@ -6,6 +6,8 @@ import { stateDirectory } from "../settings";
 import { type LabHost, labNetwork, managementAddress } from "../topology";
 import { foldersIn } from "./folders";
 
+// Traits make a lab host differ from a default installation, for example with another login shell or user.
+
 /** One way in which a real site's hosts can differ from a default installation. */
 export interface Trait {
     /** A description of such a host. */

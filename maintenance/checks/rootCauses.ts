@@ -6,6 +6,8 @@ import { hostLocksOf, isApiUp, memberHosts, type Observation } from "../facts/cl
 import type { SharedFacts } from "../facts/sharedFacts";
 import type { NamedFinding } from "./evaluate";
 
+// Groups the findings of `quorate status` by root cause, so that the operator sees what to fix first.
+
 /** A finding of `quorate status`. */
 export interface DiagnosedFinding extends Omit<NamedFinding, "kind"> {
     /** The finding to fix instead of this one; null for a root cause and for an unrelated finding. */

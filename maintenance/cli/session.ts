@@ -34,6 +34,8 @@ import { type Job, run } from "../engine/run";
 import type { MaintenanceCluster, Session, SshCluster } from "../engine/session";
 import type { Context } from "../phases/hostScope";
 
+// Connects the CLI's options to the engine: opens the cluster, and builds the session with which a job runs.
+
 const ROUTE_TIMEOUT = Duration.seconds(5);
 /** Why the API cannot be measured. */
 export const RELAYED = "this machine reaches the API only through SSH or a proxy";

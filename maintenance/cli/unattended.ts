@@ -25,6 +25,9 @@ import { REFUSES } from "./matchClusterFile";
 import type { RunOptions } from "./options/runOptions";
 import { withCluster } from "./session";
 
+// `--unattended`: one invocation of a command by a timer. It first rolls back an earlier run whose process has died,
+// and then starts a new run if one is due.
+
 interface Options extends RunOptions, UnattendedRequest, Tolerance {
     readonly host: readonly string[];
     readonly role?: readonly string[];

@@ -4,6 +4,9 @@ import type { PackageScope } from "../../steps/packages/packageScript";
 import type { Addon, ReleaseChange, Service } from "../../steps/release/releaseScripts";
 import type { Report, Reporter } from "./report";
 
+// The interfaces that an upgrade uses. A release is a set of component versions: `pulumi up` stages it on each host,
+// and `quorate upgrade` activates it.
+
 /** The keys of a release whose version a binary or a server reports. */
 export type ReportedKey = "kubernetes" | "etcd" | "containerd";
 

@@ -28,6 +28,8 @@ import { readKeepalived } from "../endpoints/keepalived/keepalivedSetup";
 import type { Remote, RemoteHost } from "../adapters/ssh/remote";
 import { discoverKeepalived } from "../endpoints/keepalived/withoutHaproxy";
 
+// Discovers the HAProxy and keepalived setup in front of an existing cluster, for its cluster file.
+
 const PARALLEL = 20;
 
 /** A control plane; its layout has its API server's port. */

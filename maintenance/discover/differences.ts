@@ -12,6 +12,8 @@ import type { FileDifference } from "../cluster/fileDifference";
 import { type ClusterIdentity, readIdentity } from "./clusterObjects";
 import { describeHost, type HostDescription, observedLayout } from "./hostDescription";
 
+// Compares a cluster file with the live cluster, so that commands do not act on an outdated description.
+
 /** The result of comparing a cluster file with its cluster. */
 export interface Comparison {
     readonly differences: readonly FileDifference[];

@@ -9,6 +9,8 @@ import { parseDestination } from "./destination";
 import { type HostDescription, observedLayout } from "./hostDescription";
 import { hostAt, type Login, reach, type Reached } from "./reachHosts";
 
+// Finds the machine behind each Node over SSH, for `quorate discover`.
+
 /** A host of the cluster, and what SSH found there. */
 export interface FoundHost extends Reached {
     readonly entry: HostInput;

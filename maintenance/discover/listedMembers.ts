@@ -10,6 +10,8 @@ import type { FoundHost } from "./findHosts";
 import { type HostDescription, observedLayout } from "./hostDescription";
 import { hostAt, type Login, reach, type Reached, resolveOn } from "./reachHosts";
 
+// Finds the etcd hosts of an existing cluster from etcd's own member list.
+
 /** A member that has not started yet has no name. */
 const listSchema = z.array(
     z.object({ name: z.string().default(""), peerURLs: z.array(z.url()), clientURLs: z.array(z.string()).nullish() }),

@@ -9,6 +9,8 @@ import { withoutName } from "../base/withoutName";
 import { parseDestination } from "./destination";
 import { describeHost, type HostDescription } from "./hostDescription";
 
+// Connects to hosts during discovery, when their SSH destinations are not known yet.
+
 /** How discovery logs in. */
 export interface Login {
     readonly remote: Remote;

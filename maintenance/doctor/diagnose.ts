@@ -14,6 +14,8 @@ import { nodeShutdownCause } from "./nodeShutdown";
 import { type PodCause, podCause, refusalCause } from "./podRules";
 import { dnsCause, dnsSubject, podsOf, serviceCause } from "./serviceRules";
 
+// Combines the rules for hosts, pods and Services into the findings of `quorate doctor`.
+
 /** The object that the operator wants diagnosed. */
 export interface Focus {
     readonly kind: string;

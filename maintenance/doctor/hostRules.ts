@@ -17,6 +17,8 @@ import type { Cause } from "./diagnosis";
 import type { Examination, HostState } from "./examination";
 import { podNetworkCause } from "./podNetwork";
 
+// The rules with which `quorate doctor` diagnoses a host. Each recognizes one cause, or returns undefined.
+
 /** One host that could be examined. */
 interface ExaminedHost {
     readonly host: InventoryHost;

@@ -2,6 +2,8 @@ import type { CoreV1Event, V1ContainerStatus, V1Pod } from "@kubernetes/client-n
 import type { Remedies } from "../../model/remedies";
 import { type Cause, kubectl, POD_SECURITY_REFUSAL } from "./diagnosis";
 
+// The rules with which `quorate doctor` diagnoses a pod, from its status and its events.
+
 /** One pod, with its warning events, the newest first. */
 export interface PodCase {
     readonly pod: V1Pod;

@@ -23,6 +23,9 @@ import type { Session } from "./session";
 import type { ProberResult, Prober } from "./prober";
 import { failedChange } from "./unattended/failedChange";
 
+// Executes a run that holds the cluster lock: sets up its display, prober and notifications, and decides at the end
+// whether the lock is released.
+
 /** A run that holds the cluster lock. */
 export type Execution<C extends Context = RollingContext> = C & {
     readonly action: Action<C>;

@@ -13,6 +13,9 @@ import { allPhases, type Sequence, sequenceFor, type HostRunContext } from "./ac
 import { failedPhases, runState } from "./journal/runState";
 import { type Step, subjectOf } from "./plan";
 
+// Runs the phases of one host. A sequence has three parts: `away` takes the host out of service and can be rolled back,
+// `change` is the point of no return, and `back` verifies the host and returns it to service.
+
 /** Prefixes the name of a phase that is rolled back, in events and errors. */
 const UNDO = "undo-";
 

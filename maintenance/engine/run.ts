@@ -28,6 +28,9 @@ import type { Plan, Step } from "./plan";
 import { phaseLines } from "./planLines";
 import type { Session, SshCluster } from "./session";
 
+// The entry point of the engine. A job is one command for one cluster: this file plans it, asks for confirmation, takes
+// the cluster lock, and executes the plan.
+
 /** One command for one cluster. */
 export interface Job<C extends Context> {
     readonly clusterName: string;

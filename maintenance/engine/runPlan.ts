@@ -12,6 +12,9 @@ import type { Journal } from "./journal/journal";
 import { hostsIn } from "./journal/runState";
 import { lockstepKey, plannedHosts, type Step, subjectOf } from "./plan";
 
+// Runs the steps of a plan, one host or batch at a time, or rolls back the hosts in progress. The journal records each
+// host's stage: `away` (can be rolled back), `back` (past the point of no return), or a final one.
+
 /**
  * Runs what is left of a plan, step by step.
  * @throws HostRunFailed for a host that is stuck: nothing else is touched until the run is resumed or aborted

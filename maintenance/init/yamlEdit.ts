@@ -11,6 +11,8 @@ import {
     type YAMLMap,
 } from "yaml";
 
+// Edits YAML as text, so that comments and formatting stay as they were written.
+
 /**
  * Sets `section.key` by splicing the text, because printing a parsed document rewrites other values: `0644` becomes `644`. The caller
  * checks the result: anchors and aliases are not followed.

@@ -2,6 +2,9 @@ import { groupKind, isRecord, memberOf, type ApiObject } from "./apiObject";
 import { isClusterManager } from "./exclusions";
 import { managersOf } from "./managedFields";
 
+// Reduces a live object to what a user has declared, for `quorate export`: removes the fields that the cluster has
+// filled in.
+
 /** A rule that removes fields which no user declared, or which would be wrong in another cluster. */
 interface FieldRule {
     /** The kind with its group. Default: every kind. */

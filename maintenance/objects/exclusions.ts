@@ -4,6 +4,9 @@ import { DRAINED_NAME, FAULTS_NAME, MIRROR_NAME, POWER_NAME } from "../adapters/
 import { UNATTENDED_NAME } from "../adapters/kubernetes/unattendedStore";
 import { groupKind, isRecord, objectKey, type ApiObject } from "./apiObject";
 
+// Decides which objects `quorate export` leaves out, because the cluster creates them itself or they are valid only in
+// this cluster.
+
 /** Kinds that are never read or exported, with the reason. */
 export const KINDS_LEFT_OUT: Readonly<Record<string, string>> = {
     events: "short-lived history",

@@ -5,6 +5,8 @@ import type { CheckResult } from "../cluster/hosts";
 import { awaitNonePending, summary } from "./awaitNonePending";
 import type { HostScope } from "./hostScope";
 
+// Waits for the verifications after a host's change. A failure that already existed before the run is only a warning.
+
 /** The journal note, for `quorate undrain`, with the verifications that already failed before the drain. */
 export const FAILED_BEFORE_NOTE = "failed-before";
 

@@ -6,6 +6,9 @@ import { primaryBudgets } from "../cluster/primaries";
 import { baselineOf, type RunBaseline } from "../cluster/runBaseline";
 import type { HostScope } from "./hostScope";
 
+// Records in the journal which workloads have pods on a node before it is cordoned, so that the run can wait for them
+// to recover. A pod is "bound" if it can run only on that node.
+
 /** The journal note with a host's {@link WorkloadRecord}s. */
 export const WORKLOADS_NOTE = "workloads";
 /** The journal note with the UIDs of the pods that had no node before the cordon, if there were any. */

@@ -13,6 +13,9 @@ import { drainedHosts, type Plan, plannedHosts } from "../engine/plan";
 import type { RunSettings } from "../phases/runSettings";
 import type { PreflightCheck } from "./check";
 
+// Gates are the operator's own conditions for starting a host, declared in `healthChecks`: no matching alert is firing,
+// or no matching pod runs on the node.
+
 /** An operator's condition for starting a host, from `healthChecks`. */
 export interface Gate {
     readonly name: string;

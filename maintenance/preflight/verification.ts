@@ -16,6 +16,9 @@ import { verifyNetwork } from "../phases/node/verifyNetwork";
 import type { RunSettings } from "../phases/runSettings";
 import type { PlannedRun } from "./check";
 
+// Tries the verifications that follow each host's change once before the run. Afterwards, the run requires only what
+// worked before.
+
 /** How long failures are retried, to ride out a dropped connection or an API server restart. */
 const RETRY_FOR = Duration.seconds(15);
 const PARALLEL = 20;

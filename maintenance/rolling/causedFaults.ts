@@ -16,6 +16,9 @@ import { drainedHosts, plannedNodes } from "../engine/plan";
 import type { PlanRun } from "../engine/action";
 import type { RunSettings } from "../phases/runSettings";
 
+// Keeps a record in the cluster of what a run may have broken. Later runs are refused until that has recovered or the
+// operator accepts it, so that they do not mistake it for an existing fault.
+
 /** How long API errors are retried, in case an API server is restarting. */
 const SETTLING = Duration.seconds(30);
 

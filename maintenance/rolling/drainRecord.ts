@@ -9,6 +9,9 @@ import { retryUntilAccepted } from "../phases/retryUntilAccepted";
 import { FAILED_BEFORE_NOTE, notedKeys, TIMED_OUT_NOTE } from "../phases/verify";
 import { parseWorkloads, WORKLOADS_NOTE } from "../phases/workloadRecord";
 
+// Maintains the cluster's record of drained hosts. It carries what `quorate drain` knew of a host over to `quorate
+// undrain`, which may run later on another machine.
+
 type Entry = DrainRecord[string];
 
 const ownSettings = z.object({ drain: z.object({ by: z.string(), reason: z.string().optional() }).optional() });

@@ -26,6 +26,8 @@ import type { ScheduledAction } from "./scheduler";
 import { settleAfter } from "./settle";
 import { recordDisruption, recordRemainingFaults } from "./causedFaults";
 
+// What all actions that drain nodes share: their options, their drain phases and their engine hooks.
+
 /** The options of an action that drains nodes. */
 export interface DrainRequest
     extends

@@ -36,6 +36,8 @@ import { planHeading, planText } from "./planText";
 import { lanesOf, openRolling, refuseUnknownHosts, type RollingAction } from "./rolling";
 import { longestWaitingFirst, type UnattendedRequest } from "./unattendedOrder";
 
+// Builds the job for a new rolling run: selects the hosts in service, plans, and runs the preflight checks.
+
 /** A job under the Lease that has no journal: after an interruption, the operator runs its command again. */
 export function transientJob<C extends Context>(
     cluster: MaintenanceCluster,

@@ -11,6 +11,8 @@ import { awaitBalancer } from "../phases/traffic/awaitBalancer";
 import { TIMED_OUT_NOTE } from "../phases/verify";
 import { recordAbandoned } from "./drainRecord";
 
+// Lets `quorate abort` give up on a host that fails again in the same phase, so that the cluster does not stay locked.
+
 /** The timeout for repeating a phase that has already used its whole timeout once. */
 const SECOND_WAIT = Duration.seconds(30);
 

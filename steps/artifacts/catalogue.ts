@@ -17,6 +17,8 @@ import {
 import imageDigests from "./imageDigests.json";
 import releases from "./releases.json";
 
+// The catalogue: the binaries and images of each component version, with their checksums and digests.
+
 /** A binary that is installed on nodes, whatever its source. */
 export interface Program {
     readonly name: string;

@@ -9,6 +9,8 @@ import { UNIT_COMMAND } from "../reboot/rebootScripts";
 import { type Addon, ADDONS, type ReleaseChange, type Service, SHARED, UPGRADE_LOCK } from "../release/releaseScripts";
 import { shellQuote } from "../shellQuote";
 
+// The host scripts that upgrade a cluster that was created with kubeadm.
+
 /** The static pods that have the version of Kubernetes. */
 export const CONTROL_PLANE = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"] as const;
 

@@ -2,6 +2,9 @@ import type { HealthCheck } from "../../model/clusterConfig";
 import { checkTimes } from "./checkTimes";
 import type { Backend } from "./haproxyConfig";
 
+// The parts of HAProxy's configuration for load balancers on which Pound, a reverse proxy, terminates TLS in front of
+// it.
+
 /** Debian's user for Pound. Only it may use HAProxy's sockets. */
 export const POUND_USER = "_pound";
 

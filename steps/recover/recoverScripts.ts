@@ -16,6 +16,8 @@ import {
     memberProcess,
 } from "../members/memberProcess";
 
+// The host scripts of `quorate recover`, which rebuilds etcd from one surviving member.
+
 const load = (name: string) => loadScript(__dirname, name);
 
 /** A recovery's working directory, inside the data directory. */

@@ -16,6 +16,9 @@ import { IS_SERVING, MANIFESTS, VERIFY_LEADERS } from "../manifests/manifestScri
 import { shellQuote } from "../shellQuote";
 import { releaseLines } from "./declaredRelease";
 
+// The host scripts of `quorate upgrade`. A release is a set of component versions that `pulumi up` has staged on the
+// host.
+
 /** What an upgrade may restart on a host. `control-plane` is the API server, the controller manager and the scheduler. */
 export const SERVICES = ["containerd", "kubelet", "etcd", "control-plane"] as const;
 export type Service = (typeof SERVICES)[number];

@@ -35,6 +35,8 @@ import {
     storeOf,
 } from "./restoreFiles";
 
+// The host scripts of `quorate restore`.
+
 const load = (name: string) => loadScript(__dirname, name);
 
 /** The timeout for an etcd member to stop. */

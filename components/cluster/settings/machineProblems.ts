@@ -11,6 +11,8 @@ import {
 } from "../../../model/inventory";
 import { formedCluster, hasNewAddress, type Replacement, replacements } from "../../../steps/machines";
 
+// Refuses changes to `hosts` that replace more machines at once than a running cluster survives.
+
 /** The parts of the configuration that {@link machineProblems} reads. */
 export interface MachineSettings {
     readonly hosts: ClusterConfig["hosts"];

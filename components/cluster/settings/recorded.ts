@@ -14,6 +14,8 @@ import { changedKeys, STAGED_KEYS } from "../../../model/release";
 import { Version } from "../../../model/version";
 import { machineProblems } from "./machineProblems";
 
+// Compares a cluster's configuration with the inventory that the last successful `pulumi up` recorded.
+
 /**
  * Refuses configuration changes that `pulumi up` cannot apply safely: versions that the hosts could not stage, and
  * settings that are fixed at creation, which existing hosts would not pick up.

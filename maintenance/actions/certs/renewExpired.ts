@@ -22,6 +22,9 @@ import { expiredHosts, noQuorumAdvice } from "../../phases/etcd/preflight";
 import { reportFor } from "../../phases/etcd/swapData";
 import type { RecoveryContext, Scope } from "../../phases/hostScope";
 
+// Renews certificates that have already expired, so that the API is down. It works over SSH alone, and takes the host
+// lock (a file on the hosts) because the Lease is unavailable.
+
 const SUBJECT = "renewal of expired certificates";
 
 /**

@@ -35,6 +35,9 @@ import {
 } from "./fenceChecks";
 import { FENCE_SEQUENCE, type FenceContext, type FenceSettings } from "./fencePhases";
 
+// `quorate fence` handles a dead host: it makes sure that the host is powered off, and then sets the out-of-service
+// taint, so that Kubernetes moves its pods and volumes. This file plans the job.
+
 /** The options of `quorate fence` and `quorate repair`. */
 export interface FenceRequest extends DeadHostRequest {
     /** The operator has turned the host off. */

@@ -14,6 +14,9 @@ import { lackOfQuorumWithout } from "../../phases/etcd/preflight";
 import type { HostContext } from "../../phases/hostScope";
 import { isOtherApiServerReady } from "../../phases/lastChecks";
 
+// The preflight checks of `quorate fence` and `quorate repair`: whether a host is really dead, and whether it is safe
+// to power it off with its fence agent.
+
 /** An unattended repair needs this many other hosts to confirm that they get no response either. */
 const WITNESSES = 2;
 /** The minimum time between two unattended repairs of one host. */

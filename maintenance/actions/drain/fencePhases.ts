@@ -18,6 +18,9 @@ import { apiBehindBalancers, behindBalancers } from "../../phases/traffic/behind
 import { recordFence } from "../../rolling/drainRecord";
 import { byHandAdvice, liveness, signsOfHealth, signsOfLife, unreachableOthers } from "./fenceChecks";
 
+// The phases of `quorate fence`. The out-of-service taint is set only once the host is confirmed to be off, because on
+// a running host it can corrupt volumes.
+
 /** The settings of a `quorate fence` run, as decided by its plan. */
 export interface FenceSettings extends RunSettings {
     readonly drain: { readonly by: string; readonly reason?: string | undefined };

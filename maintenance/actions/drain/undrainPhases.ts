@@ -21,6 +21,8 @@ import { retryUntilAccepted } from "../../phases/retryUntilAccepted";
 import { forgetDrain, restoreNotes } from "../../rolling/drainRecord";
 import { liftFence } from "./powerOn";
 
+// The phases of `quorate undrain`, which verify a drained or fenced host and return it to service.
+
 /** Waits until the host is reachable, and copies the journal notes of its drain into this run. */
 export const awaitHost: Phase<HostScope> = {
     name: "await-host",

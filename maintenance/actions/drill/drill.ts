@@ -23,6 +23,9 @@ import { lifetimeOf, placeFaults, targetsOf } from "./plan";
 import { drillBlockers, type DrillFacts } from "./targets";
 import type { Trial } from "./verdict";
 
+// `quorate drill` injects faults into a live cluster, and measures what clients see. A scenario is one drill or two at
+// once, and a trial is one execution of a scenario.
+
 /** The options of `quorate drill`. */
 export interface DrillRequest extends Pick<Tolerance, "outOfService"> {
     /** Empty for every drill that the cluster can have. */

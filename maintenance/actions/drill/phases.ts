@@ -21,6 +21,9 @@ import { expectedResponse } from "./responses";
 import { drillBlockers, type DrillFacts, faultOn } from "./targets";
 import type { Trial } from "./verdict";
 
+// The phases of one drill: inject the fault, wait for the cluster to react, revert the fault, and wait for the
+// recovery. They record their timings in the `Trial`.
+
 /** The context of a drill's phases. */
 export interface DrillContext {
     readonly inventory: ClusterInventory;

@@ -8,6 +8,9 @@ import { electsApiAddress } from "../../endpoints/design";
 import type { Drill } from "./drills";
 import type { DrillFacts } from "./targets";
 
+// The reactions that a drill expects of the cluster, such as a new etcd leader or a moved VIP: how each is detected,
+// and the likely cause if it comes too late.
+
 /** A fault that was injected. */
 export interface Incident {
     readonly host: string;

@@ -18,6 +18,8 @@ import { unitOf } from "../../endpoints/design";
 import type { SharedFacts } from "../../facts/sharedFacts";
 import { seeded } from "../../probe/seeded";
 
+// Selects the hosts on which a drill injects its fault.
+
 /** The cluster just before a drill. */
 export interface DrillFacts extends SharedFacts {
     readonly observedAt: Date;

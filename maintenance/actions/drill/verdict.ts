@@ -11,6 +11,8 @@ import { hostsOf, type PlacedFault } from "./plan";
 import { expectedResponse } from "./responses";
 import type { DrillFacts } from "./targets";
 
+// Decides whether a drill has passed, from its timings and the prober's samples.
+
 /** One execution of a scenario; its phases fill it in. Times are milliseconds since 1970. */
 export interface Trial {
     readonly scenario: Scenario;

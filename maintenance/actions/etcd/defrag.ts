@@ -19,6 +19,8 @@ import type { SshCluster } from "../../engine/session";
 import { refuseDrained, requireQuorum } from "../../phases/etcd/preflight";
 import type { HostScope, RecoveryContext } from "../../phases/hostScope";
 
+// `quorate etcd defrag` and `quorate etcd compact`.
+
 /** A member's database size in bytes, before and after its defragmentation. */
 export interface Defragmented {
     readonly host: string;

@@ -26,6 +26,8 @@ import {
 import { checkReplacement, promoteLearner, REPLACE_MEMBER } from "../../phases/etcd/replaceMember";
 import type { RecoveryContext } from "../../phases/hostScope";
 
+// The commands that change one etcd member: transfer leadership, promote, remove and replace.
+
 /** A host, or the ID of a member that has none. */
 type MemberContext = RecoveryContext<{ readonly member: string }>;
 

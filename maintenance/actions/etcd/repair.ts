@@ -16,6 +16,8 @@ import { alarmAdvice, corruptHosts, noQuorumAdvice, requireQuorum } from "../../
 import type { HostScope, RecoveryContext, Scope } from "../../phases/hostScope";
 import { defragment, type Defragmented, freedText } from "./defrag";
 
+// `quorate etcd repair` recovers from the NOSPACE alarm: it compacts, defragments each member, and clears the alarm.
+
 /** `quorate etcd repair -o json` */
 export interface RepairResult {
     readonly members: Defragmented[];

@@ -1,6 +1,10 @@
 import type { StoredHostState } from "../../adapters/host/storedHostState";
 import type { LeavingHost, RequestingCluster } from "../../../model/leaveRequest";
 
+// Decides whether a machine belongs to this cluster, before it is drained or reset. Normally its ownership marker, a
+// file that quorate writes on each host, decides. Requests from older versions have no cluster ID, so the host's CA or
+// HAProxy backends are compared instead.
+
 /**
  * Who owns a host. `ours`: it has this cluster's ownership marker. `clean`: nothing is installed. `unproved`: the
  * request predates markers, so only the host's CA or load balancer backends can tell.

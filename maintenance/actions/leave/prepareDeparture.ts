@@ -18,6 +18,9 @@ import {
     type WaitContext,
 } from "./servingControlPlanes";
 
+// Prepares the removal (departure) of one host from a running cluster, which `pulumi up` starts when the host is
+// deleted from the configuration.
+
 /** Access to a cluster through its control planes. */
 export interface ReachedCluster {
     /** Includes the host that is being removed. */

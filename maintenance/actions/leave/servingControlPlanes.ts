@@ -8,6 +8,8 @@ import { DeadlineError, until } from "../../base/until";
 import { ownership, foreignHostWarning } from "./ownership";
 import type { HostState, ReadStoredState } from "./hostState";
 
+// Finds the control planes whose API server can be used to remove a host.
+
 /** The control planes through which a host can be removed, and why the others cannot be used. */
 export interface ServingControlPlanes {
     readonly serving: readonly LeavingHost[];

@@ -18,6 +18,9 @@ import { retryUntilAccepted } from "../../phases/retryUntilAccepted";
 import { rollingAction } from "../../rolling/rolling";
 import { REBOOT, REBOOT_SEQUENCES, rebootJob, type RebootRequest } from "./reboot";
 
+// Verifies each host's power settings (its fence agent, such as IPMI) during a rolling reboot: the host shuts itself
+// down, its agent must report it as off, and the agent then powers it on.
+
 /**
  * Journal notes: the hash of the power settings once they are verified, and otherwise a description of the mismatch.
  */

@@ -17,6 +17,9 @@ import { withdrawApi } from "../../phases/traffic/withdrawApi";
 import { isDown, type Problem, problemsOf } from "./problems";
 import { checkPlan, COMMAND, plannedDrift, repair, requireRepaired, restartsApiServer } from "./repair";
 
+// The phases of `quorate reconcile`, which reverts drift: manual changes to the files and units that `pulumi up` has
+// installed on a host.
+
 /** The context of the phases of `quorate reconcile`. */
 export interface ReconcileContext {
     readonly inventory: ClusterInventory;

@@ -17,6 +17,8 @@ import { driftText } from "../../report/driftText";
 import { noColours } from "../../report/paint";
 import { checkPlan, COMMAND, repair, repairSteps, requireRepaired, restartsApiServer } from "./repair";
 
+// Repairs drift while the API is down, for example after a manifest was broken by hand.
+
 type Context = RecoveryContext<{ readonly drift: readonly Drift[] }>;
 
 /** Longer than a failover of the VIP. */

@@ -19,6 +19,8 @@ import {
 } from "../../phases/etcd/swapData";
 import type { RecoveryContext, Scope } from "../../phases/hostScope";
 
+// The phases of `quorate recover`. They rebuild etcd as a single-member cluster from one survivor's data.
+
 interface RecoverSettings extends SwapSettings {
     /** The hosts whose members the API servers of external etcd may use. */
     readonly endpoints: readonly string[];

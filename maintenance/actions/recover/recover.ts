@@ -19,6 +19,9 @@ import { hasNewData } from "../../phases/etcd/swapData";
 import { RECOVER, type RecoverContext } from "./phases";
 import { planWithSurvivor, planRecovery, type RecoveryPlan, type SurvivingData } from "./planRecovery";
 
+// `quorate recover` restores etcd's quorum after most members are permanently lost. This file inspects the members, and
+// plans the job. A rerun continues an interrupted recovery from the state on the hosts.
+
 const SUBJECT = "recovery of etcd";
 
 /** @param request `gone`: hosts whose data is lost although they respond @throws ConfigError, RefusedError */

@@ -21,6 +21,9 @@ import {
 } from "../../phases/etcd/swapData";
 import type { RecoveryContext, Scope } from "../../phases/hostScope";
 
+// The phases of `quorate restore`. Each finishes on all hosts before the next starts: stage the snapshot's data, stop
+// the API servers and etcd, swap the data directories, start everything again, and verify.
+
 export interface RestoreSettings extends SwapSettings {
     /** The snapshot to restore. Missing if every member has already staged its data. */
     readonly source?: Omit<RestoreSource, "id" | "token"> | undefined;

@@ -21,6 +21,9 @@ import { restorePlanText } from "../../report/restoreText";
 import { inspectSnapshot, type SnapshotInspection } from "./inspectSnapshot";
 import { controlPlanes, RESTORE, type RestoreSettings } from "./phases";
 
+// Plans the jobs of `quorate restore`. A restore keeps its progress on the hosts instead of in a journal, so any
+// machine can finish it or roll it back.
+
 /** `quorate restore -o json` */
 export interface RestoreResult {
     readonly snapshot: string;

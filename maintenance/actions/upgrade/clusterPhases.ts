@@ -11,6 +11,8 @@ import type { HostScope, Scope as AnyScope } from "../../phases/hostScope";
 import { NETWORK_CHECK, networkCheck, verifyNetwork } from "../../phases/node/verifyNetwork";
 import { targetRelease, type UpgradeContext } from "./settings";
 
+// The phases of an upgrade that change the whole cluster: the snapshot, kubeadm's objects, and the add-ons.
+
 type Scope = AnyScope<UpgradeContext>;
 
 /**

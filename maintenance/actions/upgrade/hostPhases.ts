@@ -28,6 +28,10 @@ import { type HostWork, targetRelease, type UpgradeContext } from "./settings";
 import { verificationFailure } from "./verification";
 import { vipOf } from "../../endpoints/design";
 
+// The phases of an upgrade on one host. A release is a set of component versions that is already staged there. The
+// phases prepare and activate it, install package updates, restart the host or its services, and verify the result.
+// Journal notes record the progress, so that a resumed run or a rollback knows how far the host has come.
+
 type Scope = HostScope<UpgradeContext>;
 
 /** The journal note with how the host is restarted. Written before the restart. */

@@ -27,6 +27,8 @@ import {
 import { onEveryHost, refuseIfAny, withHosts } from "./onEveryHost";
 import { apiObstacles, gatherPackageFacts, type UpgradeFacts, type UpgradeChoices } from "./upgradeFacts";
 
+// Gathers the facts for `quorate upgrade --kubernetes`, which upgrades a cluster that was created with kubeadm.
+
 /** An upgrade of a kubeadm cluster that is being planned. */
 export interface KubeadmQuery {
     readonly inventory: ClusterInventory;

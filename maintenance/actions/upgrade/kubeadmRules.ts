@@ -6,6 +6,8 @@ import { imageParts, isUpstreamTag, type KubeadmAddon, tagVersion } from "../../
 import type { NodeFacts } from "../../cluster/nodes";
 import { ETCD_NEEDS, minorOf } from "./upgradeRules";
 
+// The version rules for upgrading a kubeadm cluster: Kubernetes, etcd, containerd and the add-ons.
+
 const OLDEST_TARGET = "1.34.0";
 
 /** The versions of a node's processes and manifests. They differ in the middle of an upgrade by hand. */

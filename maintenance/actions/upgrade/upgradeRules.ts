@@ -5,6 +5,8 @@ import { changedKeys, isOlder, minorDistance, type Release, UNMANAGED } from "..
 import type { ReportedKey } from "../../cluster/releases";
 import type { HostFacts, UpgradeFacts } from "./upgradeFacts";
 
+// The version skew rules that an upgrade must satisfy. A blocker is a message that refuses the upgrade.
+
 /** By etcd minor version, the oldest release from which it is reached (etcd's upgrade guides). */
 export const ETCD_NEEDS: Readonly<Record<string, string>> = { "3.6": "3.5.26", "3.7": "3.6.11" };
 /** By Kubernetes minor version, the oldest containerd that containerd's RELEASES.md recommends. */

@@ -21,6 +21,9 @@ import { PART_BYTES, type SnapshotCaller } from "./snapshotCaller";
 import { withSnapshotOn } from "./snapshotFile";
 import { openingKey } from "./snapshotProgram";
 
+// The restore steps for external etcd. Only control planes can decrypt and take snapshots, so databases are copied
+// between them and the etcd hosts.
+
 /** A database is read and written several times. */
 const DATA_DEADLINE = Duration.parse("2h");
 /** For one chunk, on a slow connection. */

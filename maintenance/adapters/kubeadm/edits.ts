@@ -3,6 +3,9 @@ import { parse, stringify, type Tags, YAMLError } from "yaml";
 import { imageParts, isUpstreamTag, type ManualEdit } from "../../cluster/kubeadm";
 import { type Difference, differences, merge, type Path } from "./merge";
 
+// Finds manual edits of kubeadm's files and add-ons, by comparing them with what kubeadm renders, and carries edits of
+// static pod manifests over to a new version.
+
 /** Where kubeadm writes a node's KubeletConfiguration. */
 export const KUBELET_CONFIG = "/var/lib/kubelet/config.yaml";
 

@@ -5,6 +5,8 @@ import type { Pod } from "./pod";
 import { belongsToNode, controllerOf, isFinished, isMirror, isReady } from "./podView";
 import { avoidsExcludedNodes } from "./remediation";
 
+// Checks the pods that belong to a node and that a drain does not move: DaemonSet pods and static pods.
+
 /** A node's DaemonSet pods and static pods. @param pods all pods on the node */
 export async function nodeLocalPods(reads: ClusterReads, pods: readonly Pod[]): Promise<NodeLocalPods> {
     const own = activeNodePods(pods);

@@ -8,6 +8,8 @@ import type { LeaseRecord, RunLease, RunMirror } from "../../cluster/runStore";
 import { ApiError, CONFLICT, NOT_FOUND, orUndefined, type ApiCaller } from "./apiCaller";
 import { readJson, writeJson } from "./apiRead";
 
+// The objects in kube-system in which quorate keeps its state: the Lease that is the cluster lock, and ConfigMaps.
+
 /** The Lease that is the cluster lock. */
 const LEASE_NAME = "quorate-maintenance";
 /** The ConfigMap with the status of the current run. */

@@ -7,6 +7,8 @@ import type { RemoteHost, Tunnels } from "../ssh/remote";
 import { type Dial, dialDirectly } from "./dial";
 import type { ClusterAccess } from "./kubeconfig";
 
+// Reaches the Kubernetes API through an SSH tunnel if this machine has no direct route to it.
+
 /** The hosts whose sshd can forward connections to the API. */
 export interface Relays {
     readonly tunnels: Tunnels;

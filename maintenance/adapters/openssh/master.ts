@@ -8,6 +8,8 @@ import { hostKeyAlgorithms } from "../../../model/hostKey";
 import { systemClock } from "../../base/clock";
 import { dialAddress, type RemoteHost } from "../ssh/remote";
 
+// Manages an OpenSSH master process (ControlMaster), whose connection all commands to one host share.
+
 /** How the system's `ssh` is run. */
 export interface OpenSshSettings {
     readonly environment: NodeJS.ProcessEnv;

@@ -12,6 +12,9 @@ import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk } from "../ssh/remote";
 import { type ProbeContext, removeProbePods, startProbePod } from "./probePods";
 
+// The second half of the pod network check. The first half probes other pods and DNS from the host; this repeats the
+// probes from inside a pod on that host.
+
 /** The namespaces to try for a probe pod. Every cluster has them, and admission policies usually exempt the first. */
 const NAMESPACES = ["kube-system", "default", "kube-public"];
 const TIMEOUT = Duration.seconds(45);

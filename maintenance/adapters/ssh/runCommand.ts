@@ -13,6 +13,9 @@ import { suspendSafeTimeout } from "../../base/suspendSafeTimeout";
 import { BrokenConnectionError, RemoteError, tail, type ExecResult, type RemoteHost } from "./remote";
 import type { SudoPassword, Verdict } from "./sudoPassword";
 
+// Runs one command as root over an SSH session, for both the built-in client and OpenSSH. It answers sudo's password
+// prompt if necessary.
+
 /** The exit status of a command that an unknown signal killed. Shells add the signal's number to it. */
 export const SIGNALLED = 128;
 

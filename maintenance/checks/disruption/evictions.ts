@@ -6,6 +6,9 @@ import { type EvictablePod, type PodObstacle, settledDisruptions } from "../../c
 import type { BlockedPod, PodFacts, DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import { blocker, joinWithAnd, staysUp, type Check, type Finding, type PlannedDisruption } from "../check";
 
+// Checks whether the pods of the nodes that go down can be evicted, from dry runs and from their PodDisruptionBudgets
+// (PDBs). A pod is "bound" if it can run only on its node.
+
 /** The kubeconfig has the RBAC permission to evict pods. */
 export const evictionsPermitted: Check<DisruptionFacts> = {
     name: "evictions-permitted",

@@ -33,6 +33,9 @@ import { run } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { sessionOf, withCluster, probedSession } from "../session";
 
+// `quorate resume`, `quorate abort` and `quorate unlock`. An interrupted run is found either by its journal on this
+// machine, or by its host lock, a file on the control planes and etcd hosts.
+
 /** Finishes or rolls back a run, and returns the exit status. @throws ConfigError, LockHeldError, LockLostError */
 export function runResume(verb: "resume" | "abort", options: ContinueOptions, io: Io): Promise<number> {
     return withCluster(options, io, (cluster) => continueRun(cluster, verb, options, io), REFUSES.none);

@@ -28,6 +28,9 @@ import { hasServerAddress } from "../haproxy/handWrittenServers";
 import type { NodeFinder } from "../serverNodes";
 import { checkDirectives, checksReadyz, readyzLines, readyzObstacle } from "../haproxy/readyzCheck";
 
+// Finds availability gaps in hand-written HAProxy and keepalived configurations: settings that make requests fail
+// during maintenance. Each gap comes with its fix.
+
 /** A hand-written load balancer as it runs now. */
 export interface BalancerSetup {
     readonly balancer: InventoryHandWritten;

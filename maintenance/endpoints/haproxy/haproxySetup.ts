@@ -12,6 +12,8 @@ import {
 } from "../../adapters/host/described";
 import { parseRunningServers, type RunningServer } from "./haproxyOutput";
 
+// Reads and parses the configuration of an HAProxy that quorate has not set up.
+
 /** A line of HAProxy's configuration. */
 export interface Directive extends ConfigLine {
     readonly words: readonly string[];

@@ -15,6 +15,9 @@ import {
     valueAfter,
 } from "./haproxySetup";
 
+// Before quorate advises a /readyz health check for a hand-written HAProxy, it tries that check with the load
+// balancer's own binary. Advice that fails every server would take the API down.
+
 /**
  * Server options that rule out a trial: the check would not go to the API server, or needs credentials that must stay
  * on the host.

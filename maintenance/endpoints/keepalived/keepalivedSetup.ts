@@ -8,6 +8,8 @@ import {
     supervisorOf,
 } from "../../adapters/host/described";
 
+// Reads and parses the configuration of a keepalived that quorate has not set up.
+
 /** A line of keepalived's configuration, with the lines in its braces. */
 export interface Block extends ConfigLine {
     readonly words: readonly string[];

@@ -10,6 +10,9 @@ import { hostLocks, type RecoveryPorts, type Survey } from "../../cluster/recove
 import { lockedCommand, type RestoreLock, storedCommand } from "../../cluster/restore";
 import { isAliveHere, ownHolder } from "./lease";
 
+// The host lock: a file on the control planes and etcd hosts that names the command in progress. Commands that stop the
+// API, such as a restore, use it because the Lease is unavailable meanwhile.
+
 /**
  * A command that takes the host lock, and how it treats the locks of other interrupted commands. It always takes over
  * its own.

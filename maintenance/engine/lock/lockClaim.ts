@@ -4,6 +4,8 @@ import { isPlanning, type LockHolder, parseHolder } from "../../cluster/lockHold
 import type { LeaseRecord, RunLease } from "../../cluster/runStore";
 import { type SilenceWatch, staysUnrenewed } from "./silence";
 
+// Decides whether a process may take over the Lease from its current holder.
+
 /** The process that wants the lock, and how it learns about other holders. */
 export interface LockOptions {
     readonly store: RunLease;

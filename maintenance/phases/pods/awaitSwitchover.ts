@@ -4,6 +4,8 @@ import { awaitNonePending } from "../awaitNonePending";
 import type { HostScope } from "../hostScope";
 import { workloadOf } from "../workloadRecord";
 
+// Waits for a database operator to finish moving a primary to another node.
+
 /**
  * Waits while the PDB of a former primary selects no pod: CloudNativePG removes the primary's label when a switchover starts, and
  * labels the successor when it ends. In between, SIGTERM can make PostgreSQL wait minutes for its clients, and the eviction of the

@@ -6,6 +6,9 @@ import { awaitNonePending } from "../awaitNonePending";
 import type { HostScope } from "../hostScope";
 import { leavesIngressRotation } from "../traffic/behindBalancers";
 
+// DaemonSet and static pods are not evicted, so they stop with their host while Services still route to them. This file
+// marks them as not ready shortly before the shutdown.
+
 /** The journal note that tracks taking the pods out of their Services. Written before kubelet is disconnected. */
 const NOTE = "service-endpoints";
 type Progress = "leaving" | "left" | "failed";

@@ -15,6 +15,9 @@ import {
 import { serviceAddresses } from "../traffic/serviceAddresses";
 import { ingressRotation } from "../traffic/withdrawIngress";
 
+// A node normally leaves its load balancers before the drain. If it has all the pods behind an address, that would cut
+// off traffic, so the withdrawal is deferred until a pod has moved.
+
 /**
  * The journal note with the traffic that did not move to other nodes in time. The next eviction phase does not wait for
  * it again.
