@@ -249,7 +249,7 @@ describe("the plan of an upgrade", () => {
         });
 
         it("is refused for an unknown host, and before `pulumi up` has recorded a release", async () => {
-            await assert.rejects(planFor({ host: ["cp9"] }), /--host cp9/);
+            await assert.rejects(planFor({ host: ["cp9"] }), /cp9: is no host of sample/);
             await assert.rejects(planFor({}, false), /have not recorded their active release/);
         });
     });
