@@ -329,7 +329,7 @@ export function inventoryMembers({ hosts, etcd }: Pick<ClusterInventory, "hosts"
     return hosts.filter(({ name }) => etcd.members.some(({ host }) => host === name));
 }
 
-/** Whether a host runs a member of etcd. Its role does not tell: a worker may have one, and a control plane none. */
+/** Whether a host runs a member of etcd. This is independent of its role: a worker may have one. */
 export function hasMember({ etcd }: Pick<ClusterInventory, "etcd">, name: string): boolean {
     return etcd.members.some(({ host }) => host === name);
 }

@@ -62,7 +62,7 @@ async function writeProgram(path: string, text: string): Promise<void> {
     await rename(temporary, path);
 }
 
-/** A hard link, or a copy on another file system: the engine looks for its language host beside its own real path. */
+/** A hard link, or a copy on another file system: the engine looks for its language host next to its own real path. */
 async function placeProgram(path: string, source: string): Promise<void> {
     const [placed, wanted] = await Promise.all([lstat(path).catch(() => undefined), stat(source)]);
     if (placed?.ino === wanted.ino && placed.dev === wanted.dev) return;

@@ -54,7 +54,7 @@ export interface NodePreview {
 export interface SettingsCheck {
     /** Each has the binary's error, and the files with that setting. */
     readonly problems: readonly string[];
-    /** Why a binary could not be asked. */
+    /** Why a binary could not check them. */
     readonly warnings: readonly string[];
 }
 

@@ -170,7 +170,7 @@ async function podDiagnoses(
     return (await Promise.all(diagnoses)).flat();
 }
 
-/** A quota, Pod Security or a webhook refuses a pod before it exists, so only its controller's event tells. */
+/** A quota, Pod Security or a webhook refuses a pod before it exists, so only its controller has an event. */
 function uncreatedPods({ inventory, events, workloads }: Examination): Diagnosis[] {
     return workloads.flatMap((workload) => {
         const { kind, metadata, wanted, created } = workload;

@@ -78,7 +78,7 @@ async function portCause(
     const number = typeof targetPort === "number" ? targetPort : match?.containerPort;
     if (number === undefined)
         return { rule: "target-port", cause: `no pod has a port named ${targetPort}`, evidence, next };
-    // Declaring a port is optional, so only a connection can tell.
+    // Declaring a port is optional, so only a connection attempt shows whether a pod listens.
     const pod = pods.find(isReady);
     const [node, address] = [pod?.spec?.nodeName, pod?.status?.podIP];
     if (protocol !== "TCP" || (match && tried !== "all") || !pod || !node || !address) return undefined;

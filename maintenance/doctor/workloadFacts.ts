@@ -73,7 +73,7 @@ export async function gatherWorkloadFacts(api: ApiCaller, namespace?: string): P
     };
 }
 
-/** Without nodes to go by, the API server's version identifies most of these tools, and everybody may read it. */
+/** If nodes cannot be listed, the API server's version, which any user may read, identifies most of these tools. */
 async function managerOf(api: ApiCaller, nodes: readonly Resources["v1/nodes"][]): Promise<string | undefined> {
     if (nodes.length > 0) return nodes.map(nodeManagerOf).find(Boolean)?.name;
     const version = await readJson<{ gitVersion: string }>(api, "/version").catch(() => undefined);
