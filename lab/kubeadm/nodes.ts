@@ -58,9 +58,12 @@ function tagAsDefaults(release: ReleaseName): string {
 done`;
 }
 
-/** A cluster that can be upgraded pins no image tag, so that kubeadm's upgrade replaces etcd and CoreDNS too. */
+/**
+ * A cluster whose later releases have another etcd pins no image tag, so that kubeadm's upgrade replaces etcd and CoreDNS too.
+ * Otherwise the next default tag would name a version that its image does not have.
+ */
 export function usesDefaultTags(release: ReleaseName): boolean {
-    return upgradePath(release).length > 1;
+    return new Set(upgradePath(release).map((each) => releaseVersions(each).etcd)).size > 1;
 }
 
 /** Prepares a host for kubeadm. It gets no etcdctl, socat or zstd. @param hosts for /etc/hosts */
