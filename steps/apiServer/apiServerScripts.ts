@@ -66,16 +66,23 @@ const KUBELET_STOP_SETTINGS = {
 /** The first half of {@link stopApiServerScript}: the API server keeps serving. */
 export const STOP_KUBELET = maintenanceScript("stop-kubelet", KUBELET_STOP_SETTINGS, KUBELET_STOP);
 
+/** An ingress pod that stops with the API server. */
+export interface IngressPod {
+    readonly uid: string;
+    /** Its terminationGracePeriodSeconds. */
+    readonly graceSeconds: number;
+}
+
 /**
  * Stops kubelet and the API server until the next boot. Idempotent.
- * @param ingressPods the UIDs of ingress pods that are out of rotation, which are stopped too
+ * @param ingressPods ingress pods that are out of rotation, which are stopped too
  * @param isImmediate kills the API server without its shutdown delay, for when all of them stop
  */
-export function stopApiServerScript(ingressPods: readonly string[], isImmediate = false, host = OWN_HOST): string {
+export function stopApiServerScript(ingressPods: readonly IngressPod[], isImmediate = false, host = OWN_HOST): string {
     const settings = {
         ...readyzSettings(host),
         ...KUBELET_STOP_SETTINGS,
-        ingress_pods: ingressPods,
+        ingress_pods: ingressPods.map(({ uid, graceSeconds }) => `${uid}:${graceSeconds}`),
         seconds: isImmediate ? 1 : STOP_SECONDS,
         orphan_seconds: isImmediate ? 1 : ORPHAN_SECONDS,
     };

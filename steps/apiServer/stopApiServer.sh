@@ -4,10 +4,16 @@
 
 # Balancers send nothing to these pods any more. Such a pod serves on for a while when it is told to end, so it is told now:
 # otherwise the reboot waits for it.
-for uid in "${ingress_pods[@]}"; do
+for pod in "${ingress_pods[@]}"; do
+    uid=${pod%:*}
     for pid in $(find /sys/fs/cgroup -name cgroup.procs \( -path "*pod$uid*" -o -path "*pod${uid//-/_}*" \) -exec cat {} +); do
         [ "$(cat /proc/$pid/comm)" = pause ] && continue
-        [ "$(awk '/^NSpid:/ { print $NF }' /proc/$pid/status)" = 1 ] && kill -TERM $pid
+        [ "$(awk '/^NSpid:/ { print $NF }' "/proc/$pid/status")" = 1 ] || continue
+        kill -TERM "$pid"
+        # SIGKILL follows after the grace period, as with kubelet. If the host is not rebooted, a container that keeps running
+        # would otherwise stay unready.
+        systemd-run --quiet --collect --on-active="${pod#*:}" --timer-property=AccuracySec=1s \
+            sh -c "! grep -qs 'pod${uid//-/.}' /proc/$pid/cgroup || kill -KILL $pid"
     done
 done
 

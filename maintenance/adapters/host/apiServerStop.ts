@@ -2,6 +2,7 @@ import { Duration } from "../../../model/duration";
 import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../model/inventory";
 import {
     API_SERVER_STOP_DEADLINE,
+    type IngressPod,
     STOP_API_SERVER_UNIT,
     STOP_KUBELET,
     stopApiServerScript,
@@ -20,14 +21,14 @@ const STEP = { unit: STOP_API_SERVER_UNIT, what: "stopping the API server", dead
 
 /**
  * Stops one API server while the others keep serving.
- * @param ingressPods UIDs of pods that stop with it
+ * @param ingressPods pods that stop with it
  * @throws EndpointDownError, EndpointUnwatchedError
  */
 export async function stopApiServer(
     remote: Remote,
     inventory: ClusterInventory,
     host: InventoryHost,
-    ingressPods: readonly string[],
+    ingressPods: readonly IngressPod[],
     { report, warn, preparedBy, acceptDowntime, keepsServing, keepsNodeReady, strict, withKubeVip }: StopOptions,
 ): Promise<void> {
     const watch = endpointWatch(inventory, distributionOf(inventory).endpointNames(inventory.endpoint)[0]);

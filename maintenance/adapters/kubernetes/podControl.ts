@@ -18,7 +18,7 @@ import { evictionsAreWatched } from "./evictionWatchers";
 import { endpointSlices } from "./nodeWork";
 import type { Pod } from "./pod";
 import { deletePod, isGone } from "./podDeletion";
-import { belongsToNode, claimsOf, isFinished, requestsOf, serves, toleratesCordon } from "./podView";
+import { belongsToNode, claimsOf, graceSeconds, isFinished, requestsOf, serves, toleratesCordon } from "./podView";
 import { podObstacles } from "./podObstacles";
 import { podFaults } from "./podFaults";
 import { controlledPods, ownerNames, shortOwners } from "./podOwners";
@@ -33,8 +33,6 @@ const UNAUTHORIZED = 401;
 const FORBIDDEN = 403;
 /** The authorizer's message, which distinguishes missing RBAC permissions from an admission denial. */
 const NOT_AUTHORIZED = /User ".*" cannot create resource "pods\/eviction"/;
-/** The API server's default for `terminationGracePeriodSeconds`. */
-const DEFAULT_GRACE_SECONDS = 30;
 const BUDGET = /disruption ?budget/i;
 
 /** Pods and their PDBs over the Kubernetes API. @param reads the source of reads, which may be cached */
@@ -88,7 +86,7 @@ function evictablePod(pod: Pod, owner: string): EvictablePod {
         toleratesCordon: toleratesCordon(pod),
         started: pod.status?.startTime !== undefined,
         ending: pod.metadata?.deletionTimestamp !== undefined,
-        graceSeconds: pod.spec?.terminationGracePeriodSeconds ?? DEFAULT_GRACE_SECONDS,
+        graceSeconds: graceSeconds(pod),
         serves: serves(pod),
         ...terminationOf(pod),
         requests: requestsOf(pod),

@@ -153,3 +153,8 @@ function combine(one: Resources, other: Resources, of: (a: number, b: number) =>
     for (const [name, amount] of Object.entries(other.extended ?? {})) extended[name] = of(extended[name] ?? 0, amount);
     return { ...basic, extended };
 }
+
+/** How long the pod's containers have between SIGTERM and SIGKILL. */
+export function graceSeconds({ spec }: Pod): number {
+    return spec?.terminationGracePeriodSeconds ?? 30;
+}

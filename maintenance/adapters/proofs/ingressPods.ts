@@ -1,18 +1,20 @@
 import type { ClusterInventory } from "../../../model/inventory";
 import { settableBalancers } from "../../cluster/balancers";
+import type { IngressPod } from "../../../steps/apiServer/apiServerScripts";
 import type { ApiCaller } from "../kubernetes/apiCaller";
 import { freshReads } from "../kubernetes/clusterReads";
 import { podsOnNodes } from "../kubernetes/podsOnNodes";
-import { hostPorts } from "../kubernetes/podView";
+import { graceSeconds, hostPorts } from "../kubernetes/podView";
 
-/** The UIDs of the pods on a host that listen on its ports in the load balancers' ingress backends. */
-export async function ingressPods(api: ApiCaller, inventory: ClusterInventory, host: string): Promise<string[]> {
+/** The pods on a host that listen on its ports in the load balancers' ingress backends. */
+export async function ingressPods(api: ApiCaller, inventory: ClusterInventory, host: string): Promise<IngressPod[]> {
     const ports = ingressPorts(inventory, host);
     if (ports.length === 0) return [];
     const pods = await podsOnNodes(freshReads(api), [host]);
     return pods
         .filter((pod) => hostPorts(pod).some((port) => ports.includes(port)))
-        .flatMap(({ metadata }) => metadata?.uid ?? []);
+        .map((pod) => ({ uid: pod.metadata?.uid ?? "", graceSeconds: graceSeconds(pod) }))
+        .filter(({ uid }) => uid !== "");
 }
 
 function ingressPorts(inventory: ClusterInventory, host: string): number[] {

@@ -218,7 +218,7 @@ export const SENT: readonly string[] = [
     RECONNECT_KUBELET,
     RESUME_KUBELET,
     betweenCommand("etcdctl move-leader 1", 1000, 2000),
-    stopApiServerScript(["7b0f0e0c-1111-4222-8333-444444444444"]),
+    stopApiServerScript([{ uid: "7b0f0e0c-1111-4222-8333-444444444444", graceSeconds: 30 }]),
     STOP_KUBELET,
     START_API_SERVER,
     certificates.SHOW_CERTIFICATES,

@@ -143,13 +143,16 @@ describe("hosts over SSH", () => {
         const container = (port: object): V1Container[] => [{ name: "a", ports: [port as V1ContainerPort] }];
         const inner = new FakeRemote({ "end_servers kube-apiserver": {} });
         const pods = [
-            pod("by-host-port", { containers: container({ hostPort: 80, containerPort: 9999 }) }),
+            pod("by-host-port", {
+                terminationGracePeriodSeconds: 300,
+                containers: container({ hostPort: 80, containerPort: 9999 }),
+            }),
             pod("in-host-network", { hostNetwork: true, containers: container({ containerPort: 80 }) }),
             pod("elsewhere", { containers: container({ containerPort: 80 }) }),
             pod("other-port", { hostNetwork: true, containers: container({ containerPort: 10249 }) }),
         ];
         await open(new DetachedHost(inner), pods).stopApiServer("cp1", { withIngress: true });
-        assert.match(inner.requests[0]?.command ?? "", /^ingress_pods=\(by-host-port in-host-network\)$/m);
+        assert.match(inner.requests[0]?.command ?? "", /^ingress_pods=\(by-host-port:300 in-host-network:30\)$/m);
     });
 
     it("rejects a host that is not in the inventory", async () => {
