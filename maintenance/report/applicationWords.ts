@@ -1,7 +1,7 @@
 import { groupBy } from "../../model/groupBy";
 import type { TargetReport } from "../probe/reportShape";
 
-/** Which URL the targets of each prefix measure; nothing for a single application. */
+/** Legend lines of the form `APPLICATION is URL`. A probe target's name starts with its application. Empty for a single application. */
 export function applicationLines(targets: readonly TargetReport[]): string[] {
     const lines = new Set(targets.flatMap(({ name, url }) => (url ? [`${name.split("/")[0]} is ${url}`] : [])));
     return lines.size > 1 ? [...lines] : [];

@@ -29,20 +29,20 @@ function discover({ remote }: ExistingMembers, address: string) {
     ]);
 }
 
-async function replacesFirstMember(cluster: ExistingMembers, etc: unknown): Promise<void> {
+async function replacesFirstMember(cluster: ExistingMembers, originalFiles: unknown): Promise<void> {
     const { err } = await runJob(replaceJob(open(cluster), "cp1", { evenHealthy: false }));
     assert.match(err, /its old data is kept there as \/var\/data\/etcd\/replaced-/);
     assert.deepEqual([await read(cluster, "cp1"), await voters(cluster)], ["acknowledged", NAMES]);
-    assert.deepEqual([setAside(cluster, "cp1"), cluster.etc()], [["member", "replaced"], etc]);
+    assert.deepEqual([setAside(cluster, "cp1"), cluster.filesInEtc()], [["member", "replaced"], originalFiles]);
 }
 
 describe("kubeadm's static pods, on hosts without etcdctl", function () {
     this.timeout(TIMEOUT_MS);
     const current = existingMembers("kubeadm", snapshotTools);
 
-    it("replaces the first member, whose empty cluster never counts as the real one", async () => {
+    it("replaces a wiped first member, and never takes the empty cluster that it has bootstrapped for the real one", async () => {
         const cluster = current();
-        const etc = cluster.etc();
+        const originalFiles = cluster.filesInEtc();
         await open(cluster).recovery.membership.moveLeaderTo("cp2");
         await cluster.etcdctl("cp1", "put", "key", "acknowledged");
         // Without its peer port, the leader's messages cannot crash it.
@@ -69,7 +69,7 @@ describe("kubeadm's static pods, on hosts without etcdctl", function () {
             runJob(replaceJob(open(cluster), "cp2", { evenHealthy: true })),
             /the member cp1 is not a healthy voter/,
         );
-        await replacesFirstMember(cluster, etc);
+        await replacesFirstMember(cluster, originalFiles);
     });
 });
 
@@ -80,7 +80,7 @@ describe("kubeadm's static pods, with an image of etcd 3.5 that lacks etcdutl", 
 
     it("recovers from the survivor that discovery has read, and not from the first member's empty cluster", async () => {
         const cluster = current();
-        const etc = cluster.etc();
+        const originalFiles = cluster.filesInEtc();
         await cluster.etcdctl("cp2", "put", "key", "acknowledged");
         for (const host of ["cp1", "cp2"]) cluster.kill(host);
         cluster.lose("cp3");
@@ -97,7 +97,7 @@ describe("kubeadm's static pods, with an image of etcd 3.5 that lacks etcdutl", 
 
         for (const host of ["cp1", "cp2"]) assert.equal(await read(cluster, host), "acknowledged");
         assert.deepEqual(await voters(cluster), ["cp1", "cp2"]);
-        assert.deepEqual([setAside(cluster, "cp2"), cluster.etc()], [["before", "member"], etc]);
+        assert.deepEqual([setAside(cluster, "cp2"), cluster.filesInEtc()], [["before", "member"], originalFiles]);
     });
 });
 
@@ -107,11 +107,11 @@ describe("Kubespray's units, with etcd 3.5", function () {
 
     it("replaces a member that has lost its data, and removes one whose host is lost", async () => {
         const cluster = current();
-        const etc = cluster.etc();
+        const originalFiles = cluster.filesInEtc();
         await open(cluster).recovery.membership.moveLeaderTo("cp2");
         await cluster.etcdctl("cp1", "put", "key", "acknowledged");
         cluster.wipe("cp1");
-        await replacesFirstMember(cluster, etc);
+        await replacesFirstMember(cluster, originalFiles);
         assert.match((await runJob(promoteJob(open(cluster), "cp1"))).err, /is a voting member already/);
 
         cluster.lose("cp3");
@@ -123,19 +123,19 @@ describe("Kubespray's units, with etcd 3.5", function () {
 
     it("recovers from the survivor that discovery has read", async () => {
         const cluster = current();
-        const etc = cluster.etc();
+        const originalFiles = cluster.filesInEtc();
         await cluster.etcdctl("cp2", "put", "key", "acknowledged");
         for (const host of ["cp1", "cp3"]) cluster.lose(host);
         const { inventory } = await discover(cluster, "127.0.2.2");
         assert.deepEqual(inventory.etcd.members.map(({ name }) => name).sort(), ["etcd1", "etcd2", "etcd3"]);
         await runJob(recoverJob(open(cluster, inventory), { gone: [] }));
         assert.deepEqual([await read(cluster, "cp2"), await voters(cluster)], ["acknowledged", ["cp2"]]);
-        assert.deepEqual([setAside(cluster, "cp2"), cluster.etc()], [["before", "member"], etc]);
+        assert.deepEqual([setAside(cluster, "cp2"), cluster.filesInEtc()], [["before", "member"], originalFiles]);
     });
 
     it("restores a snapshot", async () => {
         const cluster = current();
-        const etc = cluster.etc();
+        const originalFiles = cluster.filesInEtc();
         const { identity, recipient } = ageKeys();
         const inventory = cluster.inventory({ snapshots: { recipients: [recipient] } });
         const ports = sshCluster(cluster.remote, inventory, {
@@ -148,6 +148,6 @@ describe("Kubespray's units, with etcd 3.5", function () {
         await runJob(restoreJob(ports, name, { identities: identity }));
         for (const host of NAMES)
             assert.deepEqual([await read(cluster, host), setAside(cluster, host)], ["then", ["before", "member"]]);
-        assert.deepEqual(cluster.etc(), etc);
+        assert.deepEqual(cluster.filesInEtc(), originalFiles);
     });
 });

@@ -32,24 +32,24 @@ describe("a cluster that has permanently lost most of its etcd hosts", function 
         exec(host, command, options) {
             if (lost.has(host.name)) return Promise.reject(new UnreachableError(host.name, "no SSH"));
             if (isMember(host.name)) return members().remote.exec(host, command, options);
-            const { code, ...said } = controlPlane().run(command);
-            return Promise.resolve({ code: code ?? 255, ...said });
+            const { code, ...output } = controlPlane().run(command);
+            return Promise.resolve({ code: code ?? 255, ...output });
         },
         close: () => undefined,
     };
     const key = (host: string) => members().etcdctl(host, "get", "key", "--print-value-only");
 
-    function recovering(said: string[] = []): SshCluster {
+    function recovering(calls: string[] = []): SshCluster {
         const { inventory } = members();
         const mortal = new DetachedHost(remote);
         const { restore } = sshCluster(mortal, inventory).recovery;
-        const told =
+        const recorded =
             (what: "stop" | "start"): RestoreChanges["stop"] =>
             async (host, report) => {
-                said.push(`${what} ${host}`);
+                calls.push(`${what} ${host}`);
                 if (isMember(host)) await restore[what](host, report);
             };
-        return sshCluster(mortal, inventory, { stop: told("stop"), start: told("start") });
+        return sshCluster(mortal, inventory, { stop: recorded("stop"), start: recorded("start") });
     }
     const recover = (cluster = recovering()) => runJob(recoverJob(cluster, { gone: [] }), { takeOver: true });
 
@@ -61,14 +61,14 @@ describe("a cluster that has permanently lost most of its etcd hosts", function 
         rmSync(members().host("e3").at("/var/lib/etcd/member"), { recursive: true });
         const last = await recovering().recovery.recovery.lastEntry("e1");
         assert.ok((last?.index ?? 0) > 3, `the last entry is ${JSON.stringify(last)}`);
-        const said: string[] = [];
-        const dying = recovering(said);
+        const calls: string[] = [];
+        const dying = recovering(calls);
         const swapOnly = { ...dying.recovery.restore, startEtcd: () => Promise.reject(new Error("killed")) };
         await assert.rejects(recover({ ...dying, recovery: { ...dying.recovery, restore: swapOnly } }), /killed/);
-        const [, id] = /before-(\w+)/.exec((await recover(recovering(said))).err)!;
+        const [, id] = /before-(\w+)/.exec((await recover(recovering(calls))).err)!;
 
-        assert.ok(said.indexOf("stop cp1") < said.indexOf("stop e1"), said.join());
-        assert.ok(said.lastIndexOf("start e1") < said.lastIndexOf("start cp1"), said.join());
+        assert.ok(calls.indexOf("stop cp1") < calls.indexOf("stop e1"), calls.join());
+        assert.ok(calls.lastIndexOf("start e1") < calls.lastIndexOf("start cp1"), calls.join());
         assert.deepEqual([key("e1"), key("e3")], ["kept", "kept"]);
         assert.equal(members().list("e1"), "e1 started false\ne3 started false");
         // The old data of e2 could form a second cluster.

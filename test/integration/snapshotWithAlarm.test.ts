@@ -6,6 +6,7 @@ import type { Remote } from "../../maintenance/adapters/ssh/remote";
 import { systemClock } from "../../maintenance/base/clock";
 import { startApiServers, startEtcd, stopEtcd, swapData } from "../../maintenance/phases/etcd/swapData";
 import { Duration } from "../../model/duration";
+import { SAVE_PID, stopEtcd } from "../contract/steps/etcdProcess";
 import { remoteTo } from "../contract/maintenance/remoteTo";
 import { raiseAlarm } from "../contract/steps/raiseAlarm";
 import { runPhases, sshCluster } from "../contract/steps/runOnHosts";
@@ -58,11 +59,11 @@ describe("a snapshot of an etcd that has an alarm", function () {
                 "--listen-peer-urls=http://127.0.0.1:0",
             ];
             const pid = host().at("/run/etcd.pid");
-            const start = `setsid ${member().tool("etcd")} ${flags.join(" ")} </dev/null &>/dev/null & echo $! >${pid}`;
+            const start = `setsid ${member().tool("etcd")} ${flags.join(" ")} </dev/null &>/dev/null & ${host().moved(SAVE_PID)}`;
             host().fake("systemctl", `[ "$*" != "start kubelet" ] || [ -e ${pid} ] || { ${start}; }`);
             host().fake("curl", "printf 200");
         }
-        const stopRestored = () => host().run('kill -KILL "$(cat /run/etcd.pid)"');
+        const stopRestored = () => host().run(stopEtcd("KILL"));
 
         it("leaves no alarm, and free space for writes", async () => {
             const { identity: identities, recipient } = ageKeys();

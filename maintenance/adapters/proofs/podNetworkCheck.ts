@@ -24,6 +24,8 @@ type Target = NetworkTarget & { readonly node: string };
 /**
  * Probes pods on other nodes and the DNS Service, first from the host and then from a pod on it (TRAPS 63, 64). A refused connection
  * counts as a response. One kind of target is enough: a new cluster has only its DNS.
+ * @param before the targets that responded before the maintenance; only those must respond now
+ * @param isTrial set when a run tries this check before it starts: a running pod is used if possible, and no probe pod is kept
  */
 export async function podNetworkCheck(
     remote: Remote,
@@ -60,7 +62,7 @@ export async function podNetworkCheck(
     return { ...fromPod, seen: `${probed.join(" and ")} responded ${ROUNDS} times in a row` };
 }
 
-/** Probes the same targets, and returns those that respond. The policies of a CNI plugin may drop the probes of others. */
+/** The targets of {@link podNetworkCheck} that respond before the maintenance. A network policy may block the others. */
 export async function reachable(
     remote: Remote,
     inventory: ClusterInventory,

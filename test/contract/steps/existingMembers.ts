@@ -90,7 +90,7 @@ export class ExistingMembers {
     }
 
     /** The files and directories in each host's /etc. */
-    etc(): unknown {
+    filesInEtc(): unknown {
         return NAMES.map((name) => new Map([...this.host(name).tree()].filter(([path]) => path.startsWith("/etc"))));
     }
 

@@ -2,7 +2,10 @@ import type { LaneSources } from "../../../../../maintenance/cluster/laneSources
 import type { World } from "../../engine/simulation/world";
 import { isReady } from "../../engine/simulation/worldRules";
 
-/** The lane sources of a simulated cluster. Queries take no time and change nothing. */
+/**
+ * Answers the queries behind the report's timeline (load balancer servers, VIP owner, etcd leader and node states) from a
+ * simulated cluster. They take no time and change nothing.
+ */
 export function simLaneSources(world: World): LaneSources {
     const { hosts, inventory } = world;
     const ready = (name: string) => isReady(world, hosts.get(name)!);
