@@ -23,5 +23,5 @@ export function reasons<Facts>(checks: readonly Check<Facts>[], view: Facts & Pl
 
 /** A finding as one line. */
 export function findingText({ subject, found, expected, next }: Finding): string {
-    return `${subject}: ${found}; expected ${expected}; ${next}`;
+    return [`${subject}: ${found}`, expected && `expected ${expected}`, next].filter(Boolean).join("; ");
 }

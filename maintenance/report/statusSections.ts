@@ -1,6 +1,7 @@
 import { shortList } from "../base/shortList";
 import { WARN_DAYS } from "../cluster/certificates";
 import { mebibytes } from "../../model/mebibytes";
+import { plural } from "./availability/words";
 import { RENEWERS } from "./certificateTable";
 import type { Paint } from "./paint";
 import type { StatusReport } from "./statusShape";
@@ -204,7 +205,7 @@ function foundVersions(versions: StatusReport["versions"], paint: Paint): string
     return unique(versions.map(({ found }) => found))
         .map((found) => {
             const having = versions.filter((version) => version.found === found);
-            if (having[0]?.matches) return `${found} on ${having.length} hosts`;
+            if (having[0]?.matches) return `${found} on ${plural(having.length, "host")}`;
             return paint.bad(`${found} on ${shortList(having.map(({ host }) => host))}`);
         })
         .join("; ");

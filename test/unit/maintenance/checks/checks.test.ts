@@ -29,6 +29,12 @@ describe("the checks", () => {
         });
     }
 
+    it("leave out the parts that a finding does not have", () => {
+        const finding = { severity: "warning", subject: "runs", found: "paused", expected: "", next: "wait" } as const;
+        assert.equal(findingText(finding), "runs: paused; wait");
+        assert.equal(findingText({ ...finding, expected: "no pause", next: "" }), "runs: paused; expected no pause");
+    });
+
     it("all have a failing case here or in a separate file", () => {
         const causes = ["host-locks", "maintenance-lease", "etcd-quorum", "pod-startup", "expired-certificates"];
         const tested = new Set([

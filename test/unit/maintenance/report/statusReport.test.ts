@@ -260,6 +260,14 @@ describe("the status tables", () => {
         assert.match(lineOf(text, "kube-apiserver"), /v1\.36\.3\s+v1\.36\.3 on 2 hosts; v1\.35\.4 on cp3$/);
     });
 
+    it("count a single host in the singular", () => {
+        const [cp2, cp3] = [querySucceeded("v1.35.4"), querySucceeded("v1.35.4")];
+        const facts = observation(({ apiServers }) => ({
+            apiServers: { ...apiServers, versions: { ...apiServers.versions, cp2, cp3 } },
+        }));
+        assert.match(lineOf(statusTable(statusReport(facts), noColours), "kube-apiserver"), /v1\.36\.3 on 1 host;/);
+    });
+
     it("show when the kubeconfig's certificate expires, and who renews it", () => {
         const text = statusTable(statusReport(observation(kubeconfig(40.5))), noColours);
         assert.match(lineOf(text, "(kubeconfig)"), /40\s+client certificate\s+pulumi up$/);
