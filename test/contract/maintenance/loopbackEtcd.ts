@@ -76,6 +76,8 @@ export class LoopbackEtcd {
             const clientUrl = `http://${address}:${client}`;
             const etcdctl = tools.get("etcdctl") ?? "";
             host.fake("etcdctl", (installer ? CHECK_LAYOUT(etcdctl, installer) : "") + ETCDCTL(etcdctl, clientUrl));
+            // A leadership transfer would otherwise signal this machine's API servers, such as those of a lab.
+            host.fake("pgrep", "exit 1");
             // etcd 3.5 reports its quota only in its metrics.
             host.fake(
                 "curl",
