@@ -85,6 +85,8 @@ export interface EtcdStatus {
     readonly revision: number;
     /** The index of the last Raft log entry that it has applied. It is comparable between members. */
     readonly raftIndex: number;
+    /** Rises with each election. */
+    readonly raftTerm: number;
     readonly version: string;
     readonly databaseBytes: number;
     readonly databaseBytesInUse: number;

@@ -21,6 +21,12 @@ export interface Overload {
     readonly lastError: string;
 }
 
+/** The queries with which a drill detects the cluster's reaction. */
+export interface FaultObserver extends LaneSources {
+    /** The newest Raft term in which an etcd member has a leader; 0 if none has. */
+    etcdTerm(): Promise<number>;
+}
+
 /** What a drill needs in addition to the cluster's ports. */
 export interface FaultControl {
     /** Why a host cannot have a fault; empty if it can. */
@@ -37,7 +43,7 @@ export interface FaultControl {
     /** Sends read requests to the endpoint until `lifetime` has passed, or the returned function is called. That never throws. */
     overload(lifetime: Duration): () => Promise<Overload>;
     /** Observes the cluster without waiting for these hosts. */
-    without(hosts: readonly string[]): LaneSources;
+    without(hosts: readonly string[]): FaultObserver;
     /** Undefined if no Ingress routes this host name and path. */
     application(host: string, path: string): Promise<Application | undefined>;
 }

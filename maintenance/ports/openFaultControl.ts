@@ -3,6 +3,8 @@ import type { Duration } from "../../model/duration";
 import type { ClusterInventory } from "../../model/inventory";
 import { ACTIVE_FAULT, CLEAR_FAULT, faultScript, injectScript } from "../../steps/drill/faultScripts";
 import type { Application, FaultControl } from "../cluster/faults";
+import { openEtcd } from "../adapters/etcd/etcdctl";
+import { memberStatuses } from "../adapters/etcd/leadership";
 import { openHostScripts } from "../adapters/host/hostScripts";
 import { type ApiCaller, openApiCaller, openServerCaller } from "../adapters/kubernetes/apiCaller";
 import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
@@ -34,10 +36,16 @@ export function openFaultControl(
         without(targets) {
             const hosts = inventory.hosts.filter(({ name }) => !targets.includes(name));
             const loadBalancers = inventory.loadBalancers.filter(({ host }) => !targets.includes(host));
-            return openLaneSources(remote, access, { ...inventory, hosts, loadBalancers }, timeout);
+            const others = { ...inventory, hosts, loadBalancers };
+            return { ...openLaneSources(remote, access, others, timeout), etcdTerm: () => etcdTerm(remote, others) };
         },
         application: (host, path) => applicationAt(api, host, path),
     };
+}
+
+async function etcdTerm(remote: Remote, inventory: ClusterInventory): Promise<number> {
+    const statuses = await memberStatuses(openEtcd(remote), inventory);
+    return Math.max(0, ...statuses.filter(({ leaderId }) => leaderId !== undefined).map(({ raftTerm }) => raftTerm));
 }
 
 /** A rule that names the host wins over one that does not, and then the longest path. */

@@ -43,6 +43,7 @@ export function sampleStatus(host: string, change: Partial<EtcdStatus> = {}): Et
         learner: false,
         revision: 41_000,
         raftIndex: 52_000,
+        raftTerm: 2,
         version: "3.6.16",
         databaseBytes: 20 * 1024 * 1024,
         databaseBytesInUse: 10 * 1024 * 1024,

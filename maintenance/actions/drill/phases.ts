@@ -48,13 +48,14 @@ const ALERT_POLL = Duration.seconds(2);
 /** Reads the cluster. @throws Error when the API or the load balancers cannot be queried */
 export async function gatherDrillFacts({ inventory, ports, settings: { route } }: DrillContext): Promise<DrillFacts> {
     const observedAt = ports.clock.now();
-    const [facts, health, leases, application] = await Promise.all([
+    const [facts, health, leases, etcdTerm, application] = await Promise.all([
         gatherDisruptionFacts(inventory, ports, { drained: [], rebootRequiredOf: [], inProgress: [] }),
         ports.health.results(),
         ports.leaders.leases(),
+        ports.faults.without([]).etcdTerm(),
         route && ports.faults.application(route.host, route.path),
     ]);
-    return { ...facts, health, observedAt, leases, application };
+    return { ...facts, health, observedAt, leases, etcdTerm, application };
 }
 
 /** The phases of one trial, which they fill in. A signal or a failure clears the fault. */

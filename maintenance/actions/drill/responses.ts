@@ -2,7 +2,7 @@ import { PRESETS } from "../../../model/cluster/failureDetection";
 import type { ClusterInventory } from "../../../model/inventory";
 import { holderHost, isRenewed } from "../../checks/leases";
 import { settableBalancers } from "../../cluster/balancers";
-import type { LaneSources } from "../../cluster/laneSources";
+import type { FaultObserver } from "../../cluster/faults";
 import type { LeaderReadings, LeaseFacts } from "../../cluster/leaders";
 import { electsApiAddress } from "../../endpoints/design";
 import type { Drill } from "./drills";
@@ -24,7 +24,7 @@ export interface Response {
     /** As in "the VIP moved". */
     readonly title: string;
     /** Queries only hosts that have no fault. May throw while the cluster fails over. */
-    hasHappened(incident: Incident, cluster: LaneSources & LeaderReadings): Promise<boolean>;
+    hasHappened(incident: Incident, cluster: FaultObserver & LeaderReadings): Promise<boolean>;
     /** The likeliest reason that it took longer than `limit` seconds. */
     cause(incident: Incident, limit: number): string;
     /** Like `cause`, for a cluster from another installer, whose settings are not in a Pulumi stack. */
@@ -58,10 +58,12 @@ const ALL = {
         },
     },
     "etcd-election": {
-        title: "etcd elected another leader",
+        title: "etcd elected a leader",
         async hasHappened({ host, before }, cluster) {
             const leader = await cluster.etcdLeader();
-            return leader !== host && before.inventory.etcd.members.some((member) => member.host === leader);
+            // A killed member can restart in time to win the election.
+            if (leader === host) return before.etcdTerm > 0 && (await cluster.etcdTerm()) > before.etcdTerm;
+            return before.inventory.etcd.members.some((member) => member.host === leader);
         },
         cause: () => "check etcd.electionTimeout, and the latency of the other members' disks and network",
         causeWithoutStack: () =>

@@ -135,7 +135,7 @@ function overLimits(trial: Trial, before: DrillFacts, impact: Impact): { reasons
     const gaps = [...new Set(found.flatMap((each) => each.gaps))];
     const reasons = [
         ...found.flatMap((each) => each.reasons),
-        ...outages(trial, impact),
+        ...outages(trial, before, impact),
         ...[...new Set(gaps.map(({ id }) => `the likely cause is the availability gap ${id}`))],
     ];
     return { reasons, gaps };
@@ -154,18 +154,26 @@ function lateness({ drill, hosts: [host = ""] }: PlacedFault, before: DrillFacts
     return { found, cause };
 }
 
-function outages({ scenario: { limits }, faults, before }: Trial, { api, ingress }: Impact): string[] {
-    const hosts = hostsOf(faults);
-    const application = before?.application;
-    const isAlone = application !== undefined && application.nodes.every((node) => hosts.includes(node));
-    const replicas = application?.nodes.length === 1 ? "has one replica, on" : "has all its replicas on";
-    const cause = isAlone
-        ? `: Service ${application.service} ${replicas} ${hosts.join(", ")}; run at least two, on different nodes`
-        : "";
-    const exceeded = (what: string, seconds: number, limit: number, why = "") =>
-        seconds > limit ? [`${what} was unavailable for ${seconds} s, limit ${limit} s${why}`] : [];
+function outages(trial: Trial, before: DrillFacts, { api, ingress }: Impact): string[] {
+    const { limits } = trial.scenario;
+    const exceeded = (what: string, seconds: number, limit: number, why?: string) =>
+        seconds > limit ? [`${what} was unavailable for ${seconds} s, limit ${limit} s${why ? `: ${why}` : ""}`] : [];
     return [
         ...exceeded("the API", api.outageSeconds, limits.api),
-        ...exceeded("the application", ingress.outageSeconds, limits.ingress, cause),
+        ...exceeded("the application", ingress.outageSeconds, limits.ingress, applicationCause(trial, before)),
     ];
+}
+
+/** The likely cause of the application's outage, if one is known. */
+function applicationCause({ faults }: Trial, { application, inventory }: DrillFacts): string | undefined {
+    const hosts = hostsOf(faults);
+    if (application?.nodes.every((node) => hosts.includes(node))) {
+        const replicas = application.nodes.length === 1 ? "has one replica, on" : "has all its replicas on";
+        return `Service ${application.service} ${replicas} ${hosts.join(", ")}; run at least two, on different nodes`;
+    }
+    if (distributionOf(inventory).hasStack || !faults.some(({ drill }) => drill.target === "worker")) return undefined;
+    return (
+        "a Service routes to a failed pod until its node is NotReady; use an ingress controller that retries on another pod, " +
+        "or set `externalTrafficPolicy: Local` on a NodePort Service and have the load balancer check its nodes every second"
+    );
 }

@@ -293,7 +293,7 @@ function drills(lab: ClusterLab): void {
         }
     });
 
-    it("drills: with the gaps closed and the advised timing, every drill that applies passes", async () => {
+    it("drills: with the gaps closed and the advised settings, every drill that applies passes", async () => {
         await closeGaps(operator);
         allowDrills();
         const [{ reasons }] = await runDrill(operator, 5, "api-server-hung");
@@ -301,13 +301,15 @@ function drills(lab: ClusterLab): void {
         assert.ok(servers, reasons.join());
         const flush = `ip -4 address flush scope global to ${labNetwork.virtualAddress}/32`;
         await onBalancers(`set -e
-            sed -i 's/^backend kube_api$/&\\n    ${timeout}\\n    ${servers}/' ${HAPROXY}
+            sed -i 's/^backend \\(kube_api\\|web\\)$/&\\n    ${timeout}\\n    ${servers}/' ${HAPROXY}
             sed -i 's/interval 3/interval 1/; s/fall 10/fall 2/' /etc/keepalived/keepalived.conf
             mkdir -p /etc/systemd/system/keepalived.service.d
             printf '%s\\n' '[Service]' Restart=always RestartSec=5 'ExecStartPre=-${flush}' \\
                 >/etc/systemd/system/keepalived.service.d/override.conf
             systemctl daemon-reload
             systemctl reload haproxy keepalived`);
+        // As a failed worker-isolated advises.
+        await kubectlOk(lab, "patch", "service/web", "--patch", '{"spec":{"externalTrafficPolicy":"Local"}}');
         await operator.awaitHealthy();
         const notPassed = (await runDrill(operator, 0)).filter(({ verdict }) => verdict !== "passed");
         assert.deepEqual(

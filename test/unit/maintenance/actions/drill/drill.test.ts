@@ -259,6 +259,20 @@ describe("quorate drill on an existing cluster", () => {
     });
 });
 
+describe("a killed etcd leader that restarts before the election", () => {
+    for (const [term, verdict] of [
+        [3, "passed"],
+        [2, "failed"],
+    ])
+        it(`has ${verdict} the drill if it leads in term ${term}, after term 2`, async () => {
+            const { drill, results, calls, sources } = simDrill();
+            sources.etcdLeader = async () => "cp1";
+            sources.etcdTerm = async () => (calls.includes("kill cp1") ? term : 2);
+            await drill(["etcd-leader-killed"]);
+            assert.equal(results()[0].verdict, verdict);
+        });
+});
+
 describe("two faults in one drill", () => {
     const drillOnShape = (shape) => simDrill({ ...shapedWorld(shape).inventory, allowDrills: true });
 

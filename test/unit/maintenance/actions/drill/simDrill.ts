@@ -20,7 +20,13 @@ export function simDrill(inventory = { ...sampleInventory(), allowDrills: true }
     const injected = new Map();
     const stop = new StopRequest();
     const never = () => Promise.reject(new Error("not observed"));
-    const sources = { balancers: never, addressOwner: never, etcdLeader: never, nodeStates: never };
+    const sources = {
+        balancers: never,
+        addressOwner: never,
+        etcdLeader: never,
+        nodeStates: never,
+        etcdTerm: async () => 2,
+    };
     const faults = {
         obstacle: async () => "",
         isActive: async (_host) => false,

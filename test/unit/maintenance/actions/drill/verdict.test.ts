@@ -69,6 +69,14 @@ describe("a drill's verdict", () => {
         assert.match(reasons[0], /application was unavailable for 30 s.*shop\/web has one replica, on w1/);
     });
 
+    it("names the Service's routing to a failed worker, on an existing cluster", () => {
+        const reasonOf = (name, facts) => evaluate(name, requests("ingress", [10, 40]), {}, facts).reasons.join();
+        const existing = { inventory: kubeadmInventory() };
+        assert.match(reasonOf("worker-isolated", existing), /until its node is NotReady.*externalTrafficPolicy: Local/);
+        assert.doesNotMatch(reasonOf("worker-isolated", {}), /externalTrafficPolicy/);
+        assert.doesNotMatch(reasonOf("haproxy-hung", existing), /externalTrafficPolicy/);
+    });
+
     it("names leader election that is off", () => {
         const { reasons } = evaluate("scheduler-leader-killed", quiet, { detectedAt: undefined });
         assert.match(reasons[0], /leader election is off/);

@@ -40,6 +40,7 @@ describe("etcdctl's output", () => {
             learner: false,
             revision: 2,
             raftIndex: 9,
+            raftTerm: 2,
             version: "3.6.16",
             databaseBytes: 20480,
             databaseBytesInUse: 16384,
