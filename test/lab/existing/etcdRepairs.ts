@@ -102,9 +102,8 @@ export function recoveryCase(current: () => Operator): void {
         const { members } = JSON.parse((await operator.succeeds("etcd", "members", "-o", "json")).stdout);
         assert.equal(members.length, 3);
         for (const host of lost) await hasWrite(host);
-        await lab.on(
-            "cp1",
-            'kubeadm upgrade plan "$(kubeadm version -o short)" --ignore-preflight-errors SystemVerification',
-        );
+        // The lab's pause image fails kubeadm's test Job, and its CoreDNS is newer than any that kubeadm can migrate.
+        const ignored = "SystemVerification,CreateJob,CoreDNSUnsupportedPlugins,CoreDNSMigration";
+        await lab.on("cp1", `kubeadm upgrade plan "$(kubeadm version -o short)" --ignore-preflight-errors ${ignored}`);
     });
 }

@@ -28,7 +28,7 @@ const SAVE_IMAGE = `${IMAGES} tag ${API_IMAGE} lab.test/saved:1`;
 const RESTORE_IMAGE = `${IMAGES} tag --force lab.test/saved:1 ${API_IMAGE} && ${IMAGES} rm lab.test/saved:1`;
 /** The old version has this feature gate, and the new one does not. */
 const GATE = "MemoryManager";
-/** These checks fail on a machine with cgroup v1, or with little CPU time. */
+/** These checks fail on a machine with cgroup v1, and with the lab's pause image. */
 const IGNORED = "--ignore-preflight-errors=SystemVerification,CreateJob";
 
 let operator: Operator;
