@@ -7,6 +7,8 @@ import { END_SERVERS, maintenanceScript, OWN_SERVERS, RETRY } from "../maintenan
 /** The units of the stop and the start. Each first stops the other, which a killed run may have left running. */
 export const STOP_API_SERVER_UNIT = "quorate-stop-api-server";
 export const START_API_SERVER_UNIT = "quorate-start-api-server";
+/** The prefix of the timers that kill an ingress container after its grace period. */
+const KILL_INGRESS_UNIT = "quorate-kill-ingress";
 
 /** Longer than the grace period of the API server's static pod, after which kubelet would kill it (TRAPS 18). */
 const STOP_SECONDS = 150;
@@ -82,6 +84,7 @@ export function stopApiServerScript(ingressPods: readonly IngressPod[], isImmedi
     const settings = {
         ...readyzSettings(host),
         ...KUBELET_STOP_SETTINGS,
+        kill_unit: KILL_INGRESS_UNIT,
         ingress_pods: ingressPods.map(({ uid, graceSeconds }) => `${uid}:${graceSeconds}`),
         seconds: isImmediate ? 1 : STOP_SECONDS,
         orphan_seconds: isImmediate ? 1 : ORPHAN_SECONDS,
@@ -104,6 +107,7 @@ export function startApiServerScript(host: ApiServerHost): string {
         ...readyzSettings(host),
         ready_statuses: readyStatuses(host).join(" "),
         stop_unit: STOP_API_SERVER_UNIT,
+        kill_unit: KILL_INGRESS_UNIT,
         kubelet_return: KUBELET_RETURN,
         seconds: START_SECONDS,
     };

@@ -12,7 +12,7 @@ for pod in "${ingress_pods[@]}"; do
         kill -TERM "$pid"
         # SIGKILL follows after the grace period, as with kubelet. If the host is not rebooted, a container that keeps running
         # would otherwise stay unready.
-        systemd-run --quiet --collect --on-active="${pod#*:}" --timer-property=AccuracySec=1s \
+        systemd-run --quiet --collect --unit="$kill_unit-$pid" --on-active="${pod#*:}" --timer-property=AccuracySec=1s \
             sh -c "! grep -qs 'pod${uid//-/.}' /proc/$pid/cgroup || kill -KILL $pid"
     done
 done

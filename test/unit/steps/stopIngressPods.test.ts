@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
+import { START_API_SERVER, stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
 import { bashHost } from "./bashHost";
 
 const UID = "7b0f0e0c-1111-4222-8333-444444444444";
@@ -36,6 +36,14 @@ describe("an ingress container that keeps running after SIGTERM", () => {
         it(`is killed after its grace period in ${cgroup}, so that kubelet restarts it`, async () => {
             assert.equal(await signalAfterGracePeriod(cgroup), "SIGKILL");
         });
+
+    it("is killed by a rollback before kubelet starts, and not later under traffic", () => {
+        host().fake("curl", "printf 200");
+        host().run(stopApiServerScript([{ uid: UID, graceSeconds: 45 }]));
+        assert.equal(host().run(START_API_SERVER).code, 0);
+        const calls = host().calls().join("\n");
+        assert.match(calls, /--unit=(\S+)-\d+ [^]*systemctl start --all \1-\*\.service\nsystemctl start kubelet/);
+    });
 
     it("is told apart from a process that has reused its PID", async () => {
         assert.equal(await signalAfterGracePeriod("system.slice/postgresql.service"), null);

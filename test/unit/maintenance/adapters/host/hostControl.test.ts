@@ -178,6 +178,7 @@ describe("the start and the stop of an API server", () => {
             "systemctl stop kubelet",
             "systemctl stop quorate-stop-api-server.service",
             "systemctl stop quorate-kubelet-return.timer",
+            "systemctl start --all quorate-kill-ingress-*.service",
             "systemctl start kubelet",
         ]);
     });
