@@ -64,6 +64,11 @@ describe("shellcheck of new shell files", () => {
         ]);
     });
 
+    it("accepts a function that is marked as called indirectly, with any version of shellcheck", async () => {
+        const script = "#!/bin/bash\n# shellcheck disable=SC2317 # called by name\nindirect() { date; }\nexit 0\n";
+        assert.deepEqual(await check({ "new.sh": script }), []);
+    });
+
     it("checks a file that a step installs without the step's variables", async () => {
         const content = '#!/bin/bash\necho "$unit"\n';
         const steps = [{ ...step("date").steps[0], files: [{ path: "/new", mode: "0755", content }] }];

@@ -142,7 +142,8 @@ function commentsOn(script: string): readonly Comment[] {
 function shellcheck(script: string): Comment[] {
     const shell = script.startsWith("#!") ? [] : ["--shell=bash"];
     const { status, stdout, stderr, error } = spawnSync("shellcheck", ["--norc", "--format=json1", ...shell, "-"], {
-        input: script,
+        // shellcheck 0.11 reports a function that is only called indirectly as SC2329, and older versions as SC2317.
+        input: script.replaceAll("disable=SC2317", "disable=SC2317,SC2329"),
         encoding: "utf8",
         env: { ...process.env, SHELLCHECK_OPTS: "" },
     });
