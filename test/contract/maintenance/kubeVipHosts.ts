@@ -41,7 +41,8 @@ const PROGRAMS = {
     systemctl: `case $1 in
 is-active) [ -e $HOST.$3 ] ;;
 stop) rm -f $HOST.$2 ;;
-start) : >$HOST.$2
+start) [ $2 = kubelet ] || exit 0
+    : >$HOST.$2
     address=${VIP} vip_arp=true vip_arpRate=6000 cp_enable=true vip_nodename=$HOST bgp_peerpass=hunter2 \\
         kube-vip manager --peerPass hunter2 --leaseDuration 8 --services </dev/null &>>$HOST.log & ;;
 esac`,
