@@ -16,6 +16,8 @@ export const QUORATE_REMEDIES = {
     retireHost: "remove the host from `hosts` and run `pulumi up`, which also drains and resets it",
     /** For a host whose etcd member is lost with it. */
     replaceHost: (_host: string) => "replace it in `hosts` and run `pulumi up`",
+    /** For a lost host whose etcd member has already been removed, as by a recovery. */
+    dropLostHost: "replace it in `hosts` and run `pulumi up`",
     /** How to replace control planes after a recovery. It may end with numbered steps, each on its own lines. */
     replaceLostControlPlanes: reinstallHosts,
     /** The same, if not all of the lost hosts are control planes. */
@@ -78,6 +80,7 @@ export const KUBEADM_REMEDIES: Remedies = {
     retireHost:
         "drain its node, run `kubeadm reset` on the host, which also removes the member, and update the cluster file",
     replaceHost: (host) => `run \`quorate etcd remove ${host}\`, delete its Node, and join a new host with kubeadm`,
+    dropLostHost: "delete its Node if it has one, and update the cluster file with `quorate discover --save FILE`",
     replaceLostControlPlanes: (survivor, ...lost) =>
         replacementSteps(
             lost,

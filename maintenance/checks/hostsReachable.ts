@@ -1,6 +1,7 @@
-import type { InventoryHost } from "../../model/inventory";
+import { hasMember, type InventoryHost } from "../../model/inventory";
 import { loginText } from "../adapters/ssh/remote";
 import { fenceCommandFor } from "../cluster/power";
+import { remediesFor } from "../distributions/distribution";
 import type { SharedFacts } from "../facts/sharedFacts";
 import { withoutName } from "../base/withoutName";
 import { problem, type Check } from "./check";
@@ -17,7 +18,7 @@ export const hostsReachable: Check<SharedFacts> = {
     name: "hosts-reachable",
     title: "every host answers SSH",
 
-    findings: ({ inventory, unreachable }) =>
+    findings: ({ inventory, unreachable, etcd }) =>
         inventory.hosts
             .filter(({ name }) => name in unreachable)
             .map((host) =>
@@ -25,17 +26,22 @@ export const hostsReachable: Check<SharedFacts> = {
                     subject: host.name,
                     found: withoutName(unreachable[host.name] ?? "", host.name),
                     expected: `SSH ${loginText(host)}`,
-                    next: advice({ inventory, unreachable }, host),
+                    next: advice({ inventory, unreachable, etcd }, host),
                 }),
             ),
 };
 
 function advice(
-    { inventory, unreachable }: Pick<SharedFacts, "inventory" | "unreachable">,
+    { inventory, unreachable, etcd }: Pick<SharedFacts, "inventory" | "unreachable" | "etcd">,
     host: InventoryHost,
 ): string {
     const error = unreachable[host.name] ?? "";
     if (SLOW.test(error)) return "it may only be slow: check its load and network, or raise --timeout";
+    const isListed = typeof etcd === "string" || etcd.members.some((member) => member.host === host.name);
+    if (hasMember(inventory, host.name) && !isListed) {
+        const { dropLostHost, rejoinHost } = remediesFor(inventory);
+        return `its etcd member has been removed; if the host is lost, keep it off, ${dropLostHost}; if you reinstall it, ${rejoinHost}`;
+    }
     const next = inventory.hosts.every(({ name }) => name in unreachable)
         ? "no host is reachable: check their power, and this machine's network, SSH login and load, or raise --timeout"
         : `check its power, console and network; ${deadHostAdvice(host)}${timeoutAdvice(error)}`;

@@ -10,7 +10,7 @@ import { outputsSource, userKubeconfig } from "../../../../maintenance/cli/clust
 import { admitCommand } from "../../../../maintenance/cli/admitCommand";
 import { program, run } from "../../../../maintenance/cli/main";
 import { commandLine } from "../../../../maintenance/cli/proberProcess";
-import { querySucceeded } from "../../../../maintenance/facts/queryResult";
+import { queryFailed, querySucceeded } from "../../../../maintenance/facts/queryResult";
 import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
 import { statusReport } from "../../../../maintenance/report/statusReport";
 import { systemClock } from "../../../../maintenance/base/clock";
@@ -178,6 +178,20 @@ describe("--cluster", () => {
             const ofEtcd = others.filter(({ check }) => check.startsWith("etcd-"));
             assert.equal(first!.check, "cluster-file");
             assert.ok(ofEtcd.length > 0 && ofEtcd.every(({ causedBy }) => causedBy?.subject === "cp9"));
+        });
+
+        it("advises updating the file, and no fence, for a lost host that a recovery has removed from etcd", () => {
+            const advice = (members, of = inventory) => {
+                const change = ({ etcd, units }) => ({
+                    units: { ...units, cp2: queryFailed("no route to host") },
+                    etcd: { ...etcd, members: { cp1: querySucceeded(members.map((name) => sampleMember(name))) } },
+                });
+                return statusReport(observation(change, of)).findings.find(({ subject }) => subject === "cp2").next;
+            };
+            assert.match(advice(["cp1"]), /keep it off.*`quorate discover --save FILE`.*join it again with kubeadm/);
+            assert.match(advice(["cp1"], sampleInventory()), /replace it in `hosts` and run `pulumi up`/);
+            for (const of of [inventory, sampleInventory()]) assert.doesNotMatch(advice(["cp1"], of), /fence/);
+            assert.match(advice(["cp1", "cp2", "cp3"]), /`quorate fence cp2 --is-off`/);
         });
 
         it("expects the endpoint's name in certificates, and does not resolve it", async () => {
