@@ -97,7 +97,25 @@ check_restart() {
     done
 }
 
+missing_programs() {
+    local program needed=(systemd-run systemctl timeout sleep touch)
+    case $fault in
+        kill) needed+=(pgrep ${servers:+ps}) ;;
+        crash | hang) needed+=(pgrep ${servers:+ps} sort) ;;
+        partition) has_nft || needed+=(ip) ;;
+        isolate | reset) needed+=(ip); ! has_nft || needed+=(awk) ;;
+        disk) needed+=(findmnt systemd-detect-virt fallocate stat rm) ;;
+        cpu) needed+=(nproc) ;;
+        memory) needed+=(systemd-detect-virt awk head tail) ;;
+    esac
+    [ "$fault" != reset ] || needed+=(reboot)
+    for program in "${needed[@]}"; do command -v "$program" >/dev/null || printf ', %s' "$program"; done
+}
+
 check() {
+    local absent
+    absent=$(missing_programs)
+    [ -z "$absent" ] || { echo "this fault needs ${absent#, }; install what is missing"; return; }
     case $fault in
         kill | crash | hang | stop)
             [ -n "$(processes)" ] || echo "${servers:-${units[*]}} is not running"
@@ -142,7 +160,7 @@ end() {
         crash | hang) [ ! -e "$state/stopped" ] || sort -u "$state/stopped" | while read -r pid; do kill -CONT "$pid" || true; done ;;
         stop) timeout 60 systemctl start --no-block "${units[@]}" ;;
         partition | isolate | reset)
-            for family in inet netdev; do timeout 10 nft delete table $family $table || true; done
+            ! has_nft || for family in inet netdev; do timeout 10 nft delete table $family $table || true; done
             [ ! -e "$state/rules" ] || while read -ra selector; do
                 timeout 10 ip -4 rule delete priority 1 "${selector[@]}" blackhole || true
             done <"$state/rules"

@@ -8,6 +8,7 @@ describe("the drill disk-full", () => {
 
     /** Why the fault cannot be injected on the host, without and with its name on the command line. */
     function obstacles({ isContainer = false, hasOwnDisk = false }): string[] {
+        for (const name of ["systemd-run", "systemctl"]) host().fake(name);
         host().fake("systemd-detect-virt", String(isContainer));
         host().fake("findmnt", hasOwnDisk ? "echo /" : "exit 1");
         return [[], ["disk-full"]].map((names) => {

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
 import { Duration } from "../../../model/duration";
 import { faultScript, injectScript } from "../../../steps/drill/faultScripts";
 import { bashHost } from "./bashHost";
@@ -33,6 +34,48 @@ describe("injecting a fault", () => {
     });
 });
 
+describe("the programs that a fault needs", () => {
+    const host = bashHost();
+    const BASIC = ["systemd-run", "systemctl", "timeout", "sleep", "touch"];
+
+    /** Runs a fault's script on a host that has only these programs, all of them fakes. */
+    function runWith(programs: readonly string[], fault, argument = "check") {
+        rmSync(host().at("/fakes"), { recursive: true, force: true });
+        for (const name of programs) host().fake(name, name === "timeout" ? 'shift; exec "$@"' : "");
+        return host().runWith([], `set -- ${argument}\n${faultScript(fault, "10.0.0.1")}`);
+    }
+
+    for (const [fault, missing] of [
+        [{ kind: "kill", servers: ["etcd"] }, "pgrep, ps"],
+        [{ kind: "crash", servers: ["kube-scheduler"] }, "pgrep, ps, sort"],
+        [{ kind: "hang", units: ["haproxy"] }, "pgrep, sort"],
+        [{ kind: "partition" }, "ip"],
+        [{ kind: "isolate" }, "ip"],
+        [{ kind: "reset" }, "ip, reboot"],
+        [{ kind: "disk" }, "findmnt, systemd-detect-virt, fallocate, stat, rm"],
+        [{ kind: "cpu" }, "nproc"],
+        [{ kind: "memory" }, "systemd-detect-virt, awk, head, tail"],
+    ])
+        it(`are named before the fault ${fault.kind} is injected`, () => {
+            const { code, stdout } = runWith(BASIC, fault);
+            assert.deepEqual([code, stdout], [0, `this fault needs ${missing}; install what is missing\n`]);
+        });
+
+    it("include systemd-run, and depend on whether the host has nft", () => {
+        assert.match(runWith([...BASIC.slice(1), "nproc"], { kind: "cpu" }).stdout, /needs systemd-run;/);
+        assert.equal(runWith([...BASIC, "nft"], { kind: "partition" }).stdout, "");
+        assert.match(runWith([...BASIC, "nft"], { kind: "isolate" }).stdout, /needs ip, awk;/);
+    });
+
+    for (const kind of ["partition", "isolate"])
+        it(`do not include nft for the fault ${kind}, whose log does not mention it either`, () => {
+            host().write("/run/quorate-drill/program", "");
+            for (const argument of ["check", "begin", "end"])
+                assert.deepEqual(runWith([...BASIC, "ip"], { kind }, argument), { code: 0, stdout: "", stderr: "" });
+            assert.match(host().calls().join("\n"), /^ip -4 rule add [^]*^ip -4 rule delete /m);
+        });
+});
+
 describe("killing a unit", () => {
     const host = bashHost();
 
@@ -42,6 +85,7 @@ describe("killing a unit", () => {
      */
     function obstacle(restart: string, vip?: string, definition = "") {
         host().write("/run/definition", definition);
+        host().fake("systemd-run");
         host().fake(
             "systemctl",
             `case $2 in
