@@ -132,17 +132,18 @@ function inject(trial: Trial): DrillPhase {
             // Wait for all injections before throwing, or one still in flight could take effect after the rollback.
             const injections = faults.flatMap((fault) => startFault(trial, fault, lifetime(fault), scope));
             await Promise.allSettled(injections);
+            const start = clock.now().getTime() + FAULT_DELAY.milliseconds;
+            for (const fault of faults)
+                if (fault.drill.fault.kind === "isolate") fault.isolatedUntil = start + lifetime(fault).milliseconds;
             await Promise.all(injections);
-            const start = (trial.injectedAt = clock.now().getTime() + FAULT_DELAY.milliseconds);
+            trial.injectedAt = start;
             await clock.pause(FAULT_DELAY.milliseconds);
             await Promise.all(faults.map((fault) => detect(trial, fault, before, start, scope)));
             await awaitAlert(trial, start, scope);
             const end = Math.max(
                 start + holdOf(scenario).milliseconds,
                 ...faults.map(({ detectedAt = 0 }) => detectedAt + MARGIN.milliseconds),
-                ...faults
-                    .filter(({ drill }) => drill.fault.kind === "isolate")
-                    .map((fault) => start + lifetime(fault).milliseconds),
+                ...faults.map(({ isolatedUntil = 0 }) => isolatedUntil),
             );
             while (clock.now().getTime() < end) {
                 alerts?.poll();
@@ -227,11 +228,13 @@ function clear(trial: Trial): DrillPhase {
 }
 
 /** Reverts every fault, even if one host is unreachable. Returns why some have not worked as planned. */
-async function clearFaults(trial: Trial, { ports, settings }: Scope<DrillContext>): Promise<string[]> {
-    const clearOn = async (host: string, expected: string): Promise<string[]> => {
+async function clearFaults(trial: Trial, { ports, settings, progress }: Scope<DrillContext>): Promise<string[]> {
+    const clearOn = async (host: string, { drill, isolatedUntil = 0 }: PlacedFault): Promise<string[]> => {
+        const seconds = Math.max(0, Math.ceil((isolatedUntil - ports.clock.now().getTime()) / 1000));
+        if (seconds > 0) progress.report(`${host} stays isolated for another ${seconds} s`);
         const { text } = await until({
             what: `${host} to be reachable over SSH`,
-            deadline: settings.recoverTimeout,
+            deadline: settings.recoverTimeout.plus(Duration.seconds(seconds)),
             clock: ports.clock,
             observe: () =>
                 ports.faults.clear(host).then(
@@ -241,7 +244,7 @@ async function clearFaults(trial: Trial, { ports, settings }: Scope<DrillContext
             satisfied: ({ isClear }) => isClear,
             describe: (seen) => seen.text,
         });
-        if (text === expected) return [];
+        if (text === (drill.fault.kind === "reset" ? "rebooted" : "injected")) return [];
         return [text === "rebooted" ? "the host rebooted during the fault" : `the fault did not take effect: ${text}`];
     };
     const stopOverload = async (): Promise<string[]> => {
@@ -250,9 +253,7 @@ async function clearFaults(trial: Trial, { ports, settings }: Scope<DrillContext
     };
     const clearing = [
         stopOverload(),
-        ...trial.faults.flatMap(({ drill, hosts }) =>
-            hosts.map((host) => clearOn(host, drill.fault.kind === "reset" ? "rebooted" : "injected")),
-        ),
+        ...trial.faults.flatMap((fault) => fault.hosts.map((host) => clearOn(host, fault))),
     ];
     await Promise.allSettled(clearing);
     return (await Promise.all(clearing)).flat();

@@ -13,6 +13,8 @@ export interface PlacedFault {
     readonly hosts: readonly string[];
     /** When the cluster reacted, in milliseconds since 1970. */
     detectedAt?: number;
+    /** For an isolation, when its hosts revert it, in milliseconds since 1970. They are unreachable until then. */
+    isolatedUntil?: number;
 }
 
 /** The cluster's ports, and those of a drill. */

@@ -435,6 +435,27 @@ describe("a drill with an Alertmanager gate", () => {
         });
     }
 
+    /** Interrupts an isolation at once. Its host is unreachable until this many seconds after the fault has expired. */
+    async function interruptIsolation(lateSeconds) {
+        const { drill, faults, injected, world, stop, printed } = gated(() => []);
+        const { inject, clear } = faults;
+        const overdue = () => [...injected.values()].map(({ at, seconds }) => (world.now - at) / 1000 - seconds)[0];
+        faults.inject = (...all) => (stop.request("a signal"), inject(...all));
+        faults.clear = (host) => (overdue() > lateSeconds ? clear(host) : Promise.reject(new Error("no route")));
+        const code = await drill(["worker-isolated"], { requireAlert });
+        return { code, text: printed().out + printed().err };
+    }
+
+    it("rolls back an isolation that lasts longer than --recover-timeout", async () => {
+        const { code, text } = await interruptIsolation(5);
+        assert.equal(code, 130);
+        assert.match(text, /w\d stays isolated for another 60\d s/);
+    });
+
+    it("counts --recover-timeout from the end of an isolation", async () => {
+        await assert.rejects(interruptIsolation(Infinity), /timed out after 66\ds waiting for w\d to be reachable/);
+    });
+
     it("holds the fault while only its own host is down", async () => {
         const { drill, results, ports, calls } = gated((since) => (since > 300 ? [alert("HighCpu")] : []));
         const { bootId } = ports.hosts;
