@@ -48,14 +48,13 @@ const ALERT_POLL = Duration.seconds(2);
 /** Reads the cluster. @throws Error when the API or the load balancers cannot be queried */
 export async function gatherDrillFacts({ inventory, ports, settings: { route } }: DrillContext): Promise<DrillFacts> {
     const observedAt = ports.clock.now();
-    const [facts, health, leases, etcdTerm, application] = await Promise.all([
+    const [facts, health, leases, application] = await Promise.all([
         gatherDisruptionFacts(inventory, ports, { drained: [], rebootRequiredOf: [], inProgress: [] }),
         ports.health.results(),
         ports.leaders.leases(),
-        ports.faults.without([]).etcdTerm(),
         route && ports.faults.application(route.host, route.path),
     ]);
-    return { ...facts, health, observedAt, leases, etcdTerm, application };
+    return { ...facts, health, observedAt, leases, application };
 }
 
 /** The phases of one trial, which they fill in. A signal or a failure clears the fault. */
@@ -92,7 +91,15 @@ function gate(trial: Trial): DrillPhase {
                 if (alerts?.error && settings.requireAlert) return alerts.error;
                 trial.alerts = alerts;
                 trial.before = await gatherDrillFacts(scope);
-                return placeFaults(scenario, trial.before, ports, settings.seed + round);
+                const placed = await placeFaults(scenario, trial.before, ports, settings.seed + round);
+                if (typeof placed === "string") return placed;
+                trial.unreadyPods = await watchPods(hostsOf(placed), scope);
+                const onLeader = placed.find(({ drill }) => drill.response?.[0] === "etcd-election");
+                if (onLeader === undefined) return placed;
+                // Read last, because an election before the injection would count as the reaction to the fault.
+                const [{ leader }, term] = await Promise.all([ports.etcd.view(), ports.faults.without([]).etcdTerm()]);
+                trial.etcdTerm = term;
+                return leader === onLeader.hosts[0] ? placed : "etcd's leader has changed";
             };
             const faults = await until({
                 what: "the cluster to be healthy",
@@ -112,7 +119,6 @@ function gate(trial: Trial): DrillPhase {
                 trial.alerts = undefined;
             }
             trial.faults = faults;
-            trial.unreadyPods = await watchPods(hostsOf(faults), scope);
         },
     };
 }
@@ -173,7 +179,7 @@ function startFault(
 }
 
 async function detect(
-    { scenario, faults, alerts }: Trial,
+    { scenario, faults, alerts, etcdTerm }: Trial,
     fault: PlacedFault,
     before: DrillFacts,
     start: number,
@@ -183,7 +189,7 @@ async function detect(
     const response = expectedResponse(drill, before);
     if (response === undefined) return;
     const cluster = { ...ports.faults.without(hostsOf(faults)), leases: () => ports.leaders.leases() };
-    const incident = { host: hosts[0] ?? "", target: drill.target, before };
+    const incident = { host: hosts[0] ?? "", target: drill.target, before, etcdTerm };
     const deadline = start + lifetimeOf(drill, scenario, before).milliseconds;
     while (ports.clock.now().getTime() < deadline) {
         if (await response.hasHappened(incident, cluster).catch(() => false)) {

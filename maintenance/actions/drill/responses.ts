@@ -17,6 +17,8 @@ export interface Incident {
     /** The drill's target, which names the Lease of a scheduler or controller manager. */
     readonly target: string;
     readonly before: DrillFacts;
+    /** etcd's term just before the fault; 0 or undefined if unknown. */
+    readonly etcdTerm?: number | undefined;
 }
 
 /** How the cluster reacts to a fault. */
@@ -59,10 +61,10 @@ const ALL = {
     },
     "etcd-election": {
         title: "etcd elected a leader",
-        async hasHappened({ host, before }, cluster) {
+        async hasHappened({ host, before, etcdTerm = 0 }, cluster) {
             const leader = await cluster.etcdLeader();
             // A killed member can restart in time to win the election.
-            if (leader === host) return before.etcdTerm > 0 && (await cluster.etcdTerm()) > before.etcdTerm;
+            if (leader === host) return etcdTerm > 0 && (await cluster.etcdTerm()) > etcdTerm;
             return before.inventory.etcd.members.some((member) => member.host === leader);
         },
         cause: () => "check etcd.electionTimeout, and the latency of the other members' disks and network",

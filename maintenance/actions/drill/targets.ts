@@ -25,8 +25,6 @@ export interface DrillFacts extends SharedFacts {
     readonly observedAt: Date;
     readonly bootIds: Readonly<Record<string, string>>;
     readonly leases: readonly LeaseFacts[];
-    /** 0 if unknown. */
-    readonly etcdTerm: number;
     /** The application that the prober measures. */
     readonly application: Application | undefined;
 }

@@ -24,6 +24,8 @@ export interface Trial {
     readonly gaps: readonly AvailabilityGap[];
     faults: readonly PlacedFault[];
     before?: DrillFacts;
+    /** etcd's term just before the fault, if a drill expects an election. */
+    etcdTerm?: number;
     /** Names the pods of its hosts that have not recovered from the fault. */
     unreadyPods?: () => Promise<string[]>;
     injectedAt?: number;

@@ -273,6 +273,35 @@ describe("a killed etcd leader that restarts before the election", () => {
         });
 });
 
+describe("an etcd election before a drill's fault", () => {
+    /** Elects this leader in term 3, while the drill's gate reads the pods of its target. */
+    function electing(leader) {
+        const sim = simDrill();
+        const { ports, sources } = sim;
+        const { view } = ports.etcd;
+        let now = { leader: "cp1", term: 2 };
+        ports.pods.faults = async ([node]) => ((now = node === "cp1" ? { leader, term: 3 } : now), []);
+        ports.etcd.view = async () => ({ ...(await view()), leader: now.leader });
+        sources.etcdLeader = async () => now.leader;
+        sources.etcdTerm = async () => now.term;
+        return sim;
+    }
+
+    for (const leader of ["cp1", "cp2"])
+        it(`does not count as the reaction to that fault if ${leader} has won it`, async () => {
+            const { drill, results, calls } = electing(leader);
+            await drill(["etcd-leader-hung"]);
+            assert.deepEqual(calls, [`hang ${leader}`, `clear ${leader}`]);
+            assert.match(results()[0].reasons.join(), /^expected that etcd elected a leader/);
+        });
+
+    it("is not looked for by a drill that expects none", async () => {
+        const { drill, sources } = simDrill();
+        sources.etcdTerm = () => assert.fail("the term was read");
+        assert.equal(await drill(["etcd-follower-hung"]), 0);
+    });
+});
+
 describe("two faults in one drill", () => {
     const drillOnShape = (shape) => simDrill({ ...shapedWorld(shape).inventory, allowDrills: true });
 
