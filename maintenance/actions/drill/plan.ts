@@ -3,6 +3,7 @@ import { isOwnMachine } from "../../base/machineName";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { FaultControl } from "../../cluster/faults";
 import { distributionOf } from "../../distributions/distribution";
+import { balancerOutages, stopsBalancer } from "./balancerOutages";
 import type { Drill, Scenario } from "./drills";
 import { expectedResponse } from "./responses";
 import { candidates, drillBlockers, type DrillFacts, faultOn, targetTitle } from "./targets";
@@ -55,7 +56,10 @@ export async function placeFaults(
     }
     let first: string | undefined;
     for (const placed of choices) {
-        const blockers = drillBlockers(facts, hostsOf(placed.filter(({ drill }) => !drill.losesQuorum)));
+        const blockers = [
+            ...drillBlockers(facts, hostsOf(placed.filter(({ drill }) => !drill.losesQuorum))),
+            ...balancerOutages(facts.inventory, hostsOf(placed.filter(({ drill }) => stopsBalancer(drill)))),
+        ];
         const query = () =>
             placed.flatMap(({ drill, hosts }) => hosts.map((host) => whyNot(host, drill, facts, ports)));
         const reasons = blockers.length > 0 ? blockers : (await Promise.all(query())).flat();

@@ -6,7 +6,6 @@ import type { Fault } from "../../../steps/drill/faultScripts";
 import { profileOf } from "../../../steps/hostProfile";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { otherRebooters } from "../../checks/disruption/rebooters";
-import { uniqueBalancers } from "../../checks/disruption/uniqueBalancers";
 import { HEALTH } from "../../checks/checks";
 import { healthChecks } from "../../checks/healthChecks";
 import { reasons } from "../../checks/evaluate";
@@ -103,7 +102,7 @@ export function candidates(name: TargetName, facts: DrillFacts, seed: number): (
 
 /** Why the cluster cannot tolerate losing these hosts. With an empty list, why it is unhealthy now. */
 export function drillBlockers(facts: DrillFacts, goingDown: readonly string[]): string[] {
-    return reasons([...HEALTH, healthChecks, otherRebooters, uniqueBalancers], { ...facts, goingDown, runId: "" });
+    return reasons([...HEALTH, healthChecks, otherRebooters], { ...facts, goingDown, runId: "" });
 }
 
 /** The fault with this host's units, directories and ports, or why the host cannot have it. */

@@ -229,6 +229,47 @@ describe("quorate drill on an existing cluster", () => {
         assert.equal(await simDrill({ ...inventory, loadBalancers: [apiOnly(lb1), lb2] }).drill(["haproxy-hung"]), 0);
     });
 
+    describe("with load balancers that differ", () => {
+        /** The VIP's owner runs on the etcd leader's host. @param change of the other load balancer */
+        function differing(change) {
+            const { inventory } = existing().world;
+            const [first, second] = inventory.loadBalancers;
+            const loadBalancers = [
+                { ...first, host: "cp1" },
+                { ...second, ...change(second) },
+            ];
+            const hosts = inventory.hosts.filter(({ name }) => name !== "lb1");
+            const sim = simDrill({ ...inventory, hosts, loadBalancers });
+            sim.world.handWritten = { hasSocket: false, stoppedAt: new Map() };
+            return sim;
+        }
+        const OUTAGE = /cp1: no other load balancer has all its backends/;
+
+        it("injects a fault that leaves the only one of its kind running", async () => {
+            const { drill, calls } = differing(({ backends }) => ({ backends: backends.slice(0, 1) }));
+            for (const name of ["etcd-leader-isolated", "etcd-leader-reset", "haproxy-hung"])
+                await assert.rejects(drill([name]), OUTAGE, name);
+            assert.equal(await drill(["etcd-leader-hung"]), 0);
+            assert.deepEqual(calls, ["hang cp1", "clear cp1"]);
+        });
+
+        it("compares their ports, and not the names of their backends and units", async () => {
+            const renamed = (shift) => (own) => ({
+                haproxyUnit: "other-haproxy",
+                keepalivedUnit: "other-keepalived",
+                backends: own.backends.map((each) => ({ ...each, name: `old-${each.name}` })),
+                frontends: own.frontends.map((each) => ({
+                    ...each,
+                    backend: `old-${each.backend}`,
+                    port: each.port + shift,
+                })),
+            });
+            assert.equal(await differing(renamed(0)).drill(["haproxy-hung"]), 0);
+            await assert.rejects(differing(renamed(1)).drill(["haproxy-hung"]), OUTAGE);
+            await assert.rejects(differing(() => ({ keepalivedUnit: undefined })).drill(["haproxy-hung"]), OUTAGE);
+        });
+    });
+
     it("finds a Lease's holder by its hostname, and kills no follower instead", async () => {
         const { drill, calls, ports } = existing();
         const setLeaseHolder = (holder) => (ports.leaders.leases = async () => [{ name: "kube-scheduler", holder }]);
