@@ -4,3 +4,8 @@ export function suggestHost(typed: string, names: readonly string[]): string | u
     const alike = names.filter((name) => startsWith(name, typed) || startsWith(typed, name));
     return alike.length === 0 ? undefined : `did you mean ${alike.join(" or ")}?`;
 }
+
+/** What to write instead of an unknown host name. @param others names that are suggested, but not listed */
+export function unknownHostAdvice(typed: string, names: readonly string[], others: readonly string[] = []): string {
+    return suggestHost(typed, [...names, ...others]) ?? `write one of ${names.join(", ")}`;
+}

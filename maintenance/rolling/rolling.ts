@@ -8,7 +8,7 @@ import type { Io } from "../base/io";
 import { runLocally } from "../base/localCommand";
 import { shortList } from "../base/shortList";
 import { windowOfRun } from "../base/window";
-import { suggestHost } from "../base/suggestHost";
+import { unknownHostAdvice } from "../base/suggestHost";
 import { onlyOwner } from "../cluster/address";
 import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import type { RollingContext } from "../phases/hostScope";
@@ -107,7 +107,7 @@ export function refuseUnknownHosts(wanted: readonly string[], inventory: Cluster
             ? `is drained; run \`quorate undrain ${name}\` first, or name another host; \`certs renew\` and \`reconcile\` accept it as their only host`
             : "is out of service; return it to service first, or name another host";
     const unknown = (name: string): string =>
-        `is no host of ${clusterName}; ${suggestHost(name, [...names, ...(outOfService ?? [])]) ?? `write one of ${names.join(", ")}`}`;
+        `is no host of ${clusterName}; ${unknownHostAdvice(name, names, outOfService)}`;
     const problems = wanted
         .filter((name) => !names.includes(name))
         .map((name) => ({ path: name, message: outOfService?.includes(name) ? skipped(name) : unknown(name) }));

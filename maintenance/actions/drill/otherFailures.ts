@@ -2,6 +2,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { errorLine } from "../../base/errorLine";
 import { shortList } from "../../base/shortList";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
+import { isHealthyVoter } from "../../cluster/etcd";
 import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
 import { hostsOf } from "./plan";
 import type { Trial } from "./verdict";
@@ -42,7 +43,7 @@ async function failedMembers({ scenario, faults }: Trial, { ports }: Cluster): P
     if (scenario.losesQuorum) return [];
     try {
         return (await ports.etcd.view()).members
-            .filter(({ host, unhealthy }) => unhealthy !== "" && !hostsOf(faults).includes(host))
+            .filter((member) => !isHealthyVoter(member) && !hostsOf(faults).includes(member.host))
             .map(({ host, id }) => `the etcd member of ${host || id} is unhealthy`);
     } catch (error) {
         return [`etcd could not be queried (${errorLine(error)})`];

@@ -3,7 +3,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { QUORATE_REMEDIES, type Remedies } from "../../../model/remedies";
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
-import { suggestHost } from "../../base/suggestHost";
+import { unknownHostAdvice } from "../../base/suggestHost";
 import { corruptMemberAdvice } from "../../checks/memberWords";
 import { expiresBy, type HostCertificates, isAmong, NEEDED_TO_SERVE } from "../../cluster/certificates";
 import { drainedText, type DrainRecord } from "../../cluster/drains";
@@ -25,7 +25,7 @@ type Cluster = Omit<RecoveryContext<unknown>, "settings">;
 export function requireMember(inventory: ClusterInventory, host: string): void {
     const names = inventory.etcd.members.map((member) => member.host);
     if (names.includes(host)) return;
-    const message = `has no etcd member of ${inventory.clusterName}; ${suggestHost(host, names) ?? `write one of ${names.join(", ")}`}`;
+    const message = `has no etcd member of ${inventory.clusterName}; ${unknownHostAdvice(host, names)}`;
     throw new ConfigError("command line", [{ path: host, message }]);
 }
 

@@ -5,7 +5,7 @@ import { distributionOf } from "../../../distributions/distribution";
 import { dataFormat } from "../../options/commonOptions";
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
-import { suggestHost } from "../../../base/suggestHost";
+import { unknownHostAdvice } from "../../../base/suggestHost";
 import { withProgress } from "../../../report/progressLine";
 import { dataText } from "../../../report/dataText";
 import type { SnapshotCluster } from "../../../cluster/findSnapshot";
@@ -26,7 +26,7 @@ export async function createSnapshot(
 ): Promise<number> {
     const names = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
     if (options.host !== undefined && !names.includes(options.host)) {
-        const message = `is not a control plane; ${suggestHost(options.host, names) ?? `use one of ${names.join(", ")}`}`;
+        const message = `is not a control plane; ${unknownHostAdvice(options.host, names)}`;
         throw new ConfigError("command line", [{ path: `--host ${options.host}`, message }]);
     }
     if (options.label !== undefined && !/^[^\p{Cc}\p{Zl}\p{Zp}]{1,63}$/u.test(options.label))

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { suggestHost } from "../../../../maintenance/base/suggestHost";
+import { suggestHost, unknownHostAdvice } from "../../../../maintenance/base/suggestHost";
 import { requireMember } from "../../../../maintenance/phases/etcd/preflight";
 import { Operator } from "../preflight/operator";
 
@@ -30,5 +30,10 @@ describe("a short host name", () => {
         assert.equal(suggestHost("w1", names), "did you mean w1.a.test or w1.b.test?");
         assert.equal(suggestHost("W2.a.test", names), "did you mean w2?");
         for (const typed of ["w", "w1.c.test", "10.0.0.2"]) assert.equal(suggestHost(typed, names), undefined);
+    });
+
+    it("lists the valid names if none is alike, and suggests but does not list the other known ones", () => {
+        assert.equal(unknownHostAdvice("w3", ["w1", "w2"], ["w3.a.test"]), "did you mean w3.a.test?");
+        assert.equal(unknownHostAdvice("w4", ["w1", "w2"], ["w3.a.test"]), "write one of w1, w2");
     });
 });

@@ -461,20 +461,25 @@ describe("a drill with an Alertmanager gate", () => {
         assert.ok(held[0] > 595 && held[0] < 615);
     });
 
+    function failingMember(host, change) {
+        return ({ etcd }, isFailing) => {
+            const { view } = etcd;
+            etcd.view = async () => {
+                const found = await view();
+                const failed = (each) => (each.host === host && isFailing() ? { ...each, ...change } : each);
+                return { ...found, members: found.members.map(failed) };
+            };
+        };
+    }
+
     /** Each makes a port report a failure while `isFailing()`. */
     const FAILURES = {
         "w2 is unreachable": ({ hosts }, isFailing) => {
             const { bootId } = hosts;
             hosts.bootId = (name) => (name === "w2" && isFailing() ? Promise.reject(new Error("lost")) : bootId(name));
         },
-        "the etcd member of cp2 is unhealthy": ({ etcd }, isFailing) => {
-            const { view } = etcd;
-            etcd.view = async () => {
-                const found = await view();
-                const failed = (each) => (each.host === "cp2" && isFailing() ? { ...each, unhealthy: "lost" } : each);
-                return { ...found, members: found.members.map(failed) };
-            };
-        },
+        "the etcd member of cp2 is unhealthy": failingMember("cp2", { unhealthy: "lost" }),
+        "the etcd member of cp3 is unhealthy": failingMember("cp3", { learner: true }),
         "etcd could not be queried": ({ etcd }, isFailing) => {
             const { view } = etcd;
             etcd.view = () => (isFailing() ? Promise.reject(new Error("no quorum")) : view());
