@@ -36,7 +36,8 @@ export interface FaultControl {
     /** The host reverts the fault by itself after `lifetime`. */
     inject(host: string, fault: Fault, lifetime: Duration): Promise<void>;
     /**
-     * Reverts the fault. Returns `injected`, `rebooted`, or why the fault never took effect.
+     * Reverts the fault. Returns `injected`, `rebooted`, `stopped` if something else has stopped it early, or why it
+     * never took effect.
      * @throws RemoteError while the host is unreachable
      */
     clear(host: string): Promise<string>;

@@ -166,6 +166,8 @@ end() {
             done <"$state/rules"
             ;;
     esac
+    # systemd reports `timeout` for a fault that has expired.
+    [ "${SERVICE_RESULT:-timeout}" = timeout ] || [ -e "$state/clearing" ] || touch "$state/early"
 }
 
 case ${1:-check} in check) check ;; begin) begin ;; end) end ;; esac

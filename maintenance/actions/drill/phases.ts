@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { type ClusterInventory, inventoryNodes } from "../../../model/inventory";
-import { FAULT_DELAY } from "../../../steps/drill/faultScripts";
+import { FAULT_DELAY, FAULT_UNIT } from "../../../steps/drill/faultScripts";
 import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
@@ -251,6 +251,8 @@ async function clearFaults(trial: Trial, { ports, settings, progress }: Scope<Dr
             describe: (seen) => seen.text,
         });
         if (text === (drill.fault.kind === "reset" ? "rebooted" : "injected")) return [];
+        if (text === "stopped")
+            return [`the fault on ${host} stopped early; read \`journalctl -u ${FAULT_UNIT}\` there`];
         return [text === "rebooted" ? "the host rebooted during the fault" : `the fault did not take effect: ${text}`];
     };
     const stopOverload = async (): Promise<string[]> => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { Duration } from "../../../model/duration";
-import { faultScript, injectScript } from "../../../steps/drill/faultScripts";
+import { CLEAR_FAULT, faultScript, injectScript } from "../../../steps/drill/faultScripts";
 import { bashHost } from "./bashHost";
 
 describe("injecting a fault", () => {
@@ -31,6 +31,35 @@ describe("injecting a fault", () => {
     it("leaves one alone that is still active", () => {
         assert.match(injectAfter("active").stderr, /another fault is still active/);
         assert.equal(host().read("/run/unit"), "active");
+    });
+});
+
+describe("clearing a fault", () => {
+    const host = bashHost();
+
+    /** @param result systemd's `SERVICE_RESULT`, if the unit has stopped before quorate clears the fault */
+    function clearTwice(result?: string): string[] {
+        const end = (why) => host().moved(`SERVICE_RESULT=${why} bash /run/quorate-drill/program end`);
+        host().write("/run/quorate-drill/program", host().moved(faultScript({ kind: "cpu" }, "10.0.0.1")));
+        host().write("/run/quorate-drill/injected", "");
+        host().fake("systemctl", `case $1 in stop) ${result ? "" : end("success")} ;; show) echo not-found ;; esac`);
+        if (result) assert.equal(host().run(end(result)).code, 0);
+        return [1, 2].map(() => host().run(CLEAR_FAULT).stdout.trim());
+    }
+
+    for (const [what, result, outcome] of [
+        ["is still active", undefined, "injected"],
+        ["has expired", "timeout", "injected"],
+        ["an operator has stopped", "success", "stopped"],
+        ["was killed", "signal", "stopped"],
+    ])
+        it(`reports one that ${what} as ${outcome}, also when it is repeated`, () => {
+            assert.deepEqual(clearTwice(result), [outcome, outcome]);
+        });
+
+    it("reports a reboot", () => {
+        host().fake("systemctl", "[ $1 = stop ] || echo not-found");
+        assert.deepEqual(host().run(CLEAR_FAULT), { code: 0, stdout: "rebooted\n", stderr: "" });
     });
 });
 

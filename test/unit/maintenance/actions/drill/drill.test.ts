@@ -287,6 +287,15 @@ describe("quorate drill on an existing cluster", () => {
         assert.equal(results()[0].verdict, "passed");
     });
 
+    it("is inconclusive if the fault has stopped early, which the outage alone does not show", async () => {
+        const { drill, results, world, faults } = existing();
+        world.handWritten = { hasSocket: false, stoppedAt: new Map() };
+        faults.clear = async () => "stopped";
+        await drill(["api-server-hung"]);
+        assert.equal(results()[0].verdict, "inconclusive");
+        assert.match(results()[0].reasons[0], /^the fault on cp\d stopped early; read `journalctl -u quorate-drill`/);
+    });
+
     it("names the gap that has kept a hung API server in rotation", async () => {
         const { drill, results, ports } = existing();
         const gaps = ["shutdown-delay", "readyz-check"].map((id) => ({ id, affects: ["cp1", "cp2", "cp3"] }));
