@@ -8,16 +8,17 @@ function serviceState({ hosts, drains = {}, ingress, apiDrained }: World) {
     return {
         drains: Object.entries(drains).map(([host, { by, reason, runId }]) => [host, by, reason, runId]),
         cordons: [...hosts.values()].map(({ cordonedBy }) => cordonedBy),
+        power: [...hosts.values()].map(({ isOff = false, taintedAt, boots }) => [isOff, taintedAt, boots]),
         certificateYears: [...hosts.values()].map(({ certificatesEnd }) => new Date(certificatesEnd).getUTCFullYear()),
         ingress,
         apiDrained,
     };
 }
 
-describe("a run of version 0.3.0 that drains, renews or undrains a host", () => {
+describe("a run of a released version that drains, renews or undrains a host", () => {
     const { continueRun, finish } = storedRuns();
 
-    for (const name of ["drain-0.3.0", "renew-drained-0.3.0", "undrain-0.3.0"]) {
+    for (const name of ["drain-0.3.0", "renew-drained-0.3.0", "undrain-0.3.0", "undrain-fenced-0.4.0"]) {
         const lines = linesOf(name);
         const cluster = releasedJson(`journals/${name}/cluster.json.br`);
 
@@ -49,4 +50,14 @@ describe("a run of version 0.3.0 that drains, renews or undrains a host", () => 
             ({ state, phase, key }) => !["back", "done"].includes(state) && phase !== "hold" && key !== "held",
         );
     });
+
+    it("keeps a fenced host out of service if its undrain is aborted before the uncordon @simulation", () =>
+        afterEachKill("undrain-fenced-0.4.0", async (world, prefix) => {
+            await continueRun(world, prefix, rollBackRun);
+            const isReturned = prefix.some((line) => JSON.parse(line).state === "back");
+            assert.deepEqual(
+                [world.drains!.cp2?.fence !== undefined, world.hosts.get("cp2")!.cordonedBy !== undefined],
+                [!isReturned, !isReturned],
+            );
+        }));
 });

@@ -103,11 +103,11 @@ export function storedRuns() {
     }
 
     /** Runs `quorate resume` or `quorate abort` to completion, and returns the journal. */
-    async function continueRun(world: World, lines: readonly string[], work: typeof executePlan): Promise<string[]> {
+    async function continueRun(world: World, lines: readonly string[], work: typeof executePlan, code = 0) {
         const { runs, runId, file } = store(lines);
         const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: home } });
         const ports = simPorts(world, random(1), () => undefined);
-        assert.equal(await workOnRun(simCluster(world, ports), OPTIONS, io, work), 0, printed().err);
+        assert.equal(await workOnRun(simCluster(world, ports), OPTIONS, io, work), code, printed().err);
         assertNothingBroken(world);
         assert.equal(world.lease?.holder, "");
         assert.ok(hasEnded(runs, runId));
@@ -115,8 +115,8 @@ export function storedRuns() {
     }
 
     /** Like {@link continueRun}, for a run that leaves every host in service. */
-    async function finish(world: World, lines: readonly string[], work: typeof executePlan): Promise<string[]> {
-        const journal = await continueRun(world, lines, work);
+    async function finish(world: World, lines: readonly string[], work: typeof executePlan, code = 0) {
+        const journal = await continueRun(world, lines, work, code);
         assertNothingLeft(world);
         assert.deepEqual(
             [...world.hosts.values()].flatMap(({ cordonedBy }) => cordonedBy ?? []),

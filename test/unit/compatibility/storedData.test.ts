@@ -245,9 +245,9 @@ describe("what the released version stored", () => {
     });
 
     describe("on the operator's machine", () => {
-        for (const version of [1, 2]) {
-            it(`is read with every field, and shown: report.json, version ${version}`, () => {
-                const file = `probe/report-${version}.json`;
+        for (const [name, version] of Object.entries({ "report-1": 1, "report-2": 2, "0.4.0-report": 2 })) {
+            it(`is read with every field, and shown: ${name}.json, version ${version}`, () => {
+                const file = `probe/${name}.json`;
                 const { schemaVersion, ...stored } = releasedJson(file);
                 const report = parseProbeReport(releasedText(file), file);
                 assert.deepEqual([schemaVersion, lostFields(stored, report)], [version, []]);
@@ -257,7 +257,7 @@ describe("what the released version stored", () => {
         }
 
         it("is read with every field: samples and events", () => {
-            const samples = ndjson("probe/samples.ndjson");
+            const samples = ["probe/samples.ndjson", "probe/0.4.0-samples.ndjson.br"].flatMap(ndjson);
             assert.deepEqual(
                 lostFields(
                     samples,
