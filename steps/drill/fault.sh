@@ -98,7 +98,7 @@ check_restart() {
 }
 
 missing_programs() {
-    local program needed=(systemd-run systemctl timeout sleep touch)
+    local program needed=(timeout sleep touch systemd-run systemctl)
     case $fault in
         kill) needed+=(pgrep ${servers:+ps}) ;;
         crash | hang) needed+=(pgrep ${servers:+ps} sort) ;;

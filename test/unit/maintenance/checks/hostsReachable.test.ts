@@ -6,14 +6,14 @@ describe("when no host is reachable", () => {
     it("the advice is to check this machine, not to remove hosts", () => {
         const inventory = sampleInventory();
         const unreachable = Object.fromEntries(inventory.hosts.map(({ name }) => [name, "timed out"]));
-        const findings = hostsReachable.findings({ inventory, unreachable });
+        const findings = hostsReachable.findings({ inventory, unreachable, etcd: "timed out" });
         assert.equal(findings.length, inventory.hosts.length);
         for (const { next } of findings) assert.match(next, /this machine's network.*--timeout$/);
     });
 });
 
 describe("the advice for an unreachable host", () => {
-    const adviceFor = (w1) => hostsReachable.findings({ inventory: sampleInventory(), unreachable: { w1 } })[0].next;
+    const adviceFor = (w1) => hostsReachable.findings({ inventory: sampleInventory(), unreachable: { w1 }, etcd: { members: [] } })[0].next;
     const FAILED = "w1: cannot connect to SSH at 10.89.0.31:22";
 
     for (const error of [
