@@ -140,9 +140,18 @@ export async function execOk(
 ): Promise<string> {
     const result = await remote.exec(host, command, options);
     if (result.code === 0) return result.stdout;
-    const what = `${options?.what ?? command.slice(0, 100)} failed with exit status ${result.code}`;
+    const failed = `${options?.what ?? command.slice(0, 100)} failed`;
+    const missing = missingBinary(result);
+    if (missing !== undefined)
+        throw new RemoteError(host.name, `${failed}: ${missing} is not installed, or not on the PATH`, result.code);
     const output = result.stderr || (options?.isOutputSecret ? "" : result.stdout);
-    throw new RemoteError(host.name, what, result.code, tail(output));
+    throw new RemoteError(host.name, `${failed} with exit status ${result.code}`, result.code, tail(output));
+}
+
+/** The binary that bash or `timeout` could not find, if that is why the command has failed. */
+function missingBinary({ code, stderr }: ExecResult): string | undefined {
+    const found = /([\w.-]+): command not found$|failed to run command ['‘]([\w.-]+)['’]/.exec(tail(stderr, 1));
+    return code === 127 ? (found?.[1] ?? found?.[2]) : undefined;
 }
 
 /** For `catch`: turns an UnreachableError into undefined. @throws every other error */

@@ -88,6 +88,20 @@ describe("the SSH port", () => {
         });
     });
 
+    it("names a binary that the host lacks in that error", async () => {
+        for (const stderr of [
+            "timeout: failed to run command 'nft': No such file or directory\n",
+            "timeout: failed to run command ‘nft’: No such file or directory\n",
+            "bash: line 4: nft: command not found\n",
+        ]) {
+            const lacking = { exec: async () => ({ code: 127, stdout: "", stderr }), close() {} };
+            await assert.rejects(execOk(lacking, server.asHost("lb2"), "script", { what: "forwarding" }), {
+                message: "lb2: forwarding failed: nft is not installed, or not on the PATH",
+                exit: 127,
+            });
+        }
+    });
+
     it("keeps secret output out of that error", async () => {
         const killed = { exec: async () => ({ code: 137, stdout: "database", stderr: "" }), close() {} };
         await assert.rejects(
