@@ -12,6 +12,7 @@ export const RELEASED_COMMITS = [
     { commit: "701aac7f", version: "0.2.0" },
     { commit: "fb4c9e3e", version: "0.3.0" },
     { commit: "d3fe14fe", version: "0.3.1-dev" },
+    { commit: "49989513", version: "0.4.0" },
 ];
 
 const PREPARE = 'require("./lab/prepare").prepareLab(new (require("./lab/progress").Progress)())';
