@@ -100,8 +100,8 @@ check_restart() {
 missing_programs() {
     local program needed=(timeout sleep touch systemd-run systemctl)
     case $fault in
-        kill) needed+=(pgrep ${servers:+ps}) ;;
-        crash | hang) needed+=(pgrep ${servers:+ps} sort) ;;
+        kill) needed+=(${servers:+pgrep ps}) ;;
+        crash | hang) needed+=(${servers:+pgrep ps} sort) ;;
         partition) has_nft || needed+=(ip) ;;
         isolate | reset) needed+=(ip); ! has_nft || needed+=(awk) ;;
         disk) needed+=(findmnt systemd-detect-virt fallocate stat rm) ;;

@@ -77,7 +77,7 @@ describe("the programs that a fault needs", () => {
     for (const [fault, missing] of [
         [{ kind: "kill", servers: ["etcd"] }, "pgrep, ps"],
         [{ kind: "crash", servers: ["kube-scheduler"] }, "pgrep, ps, sort"],
-        [{ kind: "hang", units: ["haproxy"] }, "pgrep, sort"],
+        [{ kind: "hang", units: ["haproxy"] }, "sort"],
         [{ kind: "partition" }, "ip"],
         [{ kind: "isolate" }, "ip"],
         [{ kind: "reset" }, "ip, reboot"],
