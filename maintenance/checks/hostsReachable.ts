@@ -1,5 +1,6 @@
 import { hasMember, type InventoryHost } from "../../model/inventory";
 import { loginText } from "../adapters/ssh/remote";
+import { isHealthyVoter } from "../cluster/etcd";
 import { fenceCommandFor } from "../cluster/power";
 import { remediesFor } from "../distributions/distribution";
 import type { SharedFacts } from "../facts/sharedFacts";
@@ -31,14 +32,19 @@ export const hostsReachable: Check<SharedFacts> = {
             ),
 };
 
+/** An unhealthy member's list may be outdated, and a member without a known host may be this one. */
+function isRemoved(etcd: SharedFacts["etcd"], name: string): boolean {
+    if (typeof etcd === "string") return false;
+    return etcd.members.some(isHealthyVoter) && etcd.members.every(({ host }) => host !== "" && host !== name);
+}
+
 function advice(
     { inventory, unreachable, etcd }: Pick<SharedFacts, "inventory" | "unreachable" | "etcd">,
     host: InventoryHost,
 ): string {
     const error = unreachable[host.name] ?? "";
     if (SLOW.test(error)) return "it may only be slow: check its load and network, or raise --timeout";
-    const isListed = typeof etcd === "string" || etcd.members.some((member) => member.host === host.name);
-    if (hasMember(inventory, host.name) && !isListed) {
+    if (hasMember(inventory, host.name) && isRemoved(etcd, host.name)) {
         const { dropLostHost, rejoinHost } = remediesFor(inventory);
         return `its etcd member has been removed; if the host is lost, keep it off, ${dropLostHost}; if you reinstall it, ${rejoinHost}`;
     }

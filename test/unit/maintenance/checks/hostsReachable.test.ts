@@ -13,7 +13,8 @@ describe("when no host is reachable", () => {
 });
 
 describe("the advice for an unreachable host", () => {
-    const adviceFor = (w1) => hostsReachable.findings({ inventory: sampleInventory(), unreachable: { w1 }, etcd: { members: [] } })[0].next;
+    const adviceFor = (w1) =>
+        hostsReachable.findings({ inventory: sampleInventory(), unreachable: { w1 }, etcd: { members: [] } })[0].next;
     const FAILED = "w1: cannot connect to SSH at 10.89.0.31:22";
 
     for (const error of [
@@ -28,6 +29,19 @@ describe("the advice for an unreachable host", () => {
     it("names a connection limit if the host refuses the connection", () => {
         for (const error of ["connect ECONNREFUSED", "ssh: connect to host w1 port 22: Connection refused"])
             assert.match(adviceFor(`${FAILED}: ${error}`), /`ufw limit`.*wait 30 s$/);
+    });
+
+    it("says that its etcd member is removed only if a healthy member lists every member's host", () => {
+        const voter = { host: "cp1", started: true, learner: false, unhealthy: "" };
+        const adviceWith = (...members) =>
+            hostsReachable.findings({
+                inventory: sampleInventory(),
+                unreachable: { cp2: FAILED },
+                etcd: { members },
+            })[0].next;
+        assert.match(adviceWith(voter), /has been removed/);
+        assert.doesNotMatch(adviceWith({ ...voter, unhealthy: "no leader" }), /has been removed/);
+        assert.doesNotMatch(adviceWith(voter, { ...voter, host: "" }), /has been removed/);
     });
 
     it("omits --timeout if the host refuses the connection", () => {
