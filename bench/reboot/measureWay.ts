@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { CoreV1Api } from "@kubernetes/client-node";
+import { AppsV1Api, CoreV1Api } from "@kubernetes/client-node";
 import { outputsPath } from "../../lab/cluster/cluster";
 import { type Application, ORDINARY } from "../../lab/cluster/ordinaryApplication";
 import { PROBE_BODY_FILE } from "../../lab/cluster/quorate";
@@ -63,6 +63,7 @@ export async function measureWay(run: WayRun): Promise<Figures> {
     const { cluster } = run;
     const clock = abortableClock(run.stop);
     try {
+        await resetDaemonSetBackoff(cluster);
         await awaitHealthy(clock);
         for (const application of [WEB, ORDINARY]) await awaitApplication(cluster, application, clock);
         if (!run.stateful) return await underLoad(run);
@@ -72,6 +73,22 @@ export async function measureWay(run: WayRun): Promise<Figures> {
     } finally {
         run.detail("putting everything back");
         await putBack(cluster, systemClock);
+    }
+}
+
+/**
+ * The DaemonSet controller waits twice as long after each failed pod on a node, so the reboots of one method would delay
+ * the next method's pod network. It counts per generation of a DaemonSet. Changing this field and changing it back starts
+ * a new generation, and restarts no pod.
+ */
+async function resetDaemonSetBackoff({ api, kubectl }: LabCluster): Promise<void> {
+    const { items } = await api.call(AppsV1Api, (apps, o) => apps.listDaemonSetForAllNamespaces({}, o));
+    for (const { metadata, spec } of items) {
+        const patch = ["patch", `daemonset/${metadata?.name}`, `--namespace=${metadata?.namespace}`, "--patch"];
+        const limit = spec?.revisionHistoryLimit ?? 0;
+        for (const revisionHistoryLimit of [limit + 1, limit]) {
+            await kubectl([...patch, JSON.stringify({ spec: { revisionHistoryLimit } })]);
+        }
     }
 }
 
