@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
+import { until } from "../../lab/wait";
 import { openSnapshots } from "../../maintenance/adapters/host/snapshotProgram";
 import { systemClock } from "../../maintenance/base/clock";
 import type { Remote } from "../../maintenance/adapters/ssh/remote";
@@ -86,7 +87,14 @@ for (const [where, topology] of Object.entries(TOPOLOGIES)) {
             const etcdctl = member().tool("etcdctl");
             host().fake("etcdctl", `[[ $* != *"/registry/ --prefix"* ]] || { ${KILL_CALLER}; }; exec ${etcdctl} "$@"`);
             await assert.rejects(countObjects, /exit status 137|exit status 255/);
-            assert.equal(members(), "");
+            // The kernel signals the member when the program has died, so the member exits a moment after it.
+            await until({
+                what: "the temporary etcd member to exit",
+                deadlineMs: 60_000,
+                observe: members,
+                satisfied: (pids) => pids === "",
+                describe: (pids) => `still running: ${pids}`,
+            });
             assert.ok(left().includes(".staging"));
             host().fake("etcdctl", `exec ${etcdctl} "$@"`);
             member().snapshot("look");
