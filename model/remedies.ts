@@ -139,6 +139,7 @@ export const KUBESPRAY_REMEDIES: Remedies = {
     retireHost: "remove the host with Kubespray's remove-node.yml and from the cluster file",
     replaceHost: (host) =>
         `run \`quorate etcd remove ${host}\`, delete its Node, and add a new host with Kubespray's cluster.yml`,
+    dropLostHost: `remove it from Kubespray's inventory, ${KUBEADM_REMEDIES.dropLostHost}`,
     replaceLostControlPlanes: rerunKubespray,
     replaceLostMembers: rerunKubespray,
     rejoinHost: "run Kubespray's cluster.yml",

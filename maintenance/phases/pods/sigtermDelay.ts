@@ -224,7 +224,7 @@ export class SigtermDelay {
             clock: ports.clock,
             observe,
             satisfied: (pods) => pods.length === 0,
-            describe: (pods) => `a pause of kubelet would shorten the grace period of ${podNames(pods)}`,
+            describe: (pods) => `waiting for ${podNames(pods)} to terminate before the next eviction`,
             report: (line) => progress.report(line),
         });
         for (const { uid } of timed) this.overdue.add(uid);

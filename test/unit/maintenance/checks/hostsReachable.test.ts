@@ -44,6 +44,15 @@ describe("the advice for an unreachable host", () => {
         assert.doesNotMatch(adviceWith(voter, { ...voter, host: "" }), /has been removed/);
     });
 
+    it("says to remove a lost host from Kubespray's inventory too", () => {
+        const [{ next }] = hostsReachable.findings({
+            inventory: { ...sampleInventory(), installer: "kubespray" },
+            unreachable: { cp2: FAILED },
+            etcd: { members: [{ host: "cp1", started: true, learner: false, unhealthy: "" }] },
+        });
+        assert.match(next, /keep it off, remove it from Kubespray's inventory, delete its Node/);
+    });
+
     it("omits --timeout if the host refuses the connection", () => {
         assert.doesNotMatch(adviceFor(`${FAILED}: connect ECONNREFUSED`), /--timeout/);
     });
