@@ -58,8 +58,9 @@ export function applicationAdvice(
 }
 
 /** The verdict in the manual's terms; JSON keeps `invalid`. */
-export function formatVerdict({ verdict, targets }: ProbeReport): string {
-    if (verdict === "within budget" && targets.some(({ accepted }) => accepted))
-        return `${verdict}, apart from the accepted downtime`;
-    return verdict === "invalid" ? "inconclusive" : verdict;
+export function formatVerdict({ verdict, targets, budget }: ProbeReport): string {
+    if (verdict !== "within budget") return verdict === "invalid" ? "inconclusive" : verdict;
+    const allowed = budget.failed > 0 ? ` (up to ${budget.failed} may fail)` : "";
+    const excused = targets.some(({ accepted }) => accepted) ? ", apart from the accepted downtime" : "";
+    return `${verdict}${allowed}${excused}`;
 }

@@ -33,6 +33,13 @@ describe("the verdict of a run", () => {
         assert.match(text, /Kubernetes API: not measured\n.*: over budget \(.*error budget is 0\)$/);
     });
 
+    it("names the error budget that allowed failed requests, as do the table and the page", () => {
+        const samples = every(100, (planned) => ({ ok: planned !== 4000 }));
+        const report = probeReport(measurement(samples), { ...BUDGET, failed: 5 });
+        for (const text of [runVerdict(report), availabilityTable(report, noColours), availabilityPage(report)])
+            assert.match(text, /within budget \(up to 5 may fail\)/);
+    });
+
     it("keeps to three lines when it is inconclusive for many reasons", () => {
         const targets = [{ ...GET, notJudged: 30 }, API];
         const text = runVerdict({ ...GOOD, targets, verdict: "invalid", invalid: ["a", "b", "c"] });
