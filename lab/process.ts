@@ -39,6 +39,11 @@ export async function run(command: string, args: readonly string[], options: Run
     return result.stdout;
 }
 
+/** Like {@link run}, with `root` as the root directory. This machine's `TMPDIR` need not exist there. */
+export function runInRoot(root: string, command: readonly string[], options: RunOptions = {}): Promise<string> {
+    return run("chroot", [root, ...command], { ...options, env: { TMPDIR: "/tmp", ...options.env } });
+}
+
 /** Runs a command until it exits, whatever its status. @throws LabError when it cannot be started */
 export function finish(command: string, args: readonly string[], options: RunOptions = {}): Promise<Finished> {
     return new Promise((resolve, reject) => {

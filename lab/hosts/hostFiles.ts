@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { chmod, copyFile, mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { run } from "../process";
+import { runInRoot } from "../process";
 import { type LabHost, labHosts, labNetwork, managementAddress } from "../topology";
 import type { HostFolders } from "./folders";
 import { authorizedKey, hostKeyPath } from "./keys";
@@ -74,7 +74,7 @@ export async function writeHostFiles(host: LabHost, folders: HostFolders, traits
         await writeFile(target, content);
     }
     const script = traitScript(traits);
-    if (script !== "") await run("chroot", [folders.root, "sh", "-c", script]);
+    if (script !== "") await runInRoot(folders.root, ["sh", "-c", script]);
     const ownKey = path.join(folders.root, "etc/ssh/ssh_host_ed25519_key");
     await copyFile(hostKeyPath(host.name), ownKey);
     await chmod(ownKey, 0o600);

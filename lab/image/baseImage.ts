@@ -1,5 +1,5 @@
 import { ensureCached } from "../cache";
-import { run } from "../process";
+import { runInRoot } from "../process";
 import type { Progress } from "../progress";
 import { recipeHash } from "../settings";
 import { debianSuite, unpackDebian } from "../artifacts/debian";
@@ -60,7 +60,7 @@ export async function ensureBaseImage(progress: Progress): Promise<string> {
     return ensureCached(`image-${hash}`, async (directory) => {
         await progress.during("host file system", async (detail) => {
             await unpackDebian(request, directory, detail);
-            for (const script of scripts) await run("chroot", [directory, "sh", "-c", script], { onLine: detail });
+            for (const script of scripts) await runInRoot(directory, ["sh", "-c", script], { onLine: detail });
             await configureSystem(directory, system);
             await addStrangeParts(directory, progress);
         });

@@ -1,6 +1,6 @@
 import { rm } from "node:fs/promises";
 import path from "node:path";
-import { run } from "../process";
+import { run, runInRoot } from "../process";
 import type { Progress } from "../progress";
 import { ensureDebianFiles } from "../artifacts/debian";
 
@@ -26,8 +26,8 @@ export async function addStrangeParts(root: string, progress: Progress): Promise
     const unpacked = await ensureDebianFiles("strange-parts", packages, progress);
     const copy = `cp --recursive --dereference --parents ${files.join(" ")} "$1"`;
     await run("sh", ["-c", copy, "sh", root], { cwd: unpacked });
-    await run("chroot", [root, "sh", "-c", "echo /usr/bin/fish >>/etc/shells"]);
+    await runInRoot(root, ["sh", "-c", "echo /usr/bin/fish >>/etc/shells"]);
     const [source = "", charmap = ""] = locale.split(".");
-    await run("chroot", [root, "localedef", "--no-archive", "-i", source, "-f", charmap, locale]);
+    await runInRoot(root, ["localedef", "--no-archive", "-i", source, "-f", charmap, locale]);
     await rm(path.join(root, "usr/share/i18n"), { recursive: true });
 }

@@ -1,7 +1,7 @@
 import { unpackDebian } from "../artifacts/debian";
 import { ensureCached } from "../cache";
 import { LabError, exitCode } from "../errors";
-import { run } from "../process";
+import { runInRoot } from "../process";
 import { ensurePrograms, vmPrograms } from "../programs";
 import type { Progress } from "../progress";
 import { recipeHash } from "../settings";
@@ -38,7 +38,7 @@ export async function ensureVmImage(image: HostImage, progress: Progress): Promi
     const base = await ensureCached(`vm-image-${recipeHash(request, repositoryScript, system)}`, (directory) =>
         progress.during("virtual machine file system", async (detail) => {
             await unpackDebian(request, directory, detail);
-            await run("chroot", [directory, "sh", "-c", repositoryScript]);
+            await runInRoot(directory, ["sh", "-c", repositoryScript]);
             await configureSystem(directory, system);
         }),
     );

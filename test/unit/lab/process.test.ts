@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { LabError } from "../../../lab/errors";
-import { finish, run } from "../../../lab/process";
+import { finish, run, runInRoot } from "../../../lab/process";
 
 describe("lab process", () => {
     it("returns what a command printed", async () => {
@@ -20,6 +20,17 @@ describe("lab process", () => {
 
     it("names a command that could not be started", async () => {
         await assert.rejects(run("no-such-program", []), /cannot start no-such-program/);
+    });
+
+    it("keeps this machine's TMPDIR out of another root directory", async function () {
+        if (process.getuid?.() !== 0) return this.skip();
+        const before = process.env;
+        process.env = { ...before, TMPDIR: "/only/on/this/machine" };
+        try {
+            assert.match(await runInRoot("/", ["mktemp", "--dry-run"]), /^\/tmp\/tmp\./);
+        } finally {
+            process.env = before;
+        }
     });
 
     it("reports lines of both streams while the command runs", async () => {
