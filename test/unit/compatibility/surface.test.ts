@@ -1,23 +1,36 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { breakingChanges, formatItems, frozenFile, parseItems, PARTS } from "./surface";
+import {
+    breakingChanges,
+    formatItems,
+    frozenFile,
+    listedRemovals,
+    parseItems,
+    PARTS,
+    withoutRemovals,
+} from "./surface";
 import { extractSurface } from "./surfaceExtractor";
 
 describe("the released public surface", () => {
+    const root = path.resolve(__dirname, "../../..");
+    const listed = listedRemovals(readFileSync(path.join(root, "CHANGELOG.md"), "utf8"));
     let current;
 
     before(function () {
         this.timeout(300_000);
-        current = extractSurface(path.resolve(__dirname, "../../.."));
+        current = extractSurface(root);
     });
 
     for (const [part, direction] of Object.entries(PARTS)) {
         it(`is kept: ${part}`, () => {
             const released = parseItems(readFileSync(frozenFile(part), "utf8"));
             assert.ok(released.size > 0);
-            const changes = breakingChanges(released, current[part], direction);
-            const advice = "Restore these. If only their code was renamed, update the tables in surfaceExtractor.ts.";
+            const changes = breakingChanges(withoutRemovals(released, current[part], listed), current[part], direction);
+            const advice =
+                "Restore these. If only their code was renamed, update the tables in surfaceExtractor.ts. " +
+                'If users gain by a removal, list it in the newest section of CHANGELOG.md, under "### Removed names", ' +
+                'as "- `NAME`: what to do instead", or for one value as "- `NAME = VALUE`: what to do instead".';
             assert.ok(
                 changes.length === 0,
                 [`incompatible with the release (${part}):`, ...changes, advice].join("\n"),
@@ -59,5 +72,35 @@ describe("a change of the public surface", () => {
 
     it("is compared with text that is stored sorted", () => {
         assert.equal(formatItems(parseItems("b = y | x\na\n")), "a\nb = x | y\n");
+    });
+});
+
+describe("a removal from the public surface", () => {
+    const changelog = (item) => `# Changelog\n\n## 2.0.0\n\n### Removed names\n\n- ${item}\n`;
+
+    for (const [item, before, after, ...expected] of [
+        ["`q --a`: pass `q --b`.", "q --a = optional\nq --b = optional", "", "q --b was removed"],
+        ["`--a` and `b.c`: omit them.", "q --a\nr --a\nr --ab\ns: $.b.c\ns: $.bb.c", "r --ab\ns: $.bb.c"],
+        ["`a`, `b`: omit them.", "a\na.x\na[]\nab\nb\nxb", "", "ab was removed", "xb was removed"],
+        ["`a`: omit it.", "a = object\na.b = string", "a = object", "a.b was removed"],
+        ["`a`: omit it.", "a = string", "a = number", "a changed from string to number"],
+        ["`a`", "a = string", "", "a was removed"],
+        ['`a = "y"`: expect `"z"`.', 'a = "x" | "y"', 'a = "x" | "z"'],
+        ['`a = "y"`: expect `"z"`.', 'a = "y"', 'a = "z"'],
+        ['`a = "y"`: expect `"z"`.', 'a = "x" | "y"', 'a = "z"', 'a changed from "x" to "z"'],
+        ['`a = "y"`: expect `"z"`.', 'a = "y"', "", "a was removed"],
+    ]) {
+        const verdict = expected.length === 0 ? "is allowed" : "is reported";
+        it(`${verdict}: ${JSON.stringify(before)} to ${JSON.stringify(after)}, listed as ${item}`, () => {
+            const current = parseItems(after);
+            const released = withoutRemovals(parseItems(before), current, listedRemovals(changelog(item)));
+            assert.deepEqual(breakingChanges(released, current, "output"), expected);
+        });
+    }
+
+    it("is not listed by another heading, or by an earlier release", () => {
+        const item = "- `a`: omit it.\n";
+        const text = `# Changelog\n\n## 2.0.0\n\n${item}\n### Upgrade steps\n\n${item}\n## 1.0.0\n\n### Removed names\n\n${item}`;
+        assert.deepEqual(listedRemovals(text), []);
     });
 });

@@ -48,6 +48,39 @@ export function parseItems(text: string): Items {
     return new Map(lines.map(([name = "", words]) => [name, new Set(words?.split(" | "))]));
 }
 
+/**
+ * The names that the changelog's newest section lists under "Removed names". Each item starts with its names, and
+ * says after a colon what to do instead. `name = "value"` lists one value of a name that stays.
+ */
+export function listedRemovals(changelog: string): string[] {
+    const [, newest = ""] = changelog.split(/^## /m);
+    const list = newest.split(/^### /m).find((section) => section.startsWith("Removed names")) ?? "";
+    const items = [...list.matchAll(/^- ((?:`[^`]+`(?:, | and )?)+): \S/gm)];
+    return items.flatMap(([, names = ""]) => names.match(/[^`]+(?=`(?:, | and |$))/g) ?? []);
+}
+
+/**
+ * The released items without the listed removals. A listed name may omit its start, as `--wait` does for that flag of
+ * every command, and covers the fields and flags below it. Whatever still exists is checked as before.
+ */
+export function withoutRemovals(released: Items, current: Items, listed: readonly string[]): Items {
+    const endsWithListed = (text: string) =>
+        listed.some((name) => text === name || text.endsWith(` ${name}`) || text.endsWith(`.${name}`));
+    const isGone = (name: string) => !current.has(name) && inVariants(current, name) === undefined;
+    const removed = [...released.keys()].filter((name) => endsWithListed(name) && isGone(name));
+    const isRemoved = (name: string) =>
+        removed.some((top) => name.startsWith(top) && /^($|[ .[({])/.test(name.slice(top.length)) && isGone(name));
+    const keptWords = (name: string, words: Set<string>) =>
+        new Set([...words].filter((word) => !endsWithListed(`${name} = ${word}`)));
+    // A name whose values were all replaced keeps its type.
+    const typesOf = (words: Set<string>) => new Set([...words].map(typeOf));
+    return new Map(
+        [...released]
+            .filter(([name]) => !isRemoved(name))
+            .map(([name, words]) => [name, keptWords(name, words).size > 0 ? keptWords(name, words) : typesOf(words)]),
+    );
+}
+
 /** Every change that breaks a user of the released items. */
 export function breakingChanges(released: Items, current: Items, direction: "input" | "output"): string[] {
     const changed = [...released].flatMap(([name, before]) => {
