@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from "node:util";
-import { ConfigError } from "../../model/configError";
 import { Duration } from "../../model/duration";
 import type { ClusterInventory } from "../../model/inventory";
 import { type Clock, systemClock } from "../base/clock";
@@ -38,8 +37,11 @@ export interface Job<C extends Context> {
     readonly lock: LockRequest;
     /** By default a new one. */
     readonly runId?: string;
-    /** The job may cause failed requests, so it needs `--yes` without a terminal. Other jobs start unconfirmed then. */
-    readonly needsConsent?: true;
+    /**
+     * The job cannot be undone, or injects a fault. Without a terminal it needs `--yes`; other jobs start unconfirmed
+     * then.
+     */
+    readonly needsConsent?: boolean;
     /** A last check that is only conclusive while the lock is held. */
     checkLocked?(): Promise<void>;
     /** Reads the cluster, and changes nothing. @throws RefusedError with every reason against the run */
@@ -51,7 +53,7 @@ export interface Proposal<C extends Context> {
     readonly action: Action<C>;
     readonly context: C;
     readonly plan: Plan;
-    /** What `--dry-run` and the prompt show. A rolling run that does not ask prints it, too. */
+    /** The plan in words. It is always printed: by `--dry-run`, at the prompt, or before an unconfirmed start. */
     readonly text: string;
     /** Printed above the plan, if the plan has steps and the run has not started. */
     readonly heading?: string;
@@ -91,11 +93,7 @@ const FRESH = { hosts: Duration.seconds(5), other: Duration.seconds(60) };
  */
 export async function run<C extends Context>(job: Job<C>, session: Session): Promise<number> {
     const { io } = session;
-    const ask = session.yes ? undefined : io.ask;
-    if (job.needsConsent && !ask && !session.yes && !session.dryRun) {
-        const message = "is required without a terminal; review the plan with --dry-run first";
-        throw new ConfigError("command line", [{ path: "--yes", message }]);
-    }
+    const needsReview = !session.yes && (io.ask !== undefined || job.needsConsent === true);
     const runId = job.runId ?? newRunId(systemClock);
     const lock = new ClusterLock(job.lock, { clusterName: job.clusterName, runId, isNew: true }, session);
     const found = await unlessStopped(() => lock.inspect(), session);
@@ -105,9 +103,10 @@ export async function run<C extends Context>(job: Job<C>, session: Session): Pro
     if (["lease", "transient"].includes(job.lock.kind)) makeRunsFolder(runsFolder(job.clusterName, io.environment));
 
     const isOnHosts = job.lock.kind === "hosts";
-    const first = ask || isOnHosts ? await unlessStopped(ask ? planForReview : plan, session) : undefined;
+    const first =
+        needsReview || isOnHosts ? await unlessStopped(needsReview ? planForReview : plan, session) : undefined;
     const plannedAt = readClock(job.clock);
-    if (ask && first?.plan.steps.length) await unlessStopped(() => confirm(proposedText(first, session), ask), session);
+    if (needsReview && first?.plan.steps.length) await unlessStopped(() => confirm(first, session), session);
     const current = async () => {
         await job.checkLocked?.();
         if (first === undefined) return plan();
@@ -122,8 +121,8 @@ export async function run<C extends Context>(job: Job<C>, session: Session): Pro
             await lock.release(Duration.seconds(0)).catch(() => undefined);
             throw error;
         });
-        const isConfirmed = !ask || isDeepStrictEqual(first?.plan.steps, proposal.plan.steps);
-        if (!ask && proposal.action.journal !== undefined && proposal.plan.steps.length > 0)
+        const isConfirmed = !needsReview || isDeepStrictEqual(first?.plan.steps, proposal.plan.steps);
+        if (!needsReview && proposal.plan.steps.length > 0)
             io.stderr.write(`quorate: starting this plan\n${fullText(proposal, session)}\n`);
         // A job with no steps may still have a host lock to take over and release.
         if (isConfirmed && (isOnHosts || proposal.plan.steps.length > 0)) return start(proposal, lock, runId, session);
@@ -196,9 +195,16 @@ async function openRecord<C extends Context>(
     return { folder, journal };
 }
 
-/** @throws InterruptedError for every answer but yes */
-async function confirm(text: string, ask: NonNullable<Io["ask"]>): Promise<void> {
-    if (isYes(await ask(`${text}\nContinue? Only "yes" is accepted: `))) return;
+/** Shows the plan. @throws InterruptedError for every answer but yes; RefusedError without a terminal */
+async function confirm<C extends Context>(proposal: Proposal<C>, session: Session): Promise<void> {
+    const { io } = session;
+    const text = proposedText(proposal, session);
+    if (io.ask === undefined) {
+        io.stderr.write(`${text}\n`);
+        const next = "nothing was changed; review the plan above, then run the same command with --yes";
+        throw new RefusedError(proposal.action.noun, ["it needs confirmation, and there is no terminal"], next);
+    }
+    if (isYes(await io.ask(`${text}\nContinue? Only "yes" is accepted: `))) return;
     throw new InterruptedError("the plan was not confirmed; nothing was changed");
 }
 
@@ -244,13 +250,14 @@ export type HostProposal<Settings> = Omit<Proposal<RecoveryContext<Settings>>, "
 /** A job that needs only SSH, takes the host lock, and reads its progress from the hosts. */
 export function hostJob<Settings>(
     { inventory, recovery: ports }: SshCluster,
-    operation: Operation,
+    { needsConsent = false, ...operation }: Operation & Pick<Job<Context>, "needsConsent">,
     propose: (found: LockState) => Promise<HostProposal<Settings>>,
 ): Job<RecoveryContext<Settings>> {
     return {
         clusterName: inventory.clusterName,
         clock: ports.clock,
         lock: { kind: "hosts", ports, operation },
+        needsConsent,
         async plan(found) {
             const { action, settings, steps, hostLock, ...proposal } = await propose(found);
             const hosts = hostLock?.hosts ?? reachableMajority(operation.command, inventory, found);

@@ -44,7 +44,8 @@ function memberJob(
     ) => Promise<{ readonly member: string; readonly would?: string; readonly done: string }>,
 ): Job<MemberContext> {
     const command = `${action.command} ${argument ?? ""}`.trim();
-    return hostJob(cluster, { command, unblocks: /^quorate etcd replace/ }, async (found) => {
+    const needsConsent = action === REMOVE;
+    return hostJob(cluster, { command, needsConsent, unblocks: /^quorate etcd replace/ }, async (found) => {
         const { member, would, done } = await propose(found.replaced.some((lock) => lockedCommand(lock) === command));
         const hosts = action === PROMOTE ? [member] : [];
         const steps = would === undefined ? [] : [{ sequence: action.name, hosts }];
@@ -196,7 +197,8 @@ export function replaceJob(
     requireMember(inventory, host);
     if (hasApiServer(inventory, host)) refuseMissingHook(REPLACE.command, inventory);
     const subject = `replacement of the etcd member of ${host}`;
-    return hostJob(cluster, { command: `${REPLACE.command} ${host}` }, async (found) => {
+    // An abort restarts the old member, or finishes a replacement whose data is already set aside.
+    return hostJob(cluster, { command: `${REPLACE.command} ${host}`, needsConsent: !abort }, async (found) => {
         const { interrupted } = found;
         if (!found.storedState.has(host))
             throw new RefusedError(

@@ -36,69 +36,73 @@ export function recoverJob(
     // Kubelets restart by themselves, and start their static pods. Stopped units must be started here.
     let mayBeStopped = inventoryMembers(inventory).some((host) => memberUnit(inventory, host) !== undefined);
     // Takes over an interrupted member replacement too, which cannot continue without quorum.
-    return hostJob(cluster, { command, takesOver: /^quorate (recover|etcd replace)/ }, async (found) => {
-        const { interrupted, storedState } = found;
-        await refuseExpired(SUBJECT, { inventory, ports });
-        const members = await readSurvivingData(cluster, found, gone);
-        const surviving = members.filter(({ isGone }) => !isGone).map(({ host }) => host);
-        const all = members.map(({ host }) => host);
-        const servers = [...storedState.keys()].filter((host) => !all.includes(host));
-        const own = interrupted && lockedCommand(interrupted).startsWith(RECOVER.command) ? interrupted : undefined;
-        const ids = [...storedState.values()].flatMap(restoreIdsOf);
-        const id = own?.id ?? restoreId(ports.clock.now(), { ids, revision: 0 });
-        // Once a member's data is being swapped, that member is the survivor: the others may have less by now, or have joined it.
-        const [swapping, swapStates] = [...storedState].find(([, { kept }]) => kept.includes(id)) ?? [];
-        const settings = { id, servers, members: surviving, stopping: [], endpoints: all, gone: [] };
-        const base = { action: RECOVER, settings, hostLock: { hosts: [...surviving, ...servers], id } };
+    return hostJob(
+        cluster,
+        { command, needsConsent: true, takesOver: /^quorate (recover|etcd replace)/ },
+        async (found) => {
+            const { interrupted, storedState } = found;
+            await refuseExpired(SUBJECT, { inventory, ports });
+            const members = await readSurvivingData(cluster, found, gone);
+            const surviving = members.filter(({ isGone }) => !isGone).map(({ host }) => host);
+            const all = members.map(({ host }) => host);
+            const servers = [...storedState.keys()].filter((host) => !all.includes(host));
+            const own = interrupted && lockedCommand(interrupted).startsWith(RECOVER.command) ? interrupted : undefined;
+            const ids = [...storedState.values()].flatMap(restoreIdsOf);
+            const id = own?.id ?? restoreId(ports.clock.now(), { ids, revision: 0 });
+            // Once a member's data is being swapped, that member is the survivor: the others may have less by now, or have joined it.
+            const [swapping, swapStates] = [...storedState].find(([, { kept }]) => kept.includes(id)) ?? [];
+            const settings = { id, servers, members: surviving, stopping: [], endpoints: all, gone: [] };
+            const base = { action: RECOVER, settings, hostLock: { hosts: [...surviving, ...servers], id } };
 
-        // First restart the members that an interrupted command may have stopped. A stopped member reports no state,
-        // and may complete a quorum with hosts that have come back.
-        if (interrupted !== undefined && swapping === undefined && mayBeStopped) {
-            const hostLock = { ...base.hostLock, id: interrupted.id, command: lockedCommand(interrupted) };
-            const steps = [{ sequence: "after an interruption", hosts: surviving, mode: "finish" as const }];
-            const text = `An interrupted command may have stopped etcd on ${surviving.join(", ")}. Would start it there, then roll back if it has quorum again, or else recover from the member with the newest log.`;
-            return { ...base, hostLock, steps, text, replan: () => void (mayBeStopped = false) };
-        }
-        const isSwapped = swapStates !== undefined && hasNewData(swapStates, id);
-        if (!isSwapped && (await hasQuorum(all, ports))) {
-            if (own === undefined) throw await refusalWithQuorum(ports);
-            const steps = [{ sequence: "quorum is back", hosts: surviving, mode: "finish" as const }];
-            const text = "etcd has quorum again. Would roll back the interrupted recovery.";
+            // First restart the members that an interrupted command may have stopped. A stopped member reports no state,
+            // and may complete a quorum with hosts that have come back.
+            if (interrupted !== undefined && swapping === undefined && mayBeStopped) {
+                const hostLock = { ...base.hostLock, id: interrupted.id, command: lockedCommand(interrupted) };
+                const steps = [{ sequence: "after an interruption", hosts: surviving, mode: "finish" as const }];
+                const text = `An interrupted command may have stopped etcd on ${surviving.join(", ")}. Would start it there, then roll back if it has quorum again, or else recover from the member with the newest log.`;
+                return { ...base, hostLock, steps, text, replan: () => void (mayBeStopped = false) };
+            }
+            const isSwapped = swapStates !== undefined && hasNewData(swapStates, id);
+            if (!isSwapped && (await hasQuorum(all, ports))) {
+                if (own === undefined) throw await refusalWithQuorum(ports);
+                const steps = [{ sequence: "quorum is back", hosts: surviving, mode: "finish" as const }];
+                const text = "etcd has quorum again. Would roll back the interrupted recovery.";
+                return {
+                    ...base,
+                    steps,
+                    text,
+                    result: () => ({ text: "the recovery is rolled back; etcd runs with its previous data" }),
+                };
+            }
+            if (abort && swapping === undefined)
+                throw new RefusedError(
+                    "rollback of the recovery",
+                    ["the old etcd cluster has no quorum"],
+                    `bring its hosts back first, or finish with \`${RESUME}\``,
+                );
+            const plan = swapping === undefined ? await planNew(cluster, members) : planWithSurvivor(swapping, members);
+            const { survivor, others } = plan;
+            const endpoints = [survivor, ...others];
             return {
                 ...base,
-                steps,
-                text,
-                result: () => ({ text: "the recovery is rolled back; etcd runs with its previous data" }),
+                settings: {
+                    id,
+                    servers,
+                    members: [survivor],
+                    stopping: isSwapped ? [] : endpoints,
+                    endpoints,
+                    gone: plan.gone,
+                    alternative: plan.hasAlternative && commandOf([...gone, survivor]),
+                },
+                steps: endpoints.map((host) => ({
+                    sequence: host === survivor ? "survivor" : "other survivor",
+                    hosts: [host],
+                    mode: "finish",
+                })),
+                ...recoveryTexts(inventory, plan, id),
             };
-        }
-        if (abort && swapping === undefined)
-            throw new RefusedError(
-                "rollback of the recovery",
-                ["the old etcd cluster has no quorum"],
-                `bring its hosts back first, or finish with \`${RESUME}\``,
-            );
-        const plan = swapping === undefined ? await planNew(cluster, members) : planWithSurvivor(swapping, members);
-        const { survivor, others } = plan;
-        const endpoints = [survivor, ...others];
-        return {
-            ...base,
-            settings: {
-                id,
-                servers,
-                members: [survivor],
-                stopping: isSwapped ? [] : endpoints,
-                endpoints,
-                gone: plan.gone,
-                alternative: plan.hasAlternative && commandOf([...gone, survivor]),
-            },
-            steps: endpoints.map((host) => ({
-                sequence: host === survivor ? "survivor" : "other survivor",
-                hosts: [host],
-                mode: "finish",
-            })),
-            ...recoveryTexts(inventory, plan, id),
-        };
-    });
+        },
+    );
 }
 
 /** Chooses the survivor. @throws RefusedError, also if a later step could not handle a member's configuration */

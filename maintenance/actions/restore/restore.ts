@@ -44,7 +44,8 @@ const UNDO = "quorate restore --undo";
 /** Restores a snapshot, or finishes its interrupted restore. */
 export function restoreJob(cluster: SshCluster, name: string, request: RestoreRequest): RestoreJob {
     distributionOf(cluster.inventory).restore.require(cluster.inventory);
-    return hostJob(cluster, { command: `${RESTORE.command} ${name}` }, restorePlanner(cluster, name, request));
+    const command = `${RESTORE.command} ${name}`;
+    return hostJob(cluster, { command, needsConsent: true }, restorePlanner(cluster, name, request));
 }
 
 /** Restores the files that `snapshot pull` wrote. @throws ConfigError if they are damaged */
@@ -57,7 +58,7 @@ export async function restoreFileJob(cluster: SshCluster, file: string, request:
 export function undoRestoreJob(cluster: SshCluster, { identities }: RestoreRequest): RestoreJob {
     distributionOf(cluster.inventory).restore.require(cluster.inventory);
     let planFormer: ReturnType<typeof restorePlanner> | undefined;
-    return hostJob(cluster, { command: UNDO, takesOver: /^quorate restore / }, async (found) => {
+    return hostJob(cluster, { command: UNDO, needsConsent: true, takesOver: /^quorate restore / }, async (found) => {
         requireAllHosts("rollback of the last restore", found, remediesFor(cluster.inventory));
         if (found.interrupted !== undefined) return planRollback(cluster, found, found.interrupted);
         planFormer ??= restorePlanner(cluster, await snapshotOfFormer(cluster, found, identities), { identities });

@@ -45,7 +45,7 @@ export function sshCluster(
 /** Runs a job on the engine, without a directory for its log. Returns its exit status and what it printed. */
 export async function runJob(job: Job<Context>, session: Partial<Session> = {}, change: Partial<Io> = {}) {
     const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: "/dev/null" }, ...change });
-    return { code: await run(job, { io, stop: new StopRequest(), ...session }), ...printed() };
+    return { code: await run(job, { io, stop: new StopRequest(), yes: true, ...session }), ...printed() };
 }
 
 /** Runs phases one at a time, outside the engine. */

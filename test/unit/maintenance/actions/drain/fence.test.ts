@@ -41,7 +41,7 @@ describe("a dead host @slow", function () {
         it("is turned off and tainted, its pods move, and undrain returns it", async () => {
             killHosts("w1");
             await changesNothing(0, "fence w1 --dry-run", /Would fence:\nw1 \(worker\): cut its power, force-delete/);
-            await changesNothing(2, "fence w1", /--yes: is required without a terminal/);
+            await changesNothing(4, "fence w1", /Would fence:\n[^]* with --yes/);
             await exits(0, "fence w1 --yes --reason PSU", /w1 is off and out of service; `quorate undrain w1`/);
             assert.deepEqual([taintedHosts(), host("w1").isOff, world.ingress.get("lb1/w1")], [["w1"], true, "maint"]);
             assert.ok([...world.pods.values()].every(({ node }) => node !== "w1"));

@@ -35,7 +35,7 @@ describe("quorate drill", () => {
 
     it("requires --yes when it cannot prompt", async () => {
         const { drill, calls } = simDrill();
-        await assert.rejects(drill([], { yes: false }), /--yes.*is required/);
+        await assert.rejects(drill([], { yes: false }), /needs confirmation.* with --yes/);
         assert.deepEqual(calls, []);
     });
 

@@ -178,7 +178,15 @@ export class EtcdWorld {
         const processState = { changes: 0, isDead: false };
         const recovery = this.ports(processState, faultPlan, () => signal());
         const cluster = { inventory: this.inventory, recovery } as MaintenanceCluster;
-        const options = { cwd: "/", json: false, timeout: Duration.seconds(1), probe: false, ...faultPlan.options };
+        const yes = io.ask === undefined;
+        const options = {
+            cwd: "/",
+            json: false,
+            timeout: Duration.seconds(1),
+            probe: false,
+            yes,
+            ...faultPlan.options,
+        };
         let error = "";
         const code = await (async () => work(cluster, options, io))().catch((thrown: unknown) => {
             if (thrown instanceof TypeError || thrown instanceof assert.AssertionError) throw thrown;
