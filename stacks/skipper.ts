@@ -8,7 +8,8 @@ import { DISABLED_FILTERS, SKIPPER_ADMISSION } from "./skipperFilters";
 
 const LISTEN_PORT = 9999;
 const TLS_PORT = 9443;
-const SUPPORT_PORT = 9911;
+/** Serves every route with its filter arguments, such as an Authorization header, and has no authentication. */
+const SUPPORT_LISTENER = "127.0.0.1:9911";
 const TLS_ARGS = ["-kubernetes-enable-tls", `-address=:${TLS_PORT}`, `-insecure-address=:${LISTEN_PORT}`];
 /** Skipper needs no root, because its ports are above 1023. */
 const NOBODY = 65534;
@@ -47,7 +48,7 @@ export function skipperArgs(
             ...(hasProxyProtocol
                 ? ["-enable-proxy-protocol", `-proxy-allow-cidrs=${proxyProtocolFrom.join(",")}`]
                 : []),
-            `-support-listener=:${SUPPORT_PORT}`,
+            `-support-listener=${SUPPORT_LISTENER}`,
             "-source-poll-timeout=1000",
             // A pod on a node that lost power stays an endpoint for another 50 s. Requests without a body are then
             // retried elsewhere, and the algorithm avoids pods with requests in flight. The timeout allows for one lost
@@ -75,7 +76,6 @@ export function skipperArgs(
             ...(hasTls ? [{ name: "https", containerPort: TLS_PORT, hostPort: tlsPort }] : []),
         ],
         health: { port: LISTEN_PORT, path: "/kube-system/healthz" },
-        metricsPort: SUPPORT_PORT,
         resources: {
             qos: "burstable",
             requests: { cpu: "100m", memory: "64Mi" },

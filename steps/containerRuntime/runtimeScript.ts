@@ -60,7 +60,7 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig, pool?: Pool
             shutdownDelay(kubelet.shutdownGracePeriod),
             ...proxyDropIn("containerd.service", proxy),
             ...(hasOwnCni({ network }) ? [] : podNetworkFiles()),
-            ...packetFilterFiles(rules(balancers)),
+            ...packetFilterFiles(rules(config)),
         ],
         body: packetFilterBody() + REMOVE_REGISTRIES.body + loadScript(__dirname, "runtime.sh"),
     };

@@ -63,4 +63,5 @@ is_changed /etc/keepalived/keepalived.conf && action=reload
 ensure_service keepalived.service "$action"
 
 # With two balancers one of them must hold the address before the next one is touched.
-wait_for 60 "a load balancer to hold $vip" curl --fail --silent --max-time 1 --output /dev/null "http://$vip:$status_port/healthz"
+vip_accepts() { [ "$(curl --silent --insecure --max-time 1 --output /dev/null --write-out '%{num_connects}' "https://$vip:$endpoint_port/healthz")" = 1 ]; }
+wait_for 60 "a load balancer to hold $vip" vip_accepts

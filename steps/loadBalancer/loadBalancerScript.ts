@@ -39,15 +39,14 @@ export function renderLoadBalancer(host: HostConfig, config: ClusterConfig): Hos
         endpoint: config.endpoint,
     });
     const hasPound = config.endpoint.kind === "pound";
-    const rules = isNode(host)
-        ? balancingNodeRules(loadBalancers)
-        : balancerRules(loadBalancers.filter(({ name }) => name !== host.name));
+    const rules = isNode(host) ? balancingNodeRules(config) : balancerRules(host, config);
     return {
         step: "load-balancer",
         hasBaseline: true,
         settings: {
             address: host.address,
             vip: config.endpoint.address,
+            endpoint_port: config.endpoint.port,
             status_port: STATUS_PORT,
             end_sessions: END_SESSIONS,
             chroot: CHROOT,

@@ -1,4 +1,5 @@
-import type { HostConfig } from "../../model/clusterConfig";
+import { type ClusterConfig, type HostConfig, balancerHosts } from "../../model/clusterConfig";
+import { PORTS, STATUS_PORT, programPorts } from "../../model/ports";
 import { type HostFile, LIBRARY_DIRECTORY, loadScript } from "../hostScript";
 
 const RULES_FILE = `${LIBRARY_DIRECTORY}/firewall.nft`;
@@ -6,6 +7,8 @@ const RULES_FILE = `${LIBRARY_DIRECTORY}/firewall.nft`;
 const TABLE = "inet quorate";
 /** VRRP's number among IP protocols (IANA). nft calls it by name only where /etc/protocols does. */
 const VRRP = 112;
+/** Health and metrics endpoints that have no authentication, and may listen on every address. */
+const UNAUTHENTICATED: readonly number[] = [STATUS_PORT, PORTS.etcdMetrics, PORTS.proxyMetrics, PORTS.proxyHealth];
 
 /**
  * The shell that loads the rules of {@link packetFilterFiles}, now and at every boot. A step runs it before its own
@@ -31,10 +34,14 @@ export function packetFilterFiles(rules: string): readonly HostFile[] {
  * This does not stop a host on the same network that takes a load balancer's address. It could take the VIP without
  * VRRP, too; only the switch can prevent that.
  */
-export function balancerRules(peers: readonly HostConfig[]): string {
+export function balancerRules(self: HostConfig, config: ClusterConfig): string {
+    const peers = balancerHosts(config).filter(({ name }) => name !== self.name);
     const addresses = peers.map(({ address }) => address).join(", ");
     const fromPeers = addresses === "" ? [] : [`ip protocol ${VRRP} ip saddr { ${addresses} } ip ttl 255 accept`];
-    return table({ "vrrp-in": { hook: "input", rules: [...fromPeers, `meta l4proto ${VRRP} drop`] } });
+    return table({
+        "vrrp-in": { hook: "input", rules: [...fromPeers, `meta l4proto ${VRRP} drop`] },
+        "vip-in": vipChain(config),
+    });
 }
 
 /**
@@ -42,8 +49,10 @@ export function balancerRules(peers: readonly HostConfig[]): string {
  * the pod network. Pods on the host network cannot send it to the load balancers either. The host's other VRRP is
  * unaffected.
  */
-export function nodeRules(balancers: readonly HostConfig[]): string {
-    const addresses = balancers.map(({ address }) => address).join(", ");
+export function nodeRules(config: ClusterConfig): string {
+    const addresses = balancerHosts(config)
+        .map(({ address }) => address)
+        .join(", ");
     return table({
         "vrrp-from-pods": { hook: "forward", rules: [`meta l4proto ${VRRP} drop`] },
         "vrrp-to-node": { hook: "input", rules: [`iifname "cni0" meta l4proto ${VRRP} drop`] },
@@ -63,8 +72,10 @@ export function nodeRules(balancers: readonly HostConfig[]): string {
  * loopback, and the kernel accepts none with the host's own address from elsewhere. VRRP from a pod on the host network
  * cannot be told from keepalived's, but such a pod controls its host anyway.
  */
-export function balancingNodeRules(balancers: readonly HostConfig[]): string {
-    const addresses = balancers.map(({ address }) => address).join(", ");
+export function balancingNodeRules(config: ClusterConfig): string {
+    const addresses = balancerHosts(config)
+        .map(({ address }) => address)
+        .join(", ");
     return table({
         "vrrp-from-pods": { hook: "forward", rules: [`meta l4proto ${VRRP} drop`] },
         "vrrp-in": {
@@ -75,7 +86,18 @@ export function balancingNodeRules(balancers: readonly HostConfig[]): string {
                 `meta l4proto ${VRRP} drop`,
             ],
         },
+        "vip-in": vipChain(config),
     });
+}
+
+/**
+ * Closes the unauthenticated ports on the VIP, which clients beyond the hosts' network reach. Binding them to other
+ * addresses would take a restart of Pound, and hosts may be scraped on any of theirs.
+ */
+function vipChain(config: ClusterConfig): Chain {
+    const used = balancerHosts(config).flatMap((host) => programPorts(config, host));
+    const ports = UNAUTHENTICATED.filter((port) => used.includes(port)).join(", ");
+    return { hook: "input", rules: [`ip daddr ${config.endpoint.address} tcp dport { ${ports} } drop`] };
 }
 
 interface Chain {

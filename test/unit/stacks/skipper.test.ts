@@ -30,6 +30,12 @@ describe("Skipper", () => {
         assert.ok(args().args?.includes("-lua-sources=none"));
     });
 
+    it("shows no pod its routes, whose filter arguments can hold credentials", () => {
+        const { args: flags, metricsPort } = args();
+        const listeners = flags.filter((flag) => /^-(support|metrics|debug)-listener/.test(flag));
+        assert.deepEqual([listeners, metricsPort], [["-support-listener=127.0.0.1:9911"], undefined]);
+    });
+
     it("can list Secrets only if it terminates TLS", () => {
         const readsSecrets = ({ rules }) => rules.some(({ resources }) => resources.includes("secrets"));
         assert.deepEqual([readsSecrets(args()), readsSecrets(args({ tls: true }))], [false, true]);

@@ -17,7 +17,7 @@ export function fakeBalancer(host: BashHost): void {
     host.fake("haproxy", checks);
     host.fake("keepalived", checks);
     host.fake("pound", `[ "$1" != -V ] || { echo "pound (pound) 4.16"; exit; }; ${checks}`);
-    host.fake("curl");
+    host.fake("curl", "[[ $* != *num_connects* ]] || echo 1");
     host.fake("socat", 'cat >/dev/null; echo "Pid: $$"');
     host.fake("ip", 'echo "2: eth0    inet 10.89.0.11/24 scope global eth0"');
 }

@@ -33,11 +33,12 @@ const single: Change = (input) => {
     input.hosts = input.hosts.filter((host) => host.name !== "lb2");
     input.endpoint.allowSingleLoadBalancer = true;
 };
+/** The rules for VRRP. */
 const rulesOf = (text: string) =>
     text
         .split("\n")
         .map((line) => line.trim())
-        .filter((line) => /\b(accept|drop)$/.test(line));
+        .filter((line) => /\b(accept|drop)$/.test(line) && !line.includes("tcp dport"));
 
 describe("the packet filter", () => {
     it("is loaded first in the steps that install it", () => {
