@@ -18,7 +18,13 @@ function serviceState({ hosts, drains = {}, ingress, apiDrained }: World) {
 describe("a run of a released version that drains, renews or undrains a host", () => {
     const { continueRun, finish } = storedRuns();
 
-    for (const name of ["drain-0.3.0", "renew-drained-0.3.0", "undrain-0.3.0", "undrain-fenced-0.4.0"]) {
+    for (const name of [
+        "drain-0.3.0",
+        "drain-surge-4e8aa270",
+        "renew-drained-0.3.0",
+        "undrain-0.3.0",
+        "undrain-fenced-0.4.0",
+    ]) {
         const lines = linesOf(name);
         const cluster = releasedJson(`journals/${name}/cluster.json.br`);
 

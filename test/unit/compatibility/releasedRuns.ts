@@ -91,6 +91,7 @@ export async function afterEachKill(
 /** A state directory for each test of a suite. */
 export function storedRuns() {
     let home: string;
+    let output = "";
     beforeEach(() => (home = mkdtempSync(path.join(tmpdir(), "quorate-journal-"))));
     afterEach(() => rmSync(home, { recursive: true }));
 
@@ -108,6 +109,7 @@ export function storedRuns() {
         const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: home } });
         const ports = simPorts(world, random(1), () => undefined);
         assert.equal(await workOnRun(simCluster(world, ports), OPTIONS, io, work), code, printed().err);
+        output = printed().out + printed().err;
         assertNothingBroken(world);
         assert.equal(world.lease?.holder, "");
         assert.ok(hasEnded(runs, runId));
@@ -125,5 +127,5 @@ export function storedRuns() {
         return journal;
     }
 
-    return { home: () => home, store, continueRun, finish };
+    return { home: () => home, lastOutput: () => output, store, continueRun, finish };
 }
