@@ -39,7 +39,7 @@ export const STORED_FORMATS = {
     snapshot: { field: "format", version: 1 },
     snapshotStatus: { field: "format", version: 1 },
     export: { field: "formatVersion", version: 1 },
-    probeReport: { field: "schemaVersion", version: 2 },
+    probeReport: { field: "schemaVersion", version: 3 },
 } as const satisfies Readonly<Record<string, StoredFormat>>;
 
 type FormatName = keyof typeof STORED_FORMATS;

@@ -84,7 +84,7 @@ export const CLIENT_CERTIFICATE = "client certificate";
 export const USER_CERTIFICATE = "user certificate";
 
 /** What renews a certificate. */
-export type Renewer = "kubelet" | "quorate certs renew" | "pulumi up" | "whoever made it" | "nobody";
+export type Renewer = "kubelet" | "quorate certs renew" | "pulumi up" | "unmanaged" | "not renewable";
 
 /** The certificates that kubeadm renews (kubernetes.io/docs/reference/setup-tools/kubeadm/kubeadm-certs). */
 const KUBEADM_CERTIFICATES = [
@@ -117,7 +117,7 @@ export function isAmong(paths: readonly string[], path: string): boolean {
  * new CA, every client would see another cluster.
  */
 export function renewerOf(path: string, isUnmanaged = false): Renewer {
-    if (path.endsWith("/ca.crt") || path.endsWith("/front-proxy-ca.crt")) return "nobody";
+    if (path.endsWith("/ca.crt") || path.endsWith("/front-proxy-ca.crt")) return "not renewable";
     if (/\/kubelet-(client|server)-current\.pem$/.test(path)) return "kubelet";
     if (path === CLIENT_CERTIFICATE) return "pulumi up";
     const isManaged =
@@ -125,7 +125,7 @@ export function renewerOf(path: string, isUnmanaged = false): Renewer {
             [...KUBEADM_CERTIFICATES, ...KUBECONFIGS, ...BALANCER_CERTIFICATES, KUBELET_SERVING_CERTIFICATE],
             path,
         ) || path.startsWith("https://");
-    return isManaged && !isUnmanaged ? "quorate certs renew" : "whoever made it";
+    return isManaged && !isUnmanaged ? "quorate certs renew" : "unmanaged";
 }
 
 /** Whether `quorate certs renew` renews it. */

@@ -26,7 +26,7 @@ export function expiredHosts(observation: Observation): string[] {
                 isNeeded: isUnmanaged !== true && (role === "load-balancer" || isAmong(NEEDED_TO_SERVE, path)),
             })),
     );
-    if (expired.some(({ path }) => renewerOf(path) === "nobody")) return [];
+    if (expired.some(({ path }) => renewerOf(path) === "not renewable")) return [];
     return [...new Set(expired.filter(({ isNeeded }) => isNeeded).map(({ name }) => name))];
 }
 

@@ -12,7 +12,7 @@ import { timeline } from "./timeline";
 
 const NOTHING = { planned: 0, crowded: 0, missed: 0 };
 
-/** Evaluates a measurement against the error budget. An inconclusive run is `invalid`, whatever it found. */
+/** Evaluates a measurement against the error budget. A disturbed measurement is inconclusive, whatever it found. */
 export function probeReport(run: Measurement, budget: Budget): ProbeReport {
     const byTarget = groupBy(run.samples, ({ target }) => target);
     const summaries = targetSummaries(run, byTarget);
@@ -35,7 +35,7 @@ export function probeReport(run: Measurement, budget: Budget): ProbeReport {
         start: run.start,
         end: run.end,
         seed: run.seed,
-        verdict: invalid.length > 0 ? "invalid" : over.length > 0 ? "over budget" : "within budget",
+        verdict: invalid.length > 0 ? "inconclusive" : over.length > 0 ? "over budget" : "within budget",
         invalid,
         exceeded: over,
         budget: { failed: budget.failed, outage: budget.outage?.milliseconds ?? null, minRate: budget.minRate },

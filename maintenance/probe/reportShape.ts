@@ -74,7 +74,7 @@ export const probeReportSchema = z.object({
     end: z.number(),
     /** Reproduces the schedule of requests. */
     seed: z.number(),
-    verdict: z.enum(["within budget", "over budget", "invalid"]),
+    verdict: z.enum(["within budget", "over budget", "inconclusive"]),
     /** Why the run is inconclusive; empty if it is valid. */
     invalid: z.array(z.string()),
     /** Which budgets were exceeded, and by how much. */
@@ -101,10 +101,19 @@ export const probeReportSchema = z.object({
     timeline: z.object({ width: z.number(), series: z.array(timelineSeries) }),
 });
 
+/** Up to version 2, the verdict `inconclusive` was stored as `invalid`. */
+const secondVersion = probeReportSchema.extend({
+    schemaVersion: z.literal(2),
+    verdict: z.preprocess(
+        (stored) => (stored === "invalid" ? "inconclusive" : stored),
+        probeReportSchema.shape.verdict,
+    ),
+});
+
 /**
  * Version 1 treated every request as conclusive, and recorded neither status codes nor time spent waiting for a CPU.
  */
-const firstVersion = probeReportSchema.extend({
+const firstVersion = secondVersion.extend({
     schemaVersion: z.literal(1),
     targets: z.array(
         targetReport.extend({ notJudged: count.default(0), answers: targetReport.shape.answers.default([]) }),
@@ -120,7 +129,7 @@ const firstVersion = probeReportSchema.extend({
 export function parseProbeReport(text: string, path: string): ProbeReport {
     const stored = { schemaVersion: PROBE_SCHEMA_VERSION as number, ...(JSON.parse(text) as object) };
     refuseNewerFormat("probeReport", stored, path);
-    const schema = stored.schemaVersion === 1 ? firstVersion : probeReportSchema;
+    const schema = { 1: firstVersion, 2: secondVersion }[stored.schemaVersion] ?? probeReportSchema;
     return { ...schema.parse(stored), schemaVersion: PROBE_SCHEMA_VERSION };
 }
 

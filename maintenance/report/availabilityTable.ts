@@ -116,7 +116,7 @@ function gapLine(gaps: readonly { readonly milliseconds: number }[]): string {
 function verdict(report: ProbeReport, paint: Paint): string {
     const { failed, judged } = totals(report);
     const figure = `${failed} of ${judged} requests failed in ${Math.round((report.end - report.start) / 1000)} s`;
-    const words = { "within budget": paint.good, "over budget": paint.bad, invalid: paint.warn };
+    const words = { "within budget": paint.good, "over budget": paint.bad, inconclusive: paint.warn };
     const reasons = [...report.invalid, ...report.exceeded].map((reason) => `\n  ${reason}`).join("");
     return `cluster ${report.cluster}: ${figure}: ${words[report.verdict](formatVerdict(report))}${reasons}`;
 }

@@ -57,9 +57,9 @@ export function applicationAdvice(
     return `next time, ${verified ? "add" : "try"} ${words.map(shellQuote).join(" ")}`;
 }
 
-/** The verdict in the manual's terms; JSON keeps `invalid`. */
+/** The verdict, with the failures that it tolerates. */
 export function formatVerdict({ verdict, targets, budget }: ProbeReport): string {
-    if (verdict !== "within budget") return verdict === "invalid" ? "inconclusive" : verdict;
+    if (verdict !== "within budget") return verdict;
     const allowed = budget.failed > 0 ? ` (up to ${budget.failed} may fail)` : "";
     const excused = targets.some(({ accepted }) => accepted) ? ", apart from the accepted downtime" : "";
     return `${verdict}${allowed}${excused}`;

@@ -2,7 +2,6 @@ import { shortList } from "../base/shortList";
 import { WARN_DAYS } from "../cluster/certificates";
 import { mebibytes } from "../../model/mebibytes";
 import { plural } from "./availability/words";
-import { RENEWERS } from "./certificateTable";
 import type { Paint } from "./paint";
 import type { StatusReport } from "./statusShape";
 
@@ -114,14 +113,7 @@ export const SECTIONS: readonly Section[] = [
                 const soonest = certificates.find(({ host }) => host === name);
                 if (soonest === undefined) return [];
                 const { daysLeft, path, renewedBy } = soonest;
-                return [
-                    [
-                        name,
-                        daysLeft < WARN_DAYS ? paint.warn(String(daysLeft)) : daysLeft,
-                        path,
-                        RENEWERS[renewedBy] ?? renewedBy,
-                    ],
-                ];
+                return [[name, daysLeft < WARN_DAYS ? paint.warn(String(daysLeft)) : daysLeft, path, renewedBy]];
             }),
     },
     {

@@ -43,6 +43,10 @@ export function isAllUnmanaged(host: InventoryHost, found: HostCertificates): bo
 
 /** Warns about the hosts whose etcd certificates are not renewed. */
 export function etcdWarnings(remedies: Remedies, hosts: readonly InventoryHost[], found: HostCertificates): string[] {
-    const names = hostsWithUnmanaged(hosts, found, (path) => path.includes("etcd") && renewerOf(path) !== "nobody");
+    const names = hostsWithUnmanaged(
+        hosts,
+        found,
+        (path) => path.includes("etcd") && renewerOf(path) !== "not renewable",
+    );
     return names === "" ? [] : [`etcd's certificates on ${names} are not renewed; ${remedies.renewEtcdCertificates}`];
 }

@@ -36,7 +36,7 @@ import type { ProbeOptions } from "./probeCommand";
 const EXIT_OF: Readonly<Record<ProbeReport["verdict"], number>> = {
     "within budget": 0,
     "over budget": 1,
-    invalid: 2,
+    inconclusive: 2,
 };
 
 /** Probes, prints the summary, writes the report and returns the exit status. @throws ConfigError */
@@ -50,7 +50,7 @@ export async function runProbe(options: ProbeOptions, io: Io): Promise<number> {
     } catch (error) {
         if (error instanceof ConfigError) throw error;
         io.stderr.write(`${messageOf(error) ?? ""}\n`);
-        return EXIT_OF.invalid;
+        return EXIT_OF.inconclusive;
     }
 }
 

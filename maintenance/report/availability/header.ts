@@ -7,7 +7,7 @@ import { formatCount, formatLength, plural } from "./words";
 const VERDICT_CLASSES: Readonly<Record<ProbeReport["verdict"], string>> = {
     "within budget": "good",
     "over budget": "bad",
-    invalid: "warn",
+    inconclusive: "warn",
 };
 
 /** The verdict, its reasons, and the figures behind it. */

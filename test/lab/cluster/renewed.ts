@@ -50,7 +50,7 @@ async function certificates(lab: ClusterLab): Promise<ReadonlyMap<string, string
     const { status, stdout, stderr } = await lab.quorate("certs", "list", "--json");
     assert.equal(status, 0, stderr);
     const list = JSON.parse(stdout) as CertificateList;
-    const own = list.certificates.filter(({ renewedBy }) => renewedBy !== "nobody" && renewedBy !== "pulumi up");
+    const own = list.certificates.filter(({ renewedBy }) => renewedBy !== "not renewable" && renewedBy !== "pulumi up");
     assert.ok(own.length >= 3 * 10, stdout);
     return new Map(own.map(({ host, path, notAfter }) => [`${host} ${path}`, notAfter]));
 }

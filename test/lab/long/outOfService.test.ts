@@ -75,7 +75,7 @@ describe("a cluster with a worker that is powered off", function () {
     it("renews their certificates, and fails no request", async () => {
         const renewable = async () =>
             (JSON.parse((await succeeded("certs", "list", "--json")).stdout) as CertificateList).certificates
-                .filter(({ renewedBy }) => renewedBy !== "nobody" && renewedBy !== "pulumi up")
+                .filter(({ renewedBy }) => renewedBy !== "not renewable" && renewedBy !== "pulumi up")
                 .map(({ host, path, notAfter }) => `${host} ${path} ${notAfter}`);
         const before = await renewable();
         assert.deepEqual(new Set(before.map((line) => line.split(" ")[0])), new Set(OTHERS));

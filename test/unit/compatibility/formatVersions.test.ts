@@ -47,8 +47,8 @@ const refusal = (subject: string, field: string) => (error: Error) => {
 describe("the version of a stored format", () => {
     it("may be missing, or a number or text up to the current one, and nothing else", () => {
         const isRead = (schemaVersion: unknown) => versionProblem("probeReport", { schemaVersion }) === undefined;
-        assert.ok([undefined, 1, 2, "2"].every(isRead));
-        assert.deepEqual([3, "3", 10, 0, -1, 1.5, "v2", "", null, [1], {}, true].filter(isRead), []);
+        assert.ok([undefined, 1, 3, "3"].every(isRead));
+        assert.deepEqual([4, "4", 10, 0, -1, 1.5, "v2", "", null, [1], {}, true].filter(isRead), []);
     });
 
     it("is documented for each format", () => {
@@ -74,8 +74,8 @@ describe("the version of a stored format", () => {
 
     it("of report.json is refused when newer", () => {
         assert.throws(
-            () => parseProbeReport('{"schemaVersion":3}', "report.json"),
-            /report\.json: .*\n.*is 3; this quorate reads 2/,
+            () => parseProbeReport('{"schemaVersion":4}', "report.json"),
+            /report\.json: .*\n.*is 4; this quorate reads 3/,
         );
     });
 

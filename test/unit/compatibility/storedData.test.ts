@@ -256,6 +256,14 @@ describe("what the released version stored", () => {
             });
         }
 
+        it("is read with every field, and today's name of its verdict: an inconclusive report in version 2", () => {
+            const file = "probe/4e8aa270-inconclusive.json";
+            const report = parseProbeReport(releasedText(file), file);
+            assert.deepEqual(lostFields(releasedJson(file), report), ["/schemaVersion", "/verdict"]);
+            assert.equal(report.verdict, "inconclusive");
+            assert.match(availabilityPage(report), /class="verdict warn"><strong>inconclusive</);
+        });
+
         it("is read with every field: samples and events", () => {
             const samples = ["probe/samples.ndjson", "probe/0.4.0-samples.ndjson.br"].flatMap(ndjson);
             assert.deepEqual(

@@ -68,7 +68,7 @@ export class SimProber {
             const measured = measurement(samples, { targets, events: events(), start, end: this.world.now + 1 });
             const report = probeReport(measured, budget);
             writeFileSync(`${value("--out")}/report.json`, JSON.stringify(report));
-            exit(["within budget", "over budget", "invalid"].indexOf(report.verdict));
+            exit(["within budget", "over budget", "inconclusive"].indexOf(report.verdict));
         });
         this.current = { targets, samples, exit };
         Object.keys(TARGETS).forEach((kind) => this.send(20, {}, kind));

@@ -125,10 +125,10 @@ describe("the probe's report", () => {
     });
 });
 
-describe("a run is invalid, whatever it found,", () => {
+describe("a run is inconclusive, whatever it found,", () => {
     const invalid = (change: Parameters<typeof measurement>[1], samples = every(100)) => {
         const report = probeReport(measurement(samples, change), BUDGET);
-        assert.equal(report.verdict, "invalid");
+        assert.equal(report.verdict, "inconclusive");
         return report.invalid.join("\n");
     };
 

@@ -42,7 +42,7 @@ describe("the verdict of a run", () => {
 
     it("keeps to three lines when it is inconclusive for many reasons", () => {
         const targets = [{ ...GET, notJudged: 30 }, API];
-        const text = runVerdict({ ...GOOD, targets, verdict: "invalid", invalid: ["a", "b", "c"] });
+        const text = runVerdict({ ...GOOD, targets, verdict: "inconclusive", invalid: ["a", "b", "c"] });
         assert.match(text, /^.*30 more inconclusive\n.*\n.*: inconclusive \(a; 2 more in the report\)$/);
     });
 

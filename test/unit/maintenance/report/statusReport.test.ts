@@ -278,7 +278,7 @@ describe("the status tables", () => {
         const report = statusReport(
             observation(({ certificates }) => ({ certificates: { ...certificates, w1: foreign } })),
         );
-        assert.equal(report.certificates.find(({ host }) => host === "w1")?.renewedBy, "whoever made it");
+        assert.equal(report.certificates.find(({ host }) => host === "w1")?.renewedBy, "unmanaged");
         assert.match(statusTable(report, noColours), /own\.crt +unmanaged$/m);
     });
 

@@ -151,9 +151,9 @@ describe("the tool that renews a certificate", () => {
     for (const [path, who] of [
         ["/etc/kubernetes/pki/apiserver-kubelet-client.crt", "quorate certs renew"],
         ["/var/lib/kubelet/pki/kubelet-client-current.pem", "kubelet"],
-        ["/etc/kubernetes/pki/etcd/ca.crt", "nobody"],
+        ["/etc/kubernetes/pki/etcd/ca.crt", "not renewable"],
         ["/etc/haproxy/quorate/certificates/endpoint.pem", "quorate certs renew"],
-        ["/etc/kubernetes/pki/etcd/backup-client.crt", "whoever made it"],
+        ["/etc/kubernetes/pki/etcd/backup-client.crt", "unmanaged"],
     ] as const) {
         it(`is determined by its file: ${path}`, () => assert.equal(renewerOf(path), who));
     }
