@@ -91,7 +91,7 @@ retire() { rm -rf "$metrics/quorate-snapshot.prom" "$home" "$staging"; }
 main() {
     local status=0
     case ${1:-} in
-        look | create | create_former | list | judged | prune | checksum | slice | header | inspected | prepare | newer | lay | laid | unlay | progress | retire) "$@" || status=1 ;;
+        look | create | create_former | list | judged | prune | checksum | slice | header | inspected | prepare | newer | lay | unlay | progress | retire) "$@" || status=1 ;;
         *) fail "snapshot: unknown command ${1:-}" ;;
     esac
     [ ! -s "$aside/failures" ] || { cat "$aside/failures" >&2; status=1; }

@@ -1,18 +1,5 @@
 # What a restore needs of this host before anything is stopped.
 
-# quorate 0.1.0 calls the next three; later versions bring upload.sh.
-# lay FILE OFFSET: a part of a file onto this host's own disk, in base64 from standard input.
-lay() {
-    mkdir -p "$own_disk" && base64 -d | dd of="$own_disk/.$1.part" oflag=seek_bytes seek="$2" conv=notrunc bs=1M status=none ||
-        fail "cannot write $1 to $own_disk; check whether the disk is full: df $own_disk"
-}
-
-# laid FILE: all of it was laid.
-laid() { sync -d "$own_disk/.$1.part" && mv -f "$own_disk/.$1.part" "$own_disk/$1"; }
-
-# unlay FILE: it is not needed any more.
-unlay() { rm -f "$own_disk/$1" "$own_disk/.$1.part"; }
-
 # newer REVISION: the revision of etcd, and how many objects of each kind there are, and were made or changed since that one. etcdctl 3.5
 # cannot filter by revision.
 newer() {

@@ -63,9 +63,7 @@ export function openFaultStore(api: ApiCaller): FaultStore {
 
 /** The drained hosts, as a ConfigMap. */
 export function openDrainStore(api: ApiCaller): DrainStore {
-    return configMapRecord(api, DRAINED_NAME, "hosts", "drainRecord", drainRecordSchema, (record) =>
-        Object.values(record).some(({ fence }) => fence) ? STORED_FORMATS.drainRecord.version : 1,
-    );
+    return configMapRecord(api, DRAINED_NAME, "hosts", "drainRecord", drainRecordSchema);
 }
 
 /** The verified power settings and the unattended repairs, as a ConfigMap. */
@@ -73,14 +71,12 @@ export function openPowerStore(api: ApiCaller): PowerStore {
     return configMapRecord(api, POWER_NAME, "hosts", "powerRecord", powerRecordSchema);
 }
 
-/** @param versionOf the oldest format version that can hold a record; by default the newest */
 function configMapRecord<T extends object>(
     api: ApiCaller,
     name: string,
     key: string,
     format: ConfigMapFormat,
     schema: { parse(value: unknown): T },
-    versionOf?: (record: T) => number,
 ) {
     const stored = configMapText(api, name, key, format);
     return {
@@ -94,9 +90,7 @@ function configMapRecord<T extends object>(
             }
         },
         write: (record: T) =>
-            Object.keys(record).length === 0
-                ? stored.remove()
-                : stored.write(JSON.stringify(record), versionOf?.(record)),
+            Object.keys(record).length === 0 ? stored.remove() : stored.write(JSON.stringify(record)),
     };
 }
 
@@ -108,8 +102,8 @@ function configMapText(api: ApiCaller, name: string, key: string, format: Config
             refuseNewerFormat(format, found?.metadata?.annotations, `ConfigMap ${namespace}/${name}`);
             return found?.data?.[key];
         },
-        async write(text: string, version?: number) {
-            const metadata = { namespace, name, annotations: versionAnnotation(format, version) };
+        async write(text: string) {
+            const metadata = { namespace, name, annotations: versionAnnotation(format) };
             const object = { metadata, data: { [key]: text } };
             const replaced = await orUndefined(writeJson(api, "PUT", { path, object }));
             if (replaced === undefined) await writeJson(api, "POST", { path: CONFIG_MAPS, object });
@@ -156,11 +150,9 @@ function leaseOf(record: Omit<LeaseRecord, "resourceVersion">, resourceVersion?:
     };
 }
 
-function versionAnnotation(
-    format: "lease" | ConfigMapFormat,
-    version: number = STORED_FORMATS[format].version,
-): Record<string, string> {
-    return { [STORED_FORMATS[format].field]: String(version) };
+function versionAnnotation(format: "lease" | ConfigMapFormat): Record<string, string> {
+    const { field, version } = STORED_FORMATS[format];
+    return { [field]: String(version) };
 }
 
 /** @throws StoredFormatError for a Lease of a newer version, even one without a holder */

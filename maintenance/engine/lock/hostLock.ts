@@ -77,8 +77,6 @@ export function lockState(survey: Survey, { command, takesOver, unblocks }: Oper
         if (!takeOver && !isGone(lock)) throw heldBy(lock);
         if (other === command || !UNFINISHED.test(other) || takesOver?.test(other)) return true;
         if (unblocks?.test(other)) return false;
-        // For compatibility, member commands exit with 75 (lock held) here, and all others with 4 (refused).
-        if (isMemberCommand) throw heldBy(lock);
         const next = "finish it with `quorate resume`, or roll it back with `quorate abort`";
         throw new RefusedError(command, [`\`${other}\` was interrupted`], next);
     });

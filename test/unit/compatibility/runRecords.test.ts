@@ -42,17 +42,14 @@ describe("what runs of version 0.3.0 stored", () => {
             assert.deepEqual(markDrained(sampleInventory(), record).outOfService, ["w1"]);
         });
 
-        it("keeps its version, except while a host is fenced: quorate-drained", async () => {
+        it("is written back whole, in the current version: quorate-drained", async () => {
             const own = apiWith(drained).api;
             const store = openDrainStore(own);
             const path = "/api/v1/namespaces/kube-system/configmaps/quorate-drained";
             const version = async () => (await readJson(own, path)).metadata.annotations["quorate.dev/format-version"];
             const record = await store.read();
-            const fenced = { ...record, w2: { ...record.w1, fence: { stage: "off", method: "agent" } } };
-            await store.write(fenced);
-            assert.deepEqual([await version(), await store.read()], ["2", fenced]);
             await store.write(record);
-            assert.deepEqual([await version(), await store.read()], ["1", record]);
+            assert.deepEqual([await version(), await store.read()], ["2", record]);
         });
 
         it("gives undrain the notes for its verification: quorate-drained", async () => {

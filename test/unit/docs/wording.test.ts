@@ -8,6 +8,9 @@ import { DOCUMENTS, read } from "./manualText";
 const BANNED =
     /\b(anew|mend(s|ed|ing)?|in\s+vain|(breaks?|breaking|broke|broken)[\s-]+off|(who|whom|whos|whose)ever)\b/gi;
 
+/** The changelog has to quote a value that was removed. */
+const REMOVED_VALUE = /(?<=^- `\w+ = )"[^"]*"/gm;
+
 function bannedIn(name: string, text: string): string[] {
     return (text.match(BANNED) ?? []).map((words) => `${name}: ${words.replace(/\s+/g, " ")}`);
 }
@@ -28,7 +31,7 @@ describe("banned words", () => {
     it("are not in the manual", () => {
         const pages = [...DOCUMENTS, "docs/reference/stack.schema.json"];
         assert.deepEqual(
-            pages.flatMap((page) => bannedIn(page, read(page))),
+            pages.flatMap((page) => bannedIn(page, read(page).replace(REMOVED_VALUE, ""))),
             [],
         );
     });

@@ -202,7 +202,7 @@ describe("a restore", () => {
             const other = await world.run((cluster) => restoreJob(cluster, "other", { identities: "key" }));
             assert.match(other.error, /`quorate restore sample-\S+` was interrupted; finish it with `quorate resume`/);
             assert.equal((await world.run((cluster) => defragJob(cluster, { force: true }))).code, 4);
-            assert.equal((await world.run((cluster) => removeJob(cluster, "cp3"))).code, 75);
+            assert.equal((await world.run((cluster) => removeJob(cluster, "cp3"))).code, 4);
         });
     });
 });
