@@ -13,6 +13,7 @@ export const RELEASED_COMMITS = [
     { commit: "fb4c9e3e", version: "0.3.0" },
     { commit: "d3fe14fe", version: "0.3.1-dev" },
     { commit: "49989513", version: "0.4.0" },
+    { commit: "4e8aa270", version: "0.4.1-dev" },
 ];
 
 const PREPARE = 'require("./lab/prepare").prepareLab(new (require("./lab/progress").Progress)())';
