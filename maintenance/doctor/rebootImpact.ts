@@ -27,7 +27,7 @@ export async function rebootImpact(inventory: ClusterInventory, api: ApiCaller):
     const reads = sharedReads(freshReads(api), systemClock);
     const ports = { pods: openPodControl(api, reads), rollouts: openRolloutControl(api, reads) };
     return gatherImpactFacts(nodes, ports).then(
-        (facts) => ({ impact: impactOf(facts, nodes) }),
+        (facts) => ({ impact: impactOf(facts, nodes, { surge: true }) }),
         (error: unknown) => ({ impactError: errorLine(error) }),
     );
 }

@@ -46,7 +46,7 @@ function applicable(facts: WorkloadFacts): WorkloadFacts {
     const obstacles = facts.obstacles
         .filter(({ isBound }) => !(isBound && facts.failures.has("v1/nodes")))
         .map((each) => (each.isBound && facts.nodes.length === 1 ? { ...each, why: "there is no other node" } : each));
-    // Advise --surge only on clusters that quorate can drain.
+    // Mention surging only on clusters that quorate can drain.
     return { ...facts, obstacles, singles: facts.manager === undefined ? facts.singles : [] };
 }
 

@@ -40,7 +40,7 @@ const NEEDED_FOR: Partial<Record<keyof Resources, string>> = {
     "v1/pods": "any workload",
     "v1/nodes": "capacity, and pods that can run on only one node",
     "v1/persistentvolumes": "volumes that tie a pod to its node",
-    "v1/persistentvolumeclaims": "volumes that rule out --surge",
+    "v1/persistentvolumeclaims": "volumes that rule out a surge",
     "v1/resourcequotas": "quotas that would reject new pods",
     "v1/services": "traffic policies, and readiness probes of pods that declare no port",
     "v1/namespaces": "pods of namespaces that are being deleted",

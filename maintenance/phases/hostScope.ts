@@ -7,6 +7,7 @@ import type { Reachable } from "../cluster/hosts";
 import type { Outage } from "../cluster/outages";
 import { EvictionQueues } from "../cluster/evictionQueues";
 import type { RecoveryPorts } from "../cluster/recoveryPorts";
+import type { SurgeSettings } from "../cluster/rollouts";
 import type { RunBaseline } from "../cluster/runBaseline";
 import type { GateFacts } from "../facts/disruption/disruptionFacts";
 
@@ -35,12 +36,10 @@ export interface DisruptionDeadlines {
     readonly health?: Duration | undefined;
 }
 
-export interface DisruptionSettings {
+export interface DisruptionSettings extends SurgeSettings {
     readonly policy: DrainPolicy;
     /** Whether a load balancer that held the virtual IP (VIP) gets it back. */
     readonly takeAddressBack: boolean;
-    /** Whether a single-replica Deployment starts its new pod before the old one terminates. */
-    readonly surge: boolean;
     /** How long a pod keeps running after its endpoints are withdrawn; not at all if left out. */
     readonly sigtermDelay?: Duration | undefined;
     /** Whether the API, a load balancer or a workload may be down with its host, if no other host can take over. */

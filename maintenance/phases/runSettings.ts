@@ -10,6 +10,7 @@ const storedSettings = z.object({
     takeAddressBack: z.boolean(),
     // Missing in the journals of versions without `--surge`.
     surge: z.boolean().default(false),
+    surgeShared: z.boolean().optional(),
     sigtermDelay: storedDuration.optional(),
     strict: z.boolean().optional(),
     acceptDowntime: z.boolean().optional(),

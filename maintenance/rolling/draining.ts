@@ -37,6 +37,7 @@ export interface DrainRequest
             | "policy"
             | "takeAddressBack"
             | "surge"
+            | "surgeShared"
             | "sigtermDelay"
             | "acceptDowntime"
             | "window"
@@ -176,6 +177,7 @@ export function drainSettings(request: DrainRequest): RunSettings {
         policy: request.policy,
         takeAddressBack: request.takeAddressBack,
         surge: request.surge,
+        ...(request.surge && request.surgeShared && { surgeShared: true }),
         ...(request.strict && { strict: true }),
         acceptDowntime: request.acceptDowntime,
         sigtermDelay: request.sigtermDelay,

@@ -66,7 +66,7 @@ const READINGS: Record<
         unsettled: true,
     } satisfies Names<PodReadings>,
     replacementPods: { unscheduled: true, unschedulable: true, evidence: true } satisfies Names<ReplacementPodReadings>,
-    rollouts: { singles: true, unfinished: true, abandoned: true } satisfies Names<RolloutReadings>,
+    rollouts: { singles: true, unfinished: true, starting: true, abandoned: true } satisfies Names<RolloutReadings>,
     services: { movableIngress: true, loadBalanced: true } satisfies Names<ServiceReadings>,
     proxies: { list: true, lastSyncs: true } satisfies Names<ProxyReadings>,
     health: { results: true, blockers: true } satisfies Names<HealthReadings>,

@@ -97,7 +97,6 @@ export function dnsProblems({ dns, network }: ClusterConfig): ConfigProblem[] {
 /** Warns about a single CoreDNS replica. Its PDB lets a drain evict even the only one. */
 export function dnsWarnings({ dns }: ClusterConfig): ConfigProblem[] {
     if (dns?.replicas !== 1) return [];
-    const message =
-        "with one replica, DNS queries fail while its node is down, or is drained without --surge; write 2 or more";
+    const message = "with one replica, DNS queries fail while its node is down; write 2 or more";
     return [problem("dns.replicas", message)];
 }

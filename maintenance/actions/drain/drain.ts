@@ -111,7 +111,8 @@ async function planDrain({ inventory, ports, settings }: RollingContext, name: s
     const host = inventoryHost(inventory, name);
     const earlier = (await ports.drains.read())[name];
     const drained = isNode(host) && earlier === undefined ? [name] : [];
-    const wanted = { drained, rebootRequiredOf: [], inProgress: [], beforePlan: { report, strict: settings.strict } };
+    const beforePlan = { report, strict: settings.strict, surge: settings };
+    const wanted = { drained, rebootRequiredOf: [], inProgress: [], beforePlan };
     const gather = () => gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
     const facts = await (earlier ? gather() : settleBefore(gather, ports, report));
     const surged = settings.surge ? surgingPods(facts, [name]) : [];

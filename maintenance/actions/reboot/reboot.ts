@@ -129,7 +129,7 @@ export function rebootJob(
                     .map(({ name }) => name),
                 rebootRequiredOf: onlyRequired ? inventory.hosts.map(({ name }) => name) : [],
                 inProgress: [],
-                beforePlan: { report, strict: request.strict },
+                beforePlan: { report, strict: request.strict, surge: request },
             };
             const gather = () => gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
             const facts = await settleBefore(gather, ports, report);

@@ -267,7 +267,7 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
             throw error;
         });
         const restarted = upgrades.filter(({ host }) => host.role === "control-plane").map(({ host }) => host.name);
-        const beforePlan = { report, strict: request.strict, restarted };
+        const beforePlan = { report, strict: request.strict, surge: request, restarted };
         const wanted = { drained: drainedBy(upgrades), rebootRequiredOf: [], inProgress: [], beforePlan };
         const gather = () => gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
         const facts = await settleBefore(gather, ports, report);

@@ -1,8 +1,13 @@
-import type { V1LabelSelector } from "@kubernetes/client-node";
+import type { V1Container, V1LabelSelector } from "@kubernetes/client-node";
 import type { Container, PodSpec } from "./pod";
 
 /** What `kubectl rollout restart` sets on the pod template. */
 export const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
+
+/** When the Deployment was last restarted; undefined if never. */
+export function restartedAt({ spec }: Deployment): string | undefined {
+    return spec?.template?.metadata?.annotations?.[RESTARTED_AT];
+}
 
 /** The fields of a Deployment that quorate uses. */
 export interface Deployment {
@@ -11,6 +16,7 @@ export interface Deployment {
         readonly namespace?: string;
         readonly resourceVersion?: string;
         readonly generation?: number;
+        readonly labels?: Readonly<Record<string, string>>;
     };
     readonly spec?: DeploymentSpec;
     readonly status?: DeploymentStatus;
@@ -20,7 +26,10 @@ export interface DeploymentSpec {
     readonly replicas?: number;
     readonly selector?: V1LabelSelector;
     readonly template?: {
-        readonly metadata?: { readonly annotations?: { readonly [RESTARTED_AT]?: string } };
+        readonly metadata?: {
+            readonly labels?: Readonly<Record<string, string>>;
+            readonly annotations?: { readonly [RESTARTED_AT]?: string };
+        };
         readonly spec?: TemplateSpec;
     };
     readonly strategy?: {
@@ -29,16 +38,19 @@ export interface DeploymentSpec {
         readonly rollingUpdate?: { readonly maxUnavailable?: number | string; readonly maxSurge?: number | string };
     };
     readonly paused?: boolean;
+    readonly minReadySeconds?: number;
+    readonly progressDeadlineSeconds?: number;
 }
 
 /** What decides whether one more pod can be made from a template. */
-export interface TemplateSpec extends Pick<PodSpec, "nodeName" | "tolerations" | "volumes" | "overhead"> {
+export interface TemplateSpec extends Pick<PodSpec, "nodeName" | "tolerations" | "volumes" | "overhead" | "affinity"> {
     readonly containers?: readonly LimitedContainer[];
     readonly initContainers?: readonly LimitedContainer[];
     readonly resources?: ResourceLimits;
 }
 
-export interface LimitedContainer extends Pick<Container, "restartPolicy"> {
+export interface LimitedContainer
+    extends Pick<Container, "restartPolicy">, Pick<V1Container, "volumeMounts" | "volumeDevices"> {
     readonly resources?: ResourceLimits;
 }
 

@@ -62,7 +62,7 @@ export interface PodSpec {
 
 export type PodAffinityTerm = Pick<
     V1PodAffinityTerm,
-    "labelSelector" | "namespaces" | "topologyKey" | "namespaceSelector"
+    "labelSelector" | "namespaces" | "topologyKey" | "namespaceSelector" | "matchLabelKeys"
 >;
 export type SpreadConstraint = Pick<
     V1TopologySpreadConstraint,

@@ -1,8 +1,10 @@
 import type { EvictablePod } from "../../cluster/pods";
 import type { ClusterReads } from "./clusterReads";
 import type { Deployment, DeploymentSpec, TemplateSpec } from "./deployment";
+import { labelTest } from "./labelSelector";
 import { toleratesCordon } from "./podView";
 import { quotaObstacle } from "./quotas";
+import { writableSharedVolumes } from "./sharedVolumes";
 
 type Obstacle = readonly [why: string, applies: (deployment: DeploymentSpec, pod: TemplateSpec) => boolean];
 
@@ -26,16 +28,24 @@ const OBSTACLES: readonly Obstacle[] = [
     ["sets nodeName in its pod template", (_, { nodeName }) => nodeName !== undefined],
 ];
 
-/** Why a Deployment cannot start a new pod on another node before its only pod terminates; empty if it can. */
+/**
+ * Why a Deployment cannot start a new pod on another node before its only pod terminates; empty if it can.
+ * @param mayShare whether both pods may write to the same volume
+ */
 export async function surgeObstacle(
     reads: ClusterReads,
     { spec, status }: Deployment,
     pod: EvictablePod,
+    mayShare: boolean,
 ): Promise<string> {
     const template = spec?.template?.spec;
     if (spec === undefined || template === undefined) return "has no template";
     const found = OBSTACLES.find(([, applies]) => applies(spec, template));
     if (found !== undefined) return found[0];
+    if (status?.conditions?.some(({ type, status }) => type === "Progressing" && status === "False"))
+        return "has a rollout that makes no progress";
+    const domain = exclusiveDomain(spec, pod.namespace);
+    if (domain !== undefined) return `allows only one pod in each ${domain} (podAntiAffinity)`;
     const claims = (template.volumes ?? []).flatMap(
         ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [],
     );
@@ -44,8 +54,24 @@ export async function surgeObstacle(
     );
     const [claim] = exclusive.flat();
     if (claim !== undefined) return `has the PVC ${claim}, which only one node at a time can use`;
+    const [shared] = mayShare ? [] : writableSharedVolumes(template);
+    if (shared !== undefined)
+        return `writes to the volume ${shared}, which a second pod could corrupt (--surge allows that)`;
     // A rollout in progress has already created the new pod.
     return (status?.replicas ?? 0) > 1 ? "" : quotaObstacle(reads, pod, template);
+}
+
+/** The topology key, wider than a node, in which the old pod keeps the new one from being scheduled. */
+function exclusiveDomain({ template }: DeploymentSpec, namespace: string): string | undefined {
+    const terms = template?.spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+    return terms.find(
+        ({ topologyKey, labelSelector, namespaces = [namespace], matchLabelKeys = [] }) =>
+            topologyKey !== "kubernetes.io/hostname" &&
+            namespaces.includes(namespace) &&
+            !matchLabelKeys.includes("pod-template-hash") &&
+            labelSelector !== undefined &&
+            labelTest(labelSelector)(template?.metadata?.labels ?? {}),
+    )?.topologyKey;
 }
 
 /** Resolves a number, or a percentage of one replica. */

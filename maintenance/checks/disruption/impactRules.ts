@@ -11,7 +11,7 @@ export interface AffectedPod {
     readonly bound: string | undefined;
     /** Whether its workload has no ready pod while this one is away. */
     readonly isLast: boolean;
-    /** Only if its owner wants one pod: why `--surge` cannot move it; empty if it can. */
+    /** Only if its owner wants one pod: why it cannot be surged; empty if it can. */
     readonly surgeObstacle: string | undefined;
     readonly replacement: ReplacementResult | undefined;
 }
@@ -73,8 +73,8 @@ export const IMPACT_RULES: readonly ImpactRule[] = [
             if (obstacle === undefined) return ["has no other ready pod"];
             return [
                 obstacle
-                    ? `--surge cannot help, because it ${obstacle}`
-                    : "pass --surge to start the replacement first",
+                    ? `cannot surge, because it ${obstacle}`
+                    : "is evicted; quorate starts the replacement first, except with --no-surge",
             ];
         },
     },

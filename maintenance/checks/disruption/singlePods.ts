@@ -2,7 +2,7 @@ import { ownerLabel } from "../../cluster/awaitedOwners";
 import type { SinglePod } from "../../cluster/rollouts";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 
-/** The pods that `--surge` moves with a rolling restart, each as its Deployment and node. */
+/** The pods that are surged with a rolling restart, each as its Deployment and node. */
 export function surgingPods({ singles }: DisruptionFacts, goingDown: readonly string[]): string[] {
     return singles
         .filter((pod) => canSurge(pod) && goingDown.includes(pod.node))
@@ -10,7 +10,7 @@ export function surgingPods({ singles }: DisruptionFacts, goingDown: readonly st
 }
 
 /**
- * Removes the pods that `--surge` moves from the facts. They cause no downtime and are never evicted, so not even a PDB
+ * Removes the surged pods from the facts. They cause no downtime and are never evicted, so not even a PDB
  * that allows no disruption blocks them.
  */
 export function withoutSurging<Facts extends Pick<DisruptionFacts, "blocked" | "singles">>(facts: Facts): Facts {

@@ -75,9 +75,10 @@ export function drainOptions(policy: Option): readonly Option[] {
             "--accept-faults <run>",
             "continue although what this earlier run broke has not recovered",
         ).argParser((runs: string, earlier: readonly string[] = []) => [...earlier, ...runs.split(",")]),
-        new Option("--surge", "move a Deployment's only pod with a rollout, which starts the new pod first").default(
-            false,
-        ),
+        new Option("--no-surge", "evict a Deployment's only pod, instead of starting its replacement first"),
+        new Option("--surge", "start the replacement first even if both pods then write to one volume").implies({
+            surgeShared: true,
+        }),
         durationOption(
             "--sigterm-delay <duration>",
             "how long a pod keeps running after it has left its Services; 0s turns the delay off",

@@ -12,6 +12,7 @@ import { baselineOf } from "../../cluster/runBaseline";
 import type { NodeView } from "../../cluster/nodes";
 import { isSingleNode } from "../../cluster/outages";
 import type { Report } from "../../cluster/report";
+import type { SurgeSettings } from "../../cluster/rollouts";
 import { hostZones } from "../../cluster/zones";
 import { readDownServers } from "./readDownServers";
 import { tryEvictions } from "./tryEvictions";
@@ -37,6 +38,7 @@ export interface FactsWanted {
         readonly report: Report;
         /** With `--strict`, existing faults are not accepted as a baseline. */
         readonly strict?: boolean | undefined;
+        readonly surge?: SurgeSettings;
         /** More nodes whose DaemonSet and static pods the run waits for. */
         readonly restarted?: readonly string[];
     };
@@ -73,7 +75,9 @@ export async function gatherDisruptionFacts(
     const podFacts = await queryPods(pods, evicted, ports, beforePlan !== undefined);
     const mayShareZone = evicted.length > 1 && hostZones({ inventory, nodes }).size > 0;
     const storageLayout = mayShareZone ? await readStorageLayout(podFacts.budgets, ports) : undefined;
-    const singles = beforePlan ? await ports.rollouts.singles(movablePods({ ...podFacts, faults })) : [];
+    const singles = beforePlan
+        ? await ports.rollouts.singles(movablePods({ ...podFacts, faults }), beforePlan.surge)
+        : [];
     const risks = beforePlan && (await gatherRisks(pods, ports));
     const health = beforePlan && drained.length > 0 ? await ports.health.results() : undefined;
     const drainsIngress = inventory.hosts.some(({ name, ingress }) => ingress && drained.includes(name));

@@ -1,4 +1,5 @@
 import type { ClusterPorts } from "../../cluster/clusterPorts";
+import type { SurgeSettings } from "../../cluster/rollouts";
 import { queryPods } from "./gatherDisruptionFacts";
 import type { PodFacts } from "./disruptionFacts";
 
@@ -6,11 +7,11 @@ import type { PodFacts } from "./disruptionFacts";
  * Gathers only the facts about evicting one host's pods. It uses only the API, so no other host has to be reachable.
  * @throws if the API cannot be read
  */
-export async function gatherPodFacts(ports: ClusterPorts, host: string): Promise<PodFacts> {
+export async function gatherPodFacts(ports: ClusterPorts, host: string, surge: SurgeSettings): Promise<PodFacts> {
     const [nodes, podFacts] = await Promise.all([
         ports.nodes.list({ withRequests: true }),
         ports.pods.evictable([host]).then((pods) => queryPods(pods, [host], ports, true)),
     ]);
-    const singles = await ports.rollouts.singles(podFacts.pods);
+    const singles = await ports.rollouts.singles(podFacts.pods, surge);
     return { nodes, ...podFacts, singles };
 }

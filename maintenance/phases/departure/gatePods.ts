@@ -77,7 +77,7 @@ async function findPodProblems(
     { inventory, host, ports, settings, runId }: HostScope,
     baseline: RunBaseline,
 ): Promise<PodFindings> {
-    const gathered = await gatherPodFacts(ports, host.name);
+    const gathered = await gatherPodFacts(ports, host.name, settings);
     // An earlier attempt passed this gate, and was killed during the drain. The drain now resumes, or rolls the node
     // back.
     if (gathered.nodes.some(({ name, cordonedByRun }) => name === host.name && cordonedByRun === runId))

@@ -98,7 +98,7 @@ export class SigtermDelay {
     /**
      * Keeps kubelet paused, with rests, until rollouts have deleted these pods. They choose the moment, so a pod can miss its delay,
      * which is a warning.
-     * @param start starts the rollouts
+     * @param start lets the rollouts delete the pods
      * @param poll called while it waits
      * @param abandoned the UIDs of those pods that no rollout is going to delete
      */

@@ -138,6 +138,7 @@ export class ClusterInUse {
         }
         if (resource === "configmaps") return this.configMap(method, body);
         if (method === "POST" && path.endsWith("/pods")) return this.admission(body);
+        if (method === "PATCH" && resource === "deployments") return { body: {} };
         if (method === "PATCH") this.patchNode(name, body);
         else if (method !== "GET") return this.remove(name, method, body.deleteOptions ?? body);
         const all = resource === "objects" ? custom : this.objects(resource);

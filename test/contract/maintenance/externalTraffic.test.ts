@@ -31,7 +31,9 @@ describe("external traffic during a drain", function () {
             restart: async () =>
                 void (next = cluster.add(old.owner, "new", "w2", { readyAt: cluster.world.now + 5000 })),
             unfinished: async () => (next && !cluster.isReady(next) ? ["the new pod is starting"] : []),
+            starting: async () => [],
             abandoned: async () => [],
+            release: async () => undefined,
         };
     }
 
@@ -93,7 +95,7 @@ describe("external traffic during a drain", function () {
             assertNoFailure();
         });
 
-        it("keeps a single replica in rotation until --surge has replaced it", async () => {
+        it("keeps a single replica in rotation until a surge has replaced it", async () => {
             singleReplica();
             await reboot({ host: ["w1"], surge: true }, 0, [1, 0, 0]);
             assertNoFailure();
@@ -190,7 +192,7 @@ describe("external traffic during a drain", function () {
                 assert.deepEqual(WORKERS.filter(cluster.isExcluded), []);
             });
 
-        it("keeps announcing a single replica until --surge has replaced it", async () => {
+        it("keeps announcing a single replica until a surge has replaced it", async () => {
             singleReplica();
             await reboot({ host: ["w1"], surge: true }, 0, [1, 0, 0]);
             assertNoFailure();

@@ -83,7 +83,13 @@ describe("a plan's forecast of user impact", () => {
             { annotations: { [SAFE]: "false" } },
             /^loses-work: .*safe-to-evict: "false"$/,
         ],
-        ["one replica", "Deployment", ["w1"], {}, /^down: pass --surge to start the replacement first$/],
+        [
+            "one replica",
+            "Deployment",
+            ["w1"],
+            {},
+            /^down: is evicted; quorate starts the replacement first, except with --no-surge$/,
+        ],
         ["a custom resource's only pod", "Database", ["w1"], {}, /^down: has no other ready pod$/],
         ["all replicas bound to one node", "Deployment", ["w1", "w1"], { pin: "selector" }, /^down: .*$/],
         ["a node that is not drained", "StatefulSet", ["w3"], EMPTY_DIR, /^$/],
@@ -101,7 +107,7 @@ describe("a plan's forecast of user impact", () => {
         assert.equal(await effects(), "fails-requests: container app");
     });
 
-    it("names a workload whose other replica is broken, and none that --surge moves", async () => {
+    it("names a workload whose other replica is broken, and none that is surged", async () => {
         add("Deployment/web", TWO)[1].isBroken = true;
         add("Deployment/single", ["w1"]);
         assert.equal(await effects({ surge: true }), "down: has no other ready pod");
@@ -195,7 +201,8 @@ describe("a plan's forecast of user impact", () => {
         assert.ok(!text.includes("\u001b") && !text.includes("warning"), text);
         const all = await impact();
         assert.equal(new Set(all.map(({ workload }) => workload)).size, 500);
-        assert.deepEqual(await rebootImpact(cluster.world.inventory, api), { impact: all });
+        const surging = all.filter(({ detail }) => !detail.includes("--no-surge"));
+        assert.deepEqual(await rebootImpact(cluster.world.inventory, api), { impact: surging });
     }).timeout(120_000);
 
     it("is reported as not checked by doctor if the API refuses", async () => {

@@ -8,6 +8,8 @@ const pod = (name: string, owner: string) =>
     ({ namespace: "shop", name, uid: `uid-${name}`, node: "w1", owner, requests }) as EvictablePod;
 const web = pod("web-1", "Deployment/web");
 const AT = "2026-11-21T12:00:00.000Z";
+const surged = { ...web, at: AT };
+const HELD = { "quorate.dev/surge-from": "w1" };
 
 interface Change {
     readonly spec?: object;
@@ -47,6 +49,22 @@ describe("single-replica Deployments over the Kubernetes API", () => {
         });
 
     const claim = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] };
+    const mounting = (source, mount = {}) => ({
+        pod: {
+            volumes: [{ name: "data", ...source }],
+            containers: [{ name: "c", volumeMounts: [{ name: "data", ...mount }] }],
+        },
+    });
+    const PVC = { persistentVolumeClaim: { claimName: "data" } };
+    const avoiding = (topologyKey, matchLabels = {}) => ({
+        pod: {
+            affinity: {
+                podAntiAffinity: {
+                    requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey, labelSelector: { matchLabels } }],
+                },
+            },
+        },
+    });
     const rollingStrategy = (rollingUpdate: object) => ({ strategy: { type: "RollingUpdate", rollingUpdate } });
     const cases: readonly (readonly [title: string, obstacle: string, change: Change, modes?: readonly string[]])[] = [
         ["with the default settings", "", {}],
@@ -65,6 +83,21 @@ describe("single-replica Deployments over the Kubernetes API", () => {
         ["with a volume for one node", "has the PVC data", { pod: claim }, ["ReadWriteOnce"]],
         ["with a volume for one pod", "has the PVC data", { pod: claim }, ["ReadWriteOncePod"]],
         ["that tolerates the cordon", "has pods that tolerate", { pod: { tolerations: [{ operator: "Exists" }] } }],
+        ["that writes to a shared PVC", "writes to the volume data", mounting(PVC), ["ReadWriteMany"]],
+        ["that only reads a shared PVC", "", mounting(PVC, { readOnly: true }), ["ReadWriteMany"]],
+        ["that writes to NFS", "writes to the volume data", mounting({ nfs: { server: "nas", path: "/" } })],
+        ["that writes to a hostPath", "writes to the volume data", mounting({ hostPath: { path: "/mnt/nas" } })],
+        ["with the node's time zone", "", mounting({ hostPath: { path: "/etc/localtime" } })],
+        ["with a read-only CSI volume", "", mounting({ csi: { driver: "secrets", readOnly: true } })],
+        ["with an emptyDir", "", mounting({ emptyDir: {} })],
+        ["that avoids its own zone", "allows only one pod in each zone", avoiding("zone")],
+        ["that avoids its own node", "", avoiding("kubernetes.io/hostname")],
+        ["that avoids another workload's zone", "", avoiding("zone", { app: "db" })],
+        [
+            "whose rollout is stuck",
+            "has a rollout that makes no progress",
+            { status: { replicas: 2, conditions: [{ type: "Progressing", status: "False" }] } },
+        ],
         ["that names its node", "sets nodeName", { pod: { nodeName: "w1" } }],
     ];
     for (const [title, obstacle, change, modes] of cases) {
@@ -75,6 +108,43 @@ describe("single-replica Deployments over the Kubernetes API", () => {
             assert.ok(obstacle === "" ? found.obstacle === "" : found.obstacle.startsWith(obstacle), found.obstacle);
         });
     }
+
+    it("can surge with --surge although both pods write to a shared PVC, but not to one of a single node", async () => {
+        for (const [mode, obstacle] of [
+            ["ReadWriteMany", /^$/],
+            ["ReadWriteOnce", /^has the PVC/],
+        ]) {
+            const rollouts = await withDeployment(mounting(PVC), [mode]);
+            assert.match((await rollouts.singles([web], { surge: true, surgeShared: true }))[0].obstacle, obstacle);
+            await server.close();
+        }
+    });
+
+    const patches = () => server.requests.filter(({ method }) => method === "PATCH");
+    const withPatch = (respond, change = {}) =>
+        open(({ method, path }) => {
+            if (method === "PATCH") return respond() ?? { body: deployment() };
+            if (path.endsWith("/pods/web-1")) return { body: { metadata: { uid: web.uid } } };
+            if (path.endsWith("/resourcequotas")) return list();
+            return path.endsWith("/deployments") ? list(deployment(change)) : { body: deployment(change) };
+        });
+
+    for (const [code, message] of [
+        [403, 'User "ops" cannot patch resource "deployments"'],
+        [400, 'admission webhook "labels" denied the request: no team'],
+        [500, 'Internal error occurred: failed calling webhook "labels"'],
+    ])
+        it(`cannot surge, by a dry run, where ${message}`, async () => {
+            const rollouts = await withPatch(() => refusal(code, message));
+            assert.equal((await rollouts.singles([web], { surge: false }))[0].obstacle, "");
+            const [found] = await rollouts.singles([web], { surge: true });
+            assert.equal(found.obstacle, `may not be restarted (${message})`);
+            assert.deepEqual(
+                patches().map(({ query }) => query.get("dryRun")),
+                ["All"],
+            );
+            assert.equal(await rollouts.restart(surged), message);
+        });
 
     const limited = { containers: [{ name: "c", resources: { limits: { memory: "1Gi" } } }] };
     const quotas: readonly (readonly [title: string, obstacle: string, hard: object, used: object, spec?: object])[] = [
@@ -134,6 +204,17 @@ describe("single-replica Deployments over the Kubernetes API", () => {
         ["whose restart was reverted", {}, {}, /^was reverted/],
         ["that was paused", { spec: { paused: true }, status: { updatedReplicas: 0 } }, {}, /^was paused/],
         ["that was deleted without its pod", undefined, {}, /^was reverted/],
+        [
+            "that has run into a quota",
+            {
+                status: {
+                    updatedReplicas: 0,
+                    conditions: [{ type: "ReplicaFailure", status: "True", message: "exceeded quota: small" }],
+                },
+            },
+            {},
+            /^cannot create a second pod/,
+        ],
         ["whose controller has yet to see the restart", { status: { observedGeneration: 2 } }, {}],
         ["whose new pod starts", { status: { replicas: 2 } }, {}],
         ["whose old pod terminates", {}, { deletionTimestamp: AT }],
@@ -172,20 +253,75 @@ describe("single-replica Deployments over the Kubernetes API", () => {
         assert.deepEqual(await (await open(() => undefined)).unfinished([web]), [], "one that was deleted");
     });
 
-    it("are restarted as by kubectl, on the version that was read, and again after a conflict", async () => {
+    const restartedAt = (at) => ({ metadata: { annotations: { "kubectl.kubernetes.io/restartedAt": at } } });
+
+    it("are restarted as by kubectl and held, on the version that was read, and again after a conflict", async () => {
         let attempts = 0;
-        const rollouts = await open(({ method }) =>
-            method === "PATCH" && ++attempts === 1 ? refusal(409, "changed") : { body: deployment() },
-        );
-        await rollouts.restart(web, AT);
-        const patches = server!.requests.filter(({ method }) => method === "PATCH");
-        assert.equal(patches.length, 2);
-        assert.deepEqual(patches[1]?.body, {
-            metadata: { resourceVersion: "7" },
-            spec: { template: { metadata: { annotations: { "kubectl.kubernetes.io/restartedAt": AT } } } },
+        const rollouts = await withPatch(() => (++attempts === 1 ? refusal(409, "changed") : undefined));
+        assert.equal(await rollouts.restart(surged), undefined);
+        assert.equal(patches().length, 2);
+        assert.deepEqual(patches()[1].body, {
+            metadata: { resourceVersion: "7", labels: HELD },
+            spec: { template: restartedAt(AT), minReadySeconds: 120 },
         });
-        assert.equal(patches[1]?.contentType, "application/merge-patch+json");
+        assert.equal(patches()[1].contentType, "application/merge-patch+json");
     });
+
+    for (const [title, spec, minReadySeconds] of [
+        ["for less than their progress deadline", { progressDeadlineSeconds: 60 }, 59],
+        ["by their own minReadySeconds", { minReadySeconds: 10 }, undefined],
+    ])
+        it(`are held ${title}`, async () => {
+            await (await withPatch(() => undefined, { spec })).restart(surged);
+            assert.equal(patches()[0].body.spec.minReadySeconds, minReadySeconds);
+        });
+
+    it("are released by node, and keep a minReadySeconds that was set meanwhile", async () => {
+        const metadata = { resourceVersion: "7", labels: { "quorate.dev/surge-from": null } };
+        for (const [minReadySeconds, expected] of [
+            [120, { metadata, spec: { minReadySeconds: null } }],
+            [30, { metadata }],
+        ]) {
+            const rollouts = await withPatch(() => undefined, {
+                metadata: { labels: HELD },
+                spec: { minReadySeconds },
+            });
+            await rollouts.release("w2");
+            await rollouts.release("w1", [pod("other", "Deployment/other")]);
+            await rollouts.release("w1");
+            assert.deepEqual(
+                patches().map(({ body }) => body),
+                [expected],
+            );
+            await server.close();
+        }
+    });
+
+    it("are reverted to their previous restart, but only from this one", async () => {
+        const change = { metadata: { labels: HELD }, spec: { minReadySeconds: 120, template: restartedAt(AT) } };
+        const rollouts = await withPatch(() => undefined, change);
+        await rollouts.revert({ ...surged, at: "another" });
+        await rollouts.revert({ ...surged, uid: "gone" });
+        await rollouts.revert({ ...surged, restartedAt: "before" });
+        await rollouts.revert(surged);
+        assert.deepEqual(
+            patches().map(({ body }) => body.spec),
+            ["before", null].map((at) => ({ minReadySeconds: null, template: restartedAt(at) })),
+        );
+    });
+
+    for (const [title, minReadySeconds, readyReplicas, expected] of [
+        ["while they are held and the new pod is not ready", 120, 1, [web.uid]],
+        ["no more once the new pod is ready", 120, 2, []],
+        ["no more once their hold is gone", undefined, 1, []],
+    ])
+        it(`count as starting ${title}`, async () => {
+            const rollouts = await withDeployment({
+                spec: { minReadySeconds },
+                status: { replicas: 2, readyReplicas },
+            });
+            assert.deepEqual(await rollouts.starting([web]), expected);
+        });
 
     it("are not restarted twice for one request, during a rollout, or if they are gone", async () => {
         const annotations = { "kubectl.kubernetes.io/restartedAt": AT };
@@ -195,7 +331,7 @@ describe("single-replica Deployments over the Kubernetes API", () => {
             { body: deployment({ status: { replicas: 2 } }) },
             undefined,
         ]) {
-            await (await open(() => respond)).restart(web, AT);
+            await (await open(() => respond)).restart(surged);
             assert.deepEqual([...new Set(server!.requests.map(({ method }) => method))], ["GET"]);
             await server?.close();
         }

@@ -81,7 +81,7 @@ describe("the quorate process during a reboot", function () {
         const before = await settings();
         for (let isWhole = false; !isWhole;) {
             const left = pending.size;
-            let args = ["reboot", "--surge", "--take-address-back", ...ROUTE];
+            let args = ["reboot", "--take-address-back", ...ROUTE];
             for (let code: number | null = null; code !== 0; args = ["resume"]) {
                 const driven = await disturbed(lab, args, { ...way, pending });
                 ({ code } = driven);

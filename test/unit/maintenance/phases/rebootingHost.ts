@@ -221,7 +221,10 @@ export class RebootingHost {
                     Promise.resolve(pods.map((pod) => ({ ...pod, obstacle: "" }))),
                 unfinished: () => Promise.resolve([]),
                 abandoned: () => Promise.resolve([]),
+                starting: () => Promise.resolve([]),
                 restart: ({ name }: EvictablePod) => this.act(`restart ${name}`),
+                release: () => Promise.resolve(),
+                revert: ({ name }: EvictablePod) => this.act(`revert ${name}`),
             },
             etcd: {
                 moveLeaderAway: (host: string) => {

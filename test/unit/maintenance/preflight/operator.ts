@@ -68,6 +68,7 @@ export class Operator {
         const top = program(io).commands.find((each) => each.name() === verb)!;
         const command = top.commands.find((each) => each.name() === args[0]) ?? top;
         const [host] = command.parseOptions(this.options.probe ? args : [...args, "--no-probe"]).operands;
+        command._parseOptionsImplied();
         const ports = (_route?, _warn?, { loadBalancers } = this.world.inventory) => {
             const opened = simPorts(this.seenWith(loadBalancers), random(1), () => undefined);
             this.faults.forEach((fault) => fault(opened));

@@ -43,7 +43,7 @@ describe("the plan for single-replica pods", () => {
         impactOf(sampleDisruptionFacts({ pods, singles: [web, database], ...change }), ["w1", "w2"], { surge }).map(
             ({ workload, detail }) => `${workload}: ${detail}`,
         );
-    const helpless = "StatefulSet/db: --surge cannot help, because it is no Deployment";
+    const helpless = "StatefulSet/db: cannot surge, because it is no Deployment";
 
     it("names a pod without a controller, and a Job's last attempt, in the impact and not as warnings", () => {
         const change = {
@@ -59,14 +59,17 @@ describe("the plan for single-replica pods", () => {
         assert.deepEqual(plan(false, change).warnings, []);
     });
 
-    it("warns about each by name, and reports where --surge would help", () => {
+    it("warns about each by name, and says where --no-surge is the cause", () => {
         const planned = plan(false);
         assert.ok(planned.kind === "plan");
-        assert.deepEqual(details(false), [helpless, "Deployment/web: pass --surge to start the replacement first"]);
+        assert.deepEqual(details(false), [
+            helpless,
+            "Deployment/web: is evicted; quorate starts the replacement first, except with --no-surge",
+        ]);
         assert.equal(planned.plan.surged, undefined);
     });
 
-    it("names with --surge the Deployments that surge, and warns of the others", () => {
+    it("names the Deployments that surge, and warns of the others", () => {
         const planned = plan(true);
         assert.ok(planned.kind === "plan");
         assert.deepEqual(details(true), [helpless]);

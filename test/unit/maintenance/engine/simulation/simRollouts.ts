@@ -5,6 +5,7 @@ import type { SimPod, World } from "./world";
 import { healthyPods, isReady } from "./worldRules";
 
 const POD_START_MILLISECONDS = 3000;
+const HOLD_MILLISECONDS = 120_000;
 
 /** Schedules a pod. It stays pending while every node is cordoned. */
 export function schedule(world: World, pod: SimPod): void {
@@ -20,7 +21,8 @@ export function settle(world: World): void {
     for (const pod of world.pods.values()) if (pod.node === undefined) schedule(world, pod);
     for (const owner of world.singles) {
         const pods = podsOf(world, owner);
-        if (pods.length > 1 && healthyPods(world, owner) === pods.length) world.pods.delete(pods[0]!.uid);
+        const isHeld = pods[0]?.isHeld && world.now < (pods[1]?.readyAt ?? 0) + HOLD_MILLISECONDS;
+        if (pods.length > 1 && healthyPods(world, owner) === pods.length && !isHeld) world.pods.delete(pods[0]!.uid);
     }
 }
 
@@ -38,17 +40,34 @@ export function rollouts(world: World, request: Request): ClusterPorts["rollouts
             settle(world);
             return pods.map(({ owner }) => nameOf(owner)).filter((owner) => isInProgress(world, owner));
         }),
+        starting: request((pods: readonly EvictablePod[]) => {
+            settle(world);
+            return pods
+                .filter(({ uid, owner }) => world.pods.get(uid)?.isHeld && healthyPods(world, nameOf(owner)) < 2)
+                .map(({ uid }) => uid);
+        }),
+        release: request((node, pods) => {
+            for (const pod of world.pods.values())
+                if (pod.node === node && (pods?.some(({ uid }) => uid === pod.uid) ?? true)) delete pod.isHeld;
+        }),
+        revert: request(({ uid, owner, at }) => {
+            settle(world);
+            if (!world.pods.has(uid) || !orders.delete(`${nameOf(owner)} ${at}`)) return;
+            delete world.pods.get(uid).isHeld;
+            for (const pod of podsOf(world, nameOf(owner))) if (pod.uid !== uid) world.pods.delete(pod.uid);
+        }),
         abandoned: request((pods: readonly EvictablePod[]) => {
             settle(world);
             return pods
                 .filter(({ uid, owner }) => world.pods.has(uid) && !isInProgress(world, nameOf(owner)))
                 .map(({ uid }) => ({ uid, reason: "was reverted" }));
         }),
-        restart: request((pod: EvictedPod, at: string) => {
+        restart: request(({ at, ...pod }) => {
             settle(world);
             const owner = nameOf(pod.owner);
             if (isInProgress(world, owner) || orders.has(`${owner} ${at}`)) return;
             orders.add(`${owner} ${at}`);
+            podsOf(world, owner)[0].isHeld = true;
             const cordoned = [...world.hosts.values()].filter(({ cordonedBy }) => cordonedBy !== undefined);
             world.restarts.push({ owner, cordoned: cordoned.map(({ host }) => host.name) });
             const uid = `${owner}-${world.restarts.length}`;

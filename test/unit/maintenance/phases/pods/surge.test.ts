@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import type { HostScope } from "../../../../../maintenance/phases/hostScope";
 import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
 import { surge } from "../../../../../maintenance/phases/pods/surge";
-import { ApiError } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
 import { LockLostError } from "../../../../../maintenance/base/lockErrors";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { random } from "../../engine/simulation/random";
@@ -33,7 +32,7 @@ function setUp(together = ["w1"]) {
 }
 
 describe("the only pod of a Deployment", () => {
-    it("is moved only with --surge", () => {
+    it("is not surged with --no-surge", () => {
         const { scope } = setUp();
         assert.equal(surge.shouldRun?.(scope), true);
         assert.equal(surge.shouldRun?.({ ...scope, settings: SETTINGS }), false);
@@ -47,13 +46,14 @@ describe("the only pod of a Deployment", () => {
     });
 
     /** Returns for how long kubelet stays paused after the rollout has deleted the old pod. */
-    async function delayAfter(startup: number, pod = {}) {
+    async function delayAfter(startup: number, pod = {}, { isHeld = true } = {}) {
         const { world, ports, scope, warnings } = setUp();
         const [{ restart }, { pause }, { evictable }] = [ports.rollouts, ports.clock, ports.pods];
         ports.pods.evictable = async (nodes) => (await evictable(nodes)).map((each) => ({ ...each, ...pod }));
         ports.rollouts.restart = async (...order) => {
             await restart(...order);
             world.pods.get("web-1")!.readyAt = world.now + startup;
+            world.pods.get("web-0")!.isHeld = isHeld;
         };
         let delay = 0;
         ports.clock.pause = (milliseconds) => {
@@ -67,13 +67,13 @@ describe("the only pod of a Deployment", () => {
         return { seconds: Math.round(delay / 1000), warnings: warnings.join() };
     }
 
-    for (const startup of [3000, 30_000])
+    for (const startup of [3000, 18_000, 21_000, 30_000, 100_000])
         it(`gets SIGTERM 5 s after its deletion, if the new pod takes ${startup} ms`, async () =>
             assert.deepEqual(await delayAfter(startup), { seconds: 5, warnings: "" }));
 
     for (const startup of [18_000, 21_000, 100_000])
-        it(`is named in a warning if no pause covers its deletion after ${startup} ms`, async () =>
-            assert.match((await delayAfter(startup)).warnings, /web-0.*SIGTERM delay/));
+        it(`is named in a warning if it is not held, and no pause covers its deletion after ${startup} ms`, async () =>
+            assert.match((await delayAfter(startup, {}, { isHeld: false })).warnings, /web-0.*SIGTERM delay/));
 
     it("needs no pause if it has a preStop hook", async () =>
         assert.deepEqual(await delayAfter(3000, { sleepSeconds: 5 }), { seconds: 0, warnings: "" }));
@@ -111,7 +111,8 @@ describe("the only pod of a Deployment", () => {
     it("is moved only after another rollout has finished and left it there", async () => {
         const { world, ports, scope, nodes } = setUp();
         const end = world.now + 20_000;
-        const { unfinished, restart } = ports.rollouts;
+        const { unfinished, abandoned, restart } = ports.rollouts;
+        ports.rollouts.abandoned = async (pods) => (world.now < end ? [] : abandoned(pods));
         ports.rollouts.unfinished = async (pods) =>
             world.now < end ? ["Deployment default/web is being changed"] : unfinished(pods);
         ports.rollouts.restart = (...order) => {
@@ -122,18 +123,103 @@ describe("the only pod of a Deployment", () => {
         assert.deepEqual([nodes(), world.restarts.length], [["w2"], 1]);
     });
 
-    it("blocks the host if the new one does not become ready, and names the Deployment", async () => {
-        const { world, ports, scope, warnings } = setUp();
-        const why = "Deployment default/web has made 0 of 1 new pods (exceeded quota: small)";
-        const { unfinished } = ports.rollouts;
-        ports.rollouts.unfinished = async (pods) => (world.restarts.length === 0 ? unfinished(pods) : [why]);
-        await assert.rejects(surge.run(scope), {
-            name: "BlockedError",
-            message:
-                /^reboot of w1 refused: timed out after 120s .*Deployment default\/web has made 0 of 1 new pods \(exceeded/,
+    const podWith = (uid, container) => ({
+        metadata: { uid },
+        status: {
+            containerStatuses: [{ restartCount: 0, imageID: "web@sha256:1", state: { running: {} }, ...container }],
+        },
+    });
+
+    /** The new pod does not become ready. */
+    function setUpStuck(evidence = {}) {
+        const context = setUp();
+        const { world, ports } = context;
+        const { restart } = ports.rollouts;
+        ports.rollouts.restart = async (pod) => {
+            await restart(pod);
+            for (const each of world.pods.values()) if (each.uid !== "web-0") each.readyAt = Infinity;
+        };
+        const pods = [podWith("web-0", {}), podWith("web-1", evidence.container)];
+        ports.replacementPods.evidence = async () => ({ pods, events: [], refusals: [], ...evidence });
+        return context;
+    }
+
+    for (const [cause, evidence] of [
+        ["has crashed", { container: { restartCount: 2 } }],
+        ["does not start (ImagePullBackOff)", { container: { state: { waiting: { reason: "ImagePullBackOff" } } } }],
+        ["is not ready, and runs another image", { container: { imageID: "web@sha256:2" } }],
+        ["is rejected (no team label)", { pods: [], refusals: [{ message: "no team label" }] }],
+    ])
+        it(`keeps running, and blocks the host, if the new one ${cause}`, async () => {
+            const { world, scope, nodes, leastReady } = setUpStuck(evidence);
+            await assert.rejects(surge.run(scope), ({ name, message }) => {
+                assert.equal(name, "BlockedError");
+                assert.ok(message.includes(`the new pod of Deployment default/web ${cause}`), message);
+                return true;
+            });
+            await surge.undo(scope);
+            assert.deepEqual([nodes(), leastReady(), world.pods.get("web-0").isHeld], [["w1"], 1, undefined]);
         });
+
+    it("is left to the drain with --policy force, even if the new one has crashed", async () => {
+        const { scope, warnings } = setUpStuck({ container: { restartCount: 2 } });
         await surge.run({ ...scope, settings: { ...scope.settings, policy: "force" } });
-        assert.match(warnings.join(), /exceeded quota/);
+        assert.match(warnings.join(), /did not finish .*evicted instead/);
+    });
+
+    it("is left to the drain if the new one runs without becoming ready, as when it waits for a lock", async () => {
+        const { scope, warnings, nodes } = setUpStuck();
+        await surge.run(scope);
+        assert.match(warnings.join(), /did not finish .*pod web-0 is evicted instead/);
+        assert.deepEqual(nodes(), ["w1"]);
+        await evictRest.run(scope);
+        assert.deepEqual(nodes(), ["w2"]);
+    });
+
+    it("is left to the drain within seconds if no node takes a second pod", async () => {
+        const { world, ports, scope, warnings, nodes } = setUpStuck();
+        const pending = { namespace: "default", owner: "Deployment/web", verdict: "2 Insufficient cpu" };
+        ports.replacementPods.unschedulable = async () => (world.pods.has("web-1") ? [pending] : []);
+        const before = world.now;
+        await surge.run(scope);
+        assert.match(warnings.join(), /finds no node for a second pod \(2 Insufficient cpu\)/);
+        assert.deepEqual(nodes(), ["w1"]);
+        assert.ok(world.now - before < 15_000);
+    });
+
+    it("is left to the drain, and not restarted, if another rollout does not finish", async () => {
+        const { world, ports, scope, warnings } = setUp();
+        ports.rollouts.abandoned = async () => [];
+        ports.rollouts.unfinished = async (pods) => pods.map(() => "waits for its new pod");
+        await surge.run(scope);
+        assert.match(warnings.join(), /did not finish \(waits for its new pod\); pod web-0 is evicted instead/);
+        assert.equal(world.restarts.length, 0);
+    });
+
+    it("gets its SIGTERM delay from a resumed run", async () => {
+        const { world, ports, scope } = setUp();
+        const [{ restart }, { pause }] = [ports.rollouts, ports.clock];
+        ports.rollouts.restart = (pod) => restart(pod).then(() => Promise.reject(new LockLostError("killed")));
+        await assert.rejects(surge.run(scope), /killed/);
+        ports.rollouts.restart = restart;
+        world.now += 60_000;
+        let delay = 0;
+        ports.clock.pause = (milliseconds) => {
+            settle(world);
+            if (!world.pods.has("web-0") && world.now < world.hosts.get("w1").pausedUntil) delay += milliseconds;
+            return pause(milliseconds);
+        };
+        await surge.run(scope);
+        assert.ok(delay >= 5000, `${delay} ms`);
+    });
+
+    it("is released from the hold of a killed run that has kept no journal", async () => {
+        const { world, ports, scope, nodes } = setUp();
+        await ports.rollouts.restart({ owner: "Deployment/web", at: "earlier" });
+        const before = world.now;
+        await surge.run(scope);
+        assert.deepEqual([nodes(), world.restarts.length], [["w2"], 1]);
+        assert.ok(world.now - before < 10_000);
     });
 
     for (const after of [0, 2000, 50_000])
@@ -154,7 +240,7 @@ describe("the only pod of a Deployment", () => {
             assert.ok(world.now - revertAt < 2000, `noticed after ${world.now - revertAt} ms`);
             assert.deepEqual([nodes(), world.hosts.get("w1")!.pausedUntil], [["w1"], undefined]);
             assert.deepEqual(warnings, [
-                "the rollout restart of Deployment default/web was reverted; pod web-0 is evicted instead, and the workload is down until its replacement is ready",
+                "the rollout of Deployment default/web was reverted; pod web-0 is evicted instead, and the workload is down until its replacement is ready",
             ]);
             await evictRest.run(scope);
             assert.deepEqual(nodes(), ["w2"]);
@@ -181,16 +267,13 @@ describe("the only pod of a Deployment", () => {
         assert.deepEqual(nodes(), ["w2"]);
     });
 
-    it("blocks the host if its Deployment may not be changed, and says what denies it", async () => {
-        const { ports, scope, warnings } = setUp();
-        const denial = 'admission webhook "labels.example.org" denied the request: label team is missing';
-        ports.rollouts.restart = () => Promise.reject(new ApiError(403, denial, []));
-        await assert.rejects(surge.run(scope), {
-            name: "BlockedError",
-            message: /^reboot of w1 refused: .*Deployment default\/web.*label team is missing/,
-        });
-        await surge.run({ ...scope, settings: { ...scope.settings, policy: "force" } });
-        assert.match(warnings.join(), /label team is missing/);
+    it("is left to the drain at once if its Deployment may not be changed, and says what denies it", async () => {
+        const { world, ports, scope, warnings } = setUp();
+        ports.rollouts.restart = async () => "label team is missing";
+        const before = world.now;
+        await surge.run(scope);
+        assert.match(warnings.join(), /^the rollout of .* was denied \(label team is missing\); pod web-0 is evicted/);
+        assert.deepEqual([warnings.length, world.now - before < 1000], [1, true]);
     });
 
     it("does not move to another host of the same batch", async () => {

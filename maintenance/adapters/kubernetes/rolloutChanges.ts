@@ -1,0 +1,124 @@
+import type { AppsV1Api, ConfigurationOptions } from "@kubernetes/client-node";
+import { ownerKey } from "../../cluster/evictionQueues";
+import type { RolloutChanges } from "../../cluster/rollouts";
+import { type ApiCaller, ApiError, CONFLICT, NoAnswerError, orUndefined } from "./apiCaller";
+import { k8s } from "./client";
+import { freshReads } from "./clusterReads";
+import { type Deployment, RESTARTED_AT, restartedAt } from "./deployment";
+import { listPages } from "./listPages";
+import { MERGE_PATCH } from "./nodeControl";
+import { retryOnConflict } from "./retryOnConflict";
+import { deploymentOf, isStaying, lacking } from "./rolloutStatus";
+
+/**
+ * Marks a Deployment whose `minReadySeconds` quorate has set to hold its old pod. The value is that pod's node, so the
+ * node's next drain finds a hold that a killed run has left, even without a journal.
+ */
+const HELD_ON = "quorate.dev/surge-from";
+/** A hold expires by itself, so the rollout finishes even if quorate is killed. */
+const HOLD_SECONDS = 120;
+const DEFAULT_PROGRESS_DEADLINE = 600;
+
+interface Patch {
+    readonly labels?: object;
+    readonly spec?: object;
+}
+
+/** Restarts of Deployments over the Kubernetes API. */
+export function rolloutChanges(api: ApiCaller): RolloutChanges {
+    const reads = freshReads(api);
+    return {
+        restart: (pod) =>
+            orDenial(() =>
+                retryOnConflict(async () => {
+                    const deployment = await deploymentOf(reads, pod);
+                    if (deployment === undefined || lacking(deployment).length > 0) return;
+                    if (restartedAt(deployment) === pod.at || !(await isStaying(reads, pod))) return;
+                    await patch(api, deployment, restartPatch(deployment, pod.node, pod.at));
+                }),
+            ),
+        release: (node, pods) =>
+            retryOnConflict(async () => {
+                const query = { labelSelector: `${HELD_ON}=${node}` };
+                for (const held of await listPages<Deployment>(api, { path: "/apis/apps/v1/deployments", query })) {
+                    const { namespace = "", name, labels } = held.metadata ?? {};
+                    const key = ownerKey({ namespace, owner: `Deployment/${name}` });
+                    const isWanted = pods?.some((pod) => ownerKey(pod) === key) ?? true;
+                    if (isWanted && labels?.[HELD_ON] === node) await patch(api, held, releasePatch(held));
+                }
+            }),
+        revert: (pod) =>
+            retryOnConflict(async () => {
+                const deployment = await deploymentOf(reads, pod);
+                if (deployment === undefined || restartedAt(deployment) !== pod.at) return;
+                if (!(await isStaying(reads, pod))) return;
+                const { labels, spec } = releasePatch(deployment);
+                const template = restartTemplate(pod.restartedAt ?? null);
+                await patch(api, deployment, { ...(labels && { labels }), spec: { ...spec, template } });
+            }),
+    };
+}
+
+/** Tries a restart in a server-side dry run. @returns why RBAC or admission denies it; undefined if neither does */
+export function restartDenial(api: ApiCaller, deployment: Deployment, node: string): Promise<string | undefined> {
+    const change = restartPatch(deployment, node, new Date().toISOString());
+    // Any other failure says nothing about the real request, which is retried.
+    return orDenial(() => patch(api, deployment, change, { dryRun: true })).catch(() => undefined);
+}
+
+/** A `minReadySeconds` of the Deployment's own is left alone: a change would take the field from its manager. */
+function restartPatch(deployment: Deployment, node: string, at: string): Patch {
+    const template = restartTemplate(at);
+    if (deployment.spec?.minReadySeconds && !isHeld(deployment)) return { spec: { template } };
+    return { labels: { [HELD_ON]: node }, spec: { template, minReadySeconds: holdSeconds(deployment) } };
+}
+
+function releasePatch(deployment: Deployment): Patch {
+    if (deployment.metadata?.labels?.[HELD_ON] === undefined) return {};
+    return { labels: { [HELD_ON]: null }, ...(isHeld(deployment) && { spec: { minReadySeconds: null } }) };
+}
+
+function restartTemplate(at: string | null): object {
+    return { metadata: { annotations: { [RESTARTED_AT]: at } } };
+}
+
+function isHeld(deployment: Deployment): boolean {
+    const { metadata, spec } = deployment;
+    return metadata?.labels?.[HELD_ON] !== undefined && spec?.minReadySeconds === holdSeconds(deployment);
+}
+
+/** The API server requires less than the progress deadline. */
+function holdSeconds({ spec }: Deployment): number {
+    return Math.min(HOLD_SECONDS, (spec?.progressDeadlineSeconds ?? DEFAULT_PROGRESS_DEADLINE) - 1);
+}
+
+async function patch(
+    api: ApiCaller,
+    { metadata }: Deployment,
+    { labels, spec }: Patch,
+    { dryRun = false } = {},
+): Promise<void> {
+    const { namespace = "", name = "", resourceVersion } = metadata ?? {};
+    // A dry run may be made from a cached read.
+    const body = { metadata: { labels, ...(!dryRun && { resourceVersion }) }, spec };
+    const request = (apps: AppsV1Api, options: ConfigurationOptions) =>
+        apps.patchNamespacedDeployment({ namespace, name, body, ...(dryRun && { dryRun: "All" }) }, options);
+    await orUndefined(api.call(k8s().AppsV1Api, request, MERGE_PATCH));
+}
+
+/** Forbidden, and invalid. */
+const DENIED = [403, 422];
+
+/** @returns the message of a denial by RBAC or admission @throws any other failure */
+async function orDenial(change: () => Promise<void>): Promise<string | undefined> {
+    try {
+        await change();
+        return undefined;
+    } catch (error) {
+        const refusal = error instanceof NoAnswerError ? error.refusals.at(-1) : error;
+        if (!(refusal instanceof ApiError) || refusal.code === CONFLICT) throw error;
+        const isDenied = refusal.isDenial || DENIED.includes(refusal.code) || refusal.reason.includes("webhook");
+        if (!isDenied) throw error;
+        return refusal.reason;
+    }
+}
