@@ -9,7 +9,15 @@ const schedule = z.object({
     /** When an invocation last reported. */
     seenAt: time,
     /** Set until an invocation succeeds. `runId` is the run that stopped, which accounts for the refusals after it. */
-    blocked: z.object({ since: time, reason: z.string(), runId: z.string().optional() }).optional(),
+    blocked: z
+        .object({
+            since: time,
+            reason: z.string(),
+            runId: z.string().optional(),
+            /** A repair that has failed. `fenceId` is the run in the host's drain record. */
+            failedRepair: z.object({ fenceId: z.string(), attemptsLeft: z.number() }).optional(),
+        })
+        .optional(),
     /** Hosts that a run has planned and not finished, with the start of the first such run. */
     waitingSince: z.record(z.string(), time),
 });
@@ -27,6 +35,8 @@ export const unattendedSchema = z.object({
 export type UnattendedState = z.output<typeof unattendedSchema>;
 /** The invocations of one timer. */
 export type Schedule = z.output<typeof schedule>;
+/** How often the timer may still try to finish a repair. */
+export type FailedRepair = NonNullable<NonNullable<Schedule["blocked"]>["failedRepair"]>;
 /** What `quorate pause` has stored. */
 export type Pause = NonNullable<UnattendedState["pause"]>;
 /** What an unattended run has caused. */

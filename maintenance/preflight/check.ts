@@ -7,12 +7,12 @@ import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import type { RollingContext } from "../phases/hostScope";
 import type { RunSettings } from "../phases/runSettings";
 
-/** A safeguard that is evaluated before a rolling run starts. It makes its own queries, and changes nothing. */
-export interface PreflightCheck {
+/** A safeguard that is evaluated before a run starts. It makes its own queries, and changes nothing. */
+export interface PreflightCheck<Run = PlannedRun> {
     /** The subject of "could not be checked", which is the finding if `evaluate` throws. */
     readonly name: string;
     /** A `problem` refuses the run, and a `warning` does not. Each finding says what to do, including any option that overrides it. */
-    evaluate(run: PlannedRun): Promise<readonly Finding[]> | readonly Finding[];
+    evaluate(run: Run): Promise<readonly Finding[]> | readonly Finding[];
 }
 
 /** What a planner returns. It always has its steps, so that every check can run. */

@@ -32,8 +32,8 @@ export const PREFLIGHT: readonly PreflightCheck[] = [
  * @throws ConfigError, StoredFormatError
  */
 export async function preflight(run: PlannedRun): Promise<Finding[]> {
-    const found = await Promise.all(run.plan.steps.length === 0 ? [] : PREFLIGHT.map((check) => evaluate(check, run)));
-    const all = [...run.findings, ...found.flat()];
+    const found = run.plan.steps.length === 0 ? [] : await evaluateChecks(PREFLIGHT, run);
+    const all = [...run.findings, ...found];
     const firstProblem = (host: string) =>
         all.find(({ subject, severity }) => subject === host && severity === "problem");
     return all.filter((finding) => {
@@ -42,7 +42,12 @@ export async function preflight(run: PlannedRun): Promise<Finding[]> {
     });
 }
 
-async function evaluate(check: PreflightCheck, run: PlannedRun): Promise<readonly Finding[]> {
+/** Evaluates checks concurrently. A check that fails is a problem. @throws ConfigError, StoredFormatError */
+export async function evaluateChecks<Run>(checks: readonly PreflightCheck<Run>[], run: Run): Promise<Finding[]> {
+    return (await Promise.all(checks.map((check) => evaluate(check, run)))).flat();
+}
+
+async function evaluate<Run>(check: PreflightCheck<Run>, run: Run): Promise<readonly Finding[]> {
     try {
         return await check.evaluate(run);
     } catch (error) {

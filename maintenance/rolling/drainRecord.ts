@@ -63,8 +63,23 @@ export function recordFence(scope: HostScope, fence: Fence): Promise<void> {
         const entry = earlier ?? { ...firstEntry(scope), bootId: "" };
         // An operator who fences the host again takes it over from the unattended repair.
         const declared = fence.stage === "declared" && drain && { by: drain.by, reason: drain.reason ?? entry.reason };
-        return Promise.resolve({ ...entry, ...declared, fence });
+        const bootId = fence.bootId ?? earlier?.fence?.bootId;
+        return Promise.resolve({ ...entry, ...declared, fence: { ...fence, ...(bootId && { bootId }) } });
     });
+}
+
+/** How far the host's fence has come; undefined if it is not fenced. Retries while the API is unreachable. */
+export async function readFence(scope: HostScope): Promise<Fence | undefined> {
+    const { host, ports, settings } = scope;
+    let fence: Fence | undefined;
+    await retryUntilAccepted(
+        scope,
+        { what: "the record of drained hosts", deadline: settings.deadlines.ready },
+        async () => {
+            fence = (await ports.drains.read())[host.name]?.fence;
+        },
+    );
+    return fence;
 }
 
 function firstEntry({ host, ports, notes, settings, runId }: HostScope) {

@@ -24,6 +24,10 @@ import type { HostRequest } from "./drain";
 /** The options that `quorate fence` and `quorate repair` share. */
 export interface DeadHostRequest extends HostRequest {
     readonly unattended?: boolean;
+    /** The operator has turned the host off. */
+    readonly isOff?: boolean;
+    /** The operator has checked by other means that the unverified power settings control the host. */
+    readonly acceptUnverifiedPower?: boolean;
 }
 
 /** The cluster state from which the job for a dead host is planned. */

@@ -3,13 +3,10 @@ import { ROLES } from "../../../model/cluster/hosts";
 import { hasOwnCni } from "../../../model/cluster/network";
 import { Duration } from "../../../model/duration";
 import { isNode } from "../../../model/hosts";
-import type { InventoryHost } from "../../../model/inventory";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import type { Io } from "../../base/io";
 import { operatorName } from "../../base/operator";
 import { untilOrLast } from "../../base/until";
-import { blocker, type Finding, findingsOf } from "../../checks/check";
-import type { DrainRecord } from "../../cluster/drains";
 import type { StrandedPods } from "../../cluster/nodes";
 import type { Report } from "../../cluster/report";
 import { baselineOf } from "../../cluster/runBaseline";
@@ -20,29 +17,15 @@ import type { MaintenanceCluster } from "../../engine/session";
 import { readDownServers } from "../../facts/disruption/readDownServers";
 import type { HostContext } from "../../phases/hostScope";
 import type { RunSettings } from "../../phases/runSettings";
-import { refuseProblems } from "../../preflight/preflight";
+import { evaluateChecks, refuseProblems } from "../../preflight/preflight";
 import { deadHostJob, type DeadHostRequest, withFencedPorts } from "./deadHostJob";
-import {
-    agentFindings,
-    checkAgent,
-    checkOperator,
-    type Liveness,
-    liveness,
-    signsOfHealth,
-    signsOfLife,
-    stayingPodWarnings,
-    unattendedFindings,
-} from "./fenceChecks";
+import { FENCE_PREFLIGHT } from "./fenceChecks";
 import { FENCE_SEQUENCE, type FenceContext, type FenceSettings } from "./fencePhases";
+import { type Liveness, liveness } from "./liveness";
+import { type PlannedFence, powerFindings, readPower } from "./powerChecks";
 
 // `quorate fence` handles a dead host: it makes sure that the host is powered off, and then sets the out-of-service
 // taint, so that Kubernetes moves its pods and volumes. This file plans the job.
-
-/** The options of `quorate fence` and `quorate repair`. */
-export interface FenceRequest extends DeadHostRequest {
-    /** The operator has turned the host off. */
-    readonly isOff?: boolean;
-}
 
 /**
  * How long a dead node stays Ready: Kubernetes' default `--node-monitor-grace-period`, plus a margin for the node
@@ -69,7 +52,7 @@ export function fenceJob(
     cluster: MaintenanceCluster,
     verb: "fence" | "repair",
     name: string,
-    request: FenceRequest,
+    request: DeadHostRequest,
     io: Io,
 ): Job<FenceContext> {
     const command = `quorate ${verb}`;
@@ -79,7 +62,9 @@ export function fenceJob(
             : `${name} was dead, and is now off and fenced`;
     const summary = (outcome: RunOutcome): string => {
         if (outcome.kind === "finished") return fenced;
-        return outcome.kind === "refused" ? outcome.why : `${outcome.why}; run \`${command} ${name}\` again`;
+        return outcome.kind === "refused"
+            ? outcome.why
+            : `${outcome.why}; run \`${sameCommand(verb, name, request)}\` again`;
     };
     const action = { ...FENCE_HOST, noun: verb, command, summary };
     // A fence also accepts a worker that is declared out of service, because its node may still have pods.
@@ -93,30 +78,22 @@ export function fenceJob(
         const ports = serving.ports(undefined, warn, inventory);
         const host = inventoryHost(inventory, name);
         const context = { inventory, ports, settings: found.settings, host };
-        let alive = await liveness(context);
-        // A node stays Ready for a while after its host has died.
-        if (alive.node?.ready && alive.responses.length === 0) {
-            if (!request.isOff) refuseProblems(verb, await agentFindings(context));
-            alive = await settledLiveness(context, report);
-        }
-        refuseProblems(verb, healthFindings(host, alive, drains, request));
-        const facts = { alive, drains, balancer: serving.inventory.loadBalancers.find((each) => each.host === name) };
-        const { findings, isVerified } = await (request.isOff ? checkOperator(context) : checkAgent(context, facts));
+        const [probed, power] = await Promise.all([liveness(context), readPower(context)]);
+        const balancer = serving.inventory.loadBalancers.find((each) => each.host === name);
+        const facts = { ...context, request, power, drains, balancer, stoppedRun };
+        const alive = await settledLiveness({ ...facts, alive: probed, tolerating: [] }, report);
         const pods = alive.node ? await ports.nodes.strandedPods(name) : NO_PODS;
-        const slowBoot = `run ${stoppedRun} has stopped at ${name}; check on its console that it is not booting or updating its firmware`;
-        refuseProblems(verb, [
-            ...(request.unattended ? await unattendedFindings(context, { ...facts, isVerified }) : []),
-            ...findings.filter(({ severity }) => severity === "problem" || !request.unattended),
-            ...findingsOf("warning", stoppedRun === undefined || request.isOff ? [] : [slowBoot]),
-            ...(alive.node ? await stayingPodWarnings(context, pods.tolerating) : []),
-        ]).forEach((warning) => warn(warning));
+        const findings = await evaluateChecks(FENCE_PREFLIGHT, { ...facts, alive, tolerating: pods.tolerating });
+        refuseProblems(verb, findings).forEach((warning) => warn(warning));
         const reason = request.reason ?? (request.unattended ? "unattended repair" : undefined);
         const settings: FenceSettings = {
             ...found.settings,
             ...(await lastKnownState(context, alive, pods)),
             drain: { by: `${operatorName(io.environment)}@${hostname()}`, reason },
             fence: { method: request.isOff ? "operator" : "agent", ...(request.unattended && { unattended: true }) },
-            isVerified,
+            isVerified: power.isVerified,
+            hasResponded: alive.responses.length > 0,
+            isRepair: verb === "repair",
             isInRun: stoppedRun !== undefined,
             claims: pods.claims,
         };
@@ -125,23 +102,40 @@ export function fenceJob(
             context: { inventory, ports, settings },
             plan: { steps: [{ role: host.role, hosts: [name] }], skipped: [] },
             heading: `Would ${verb}:`,
-            text: `${name} (${host.role}): ${planSteps(host, verb, request, pods).join(", ")}`,
+            text: `${name} (${host.role}): ${planSteps({ ...context, request, power }, verb, pods).join(", ")}`,
         };
     });
     return { ...job, needsConsent: true };
 }
 
-function planSteps(host: InventoryHost, verb: string, { isOff }: FenceRequest, { leaving }: StrandedPods): string[] {
+/** The command line that continues an interrupted fence or repair. */
+export function sameCommand(verb: string, host: string, { isOff, acceptUnverifiedPower }: DeadHostRequest): string {
+    const consent = isOff ? " --is-off" : acceptUnverifiedPower ? " --accept-unverified-power" : "";
+    return `quorate ${verb} ${host}${consent}`;
+}
+
+function planSteps(
+    { host, request, power }: Pick<PlannedFence, "host" | "request" | "power">,
+    verb: string,
+    { leaving }: StrandedPods,
+): string[] {
+    const powerOff = power.state === "off" ? "confirm that it is off" : "cut its power";
     return [
-        isOff ? "take your word that it is off" : "cut its power",
+        request.isOff ? "take your word that it is off" : powerOff,
         ...(isNode(host) ? [`force-delete its pods (${leaving.length}) regardless of PodDisruptionBudgets`] : []),
         verb === "repair" ? "turn it on, verify it, and return it to service" : "and keep it out of service",
     ];
 }
 
-/** Waits until the node is NotReady, for at most its grace period, and probes the host again. */
-async function settledLiveness(context: HostContext, report: Report): Promise<Liveness> {
-    const { host, inventory, ports } = context;
+/**
+ * A node stays Ready for a while after its host has died. Waits for at most that grace period, and probes the host
+ * again, unless its power settings refuse the fence anyway.
+ */
+async function settledLiveness(fence: PlannedFence, report: Report): Promise<Liveness> {
+    const { host, inventory, ports, alive } = fence;
+    if (!alive.node?.ready || alive.responses.length > 0) return alive;
+    if ((await powerFindings(fence)).some(({ severity }) => severity === "problem"))
+        return { ...alive, isUnsettled: true };
     await untilOrLast({
         deadline: Duration.milliseconds(inventory.nodeGracePeriodMs ?? GRACE.default.milliseconds).plus(GRACE.margin),
         clock: ports.clock,
@@ -150,21 +144,7 @@ async function settledLiveness(context: HostContext, report: Report): Promise<Li
         describe: () => `${host.name} is unreachable, but its node is still Ready`,
         report,
     });
-    return liveness(context);
-}
-
-function healthFindings(
-    { name }: InventoryHost,
-    alive: Liveness,
-    drains: DrainRecord,
-    request: FenceRequest,
-): Finding[] {
-    const signs = request.isOff ? signsOfLife(alive) : signsOfHealth(alive);
-    if (signs.length === 0) return [];
-    const next = Object.hasOwn(drains, name)
-        ? `to return it to service, run \`quorate undrain ${name}\``
-        : `for a running host, use \`quorate drain ${name}\` or \`quorate reboot ${name}\``;
-    return [blocker(`${name} is not ${request.isOff ? "off" : "dead"}: ${signs.join(", and ")}`, next)];
+    return liveness(fence);
 }
 
 /**

@@ -1,175 +1,68 @@
 import { Duration } from "../../../model/duration";
-import { isNode } from "../../../model/hosts";
-import { hasMember, type InventoryHost, type InventoryLoadBalancer } from "../../../model/inventory";
+import { hasMember } from "../../../model/inventory";
 import { errorLine } from "../../base/errorLine";
-import { isOwnMachine } from "../../base/machineName";
 import { shortList } from "../../base/shortList";
 import { blocker, type Finding, findingsOf } from "../../checks/check";
 import { canReplace } from "../../checks/disruption/drainedPeers";
-import { drainedText, type DrainRecord } from "../../cluster/drains";
-import type { NodeView } from "../../cluster/nodes";
-import { isVerified, PowerError, type PowerState } from "../../cluster/power";
+import { drainedText } from "../../cluster/drains";
 import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
 import { lackOfQuorumWithout } from "../../phases/etcd/preflight";
-import type { HostContext } from "../../phases/hostScope";
 import { isOtherApiServerReady } from "../../phases/lastChecks";
+import type { PreflightCheck } from "../../preflight/check";
+import { signsOfHealth, signsOfLife, unreachableOthers, WITNESSES } from "./liveness";
+import { adviceIfDead, type PlannedFence, powerFindings, wasTurnedOff } from "./powerChecks";
 
-// The preflight checks of `quorate fence` and `quorate repair`: whether a host is really dead, and whether it is safe
-// to power it off with its fence agent.
-
-/** An unattended repair needs this many other hosts to confirm that they get no response either. */
-const WITNESSES = 2;
 /** The minimum time between two unattended repairs of one host. */
 const REPAIR_INTERVAL = Duration.seconds(24 * 3600);
 
-/** The signs of life of a host. */
-export interface Liveness {
-    readonly node: NodeView | undefined;
-    /** One phrase for each machine to which the host responds, for messages. */
-    readonly responses: readonly string[];
-    /** The other hosts that have probed it. */
-    readonly witnesses: readonly string[];
-    /** Undefined unless it responds over SSH. */
-    readonly bootId: string | undefined;
+/** The preflight checks of `quorate fence` and `quorate repair`, in the order in which findings are printed. */
+export const FENCE_PREFLIGHT: readonly PreflightCheck<PlannedFence>[] = [
+    { name: "the host's health", evaluate: healthFindings },
+    { name: "the conditions of an unattended repair", evaluate: unattendedFindings },
+    { name: "the power settings", evaluate: powerFindings },
+    { name: "etcd and the API servers", evaluate: lastInstanceFindings },
+    { name: "the other load balancers", evaluate: lastBalancerFindings },
+    { name: "the host's pods", evaluate: stayingPodWarnings },
+];
+
+function cutsPower({ request, power }: PlannedFence): boolean {
+    return !request.isOff && power.state === "on";
 }
 
-/** Probes a host from this machine, and from other hosts. @throws if the API cannot be read */
-export async function liveness({ host, inventory, ports }: HostContext): Promise<Liveness> {
-    // Nodes come first, because a firewall may separate the others from it.
-    const ordered = inventory.hosts.toSorted((left, right) => Number(isNode(right)) - Number(isNode(left)));
-    const peers = ordered.map(({ name }) => name).filter((name) => name !== host.name);
-    const [node, own, { answers }] = await Promise.all([
-        isNode(host) ? ports.nodes.node(host.name) : undefined,
-        queryEach([host.name], (name) => ports.hosts.bootId(name)),
-        // Query two more peers than needed, in case some of them are down too.
-        queryEach(peers.slice(0, WITNESSES + 2), (peer) => ports.power.respondsTo(host.name, peer)),
-    ]);
-    const witnesses = Object.keys(answers).sort();
-    const reaching = witnesses.filter((peer) => answers[peer]);
-    const responses = [
-        ...(host.name in own.answers ? ["it responds over SSH"] : []),
-        ...(reaching.length > 0 ? [`it responds to ${reaching.join(", ")}`] : []),
+function healthFindings(fence: PlannedFence): Finding[] {
+    const { host, alive, drains, request, stoppedRun } = fence;
+    const { name } = host;
+    const signs = request.isOff ? signsOfLife(alive) : signsOfHealth(alive);
+    if (signs.length > 0) {
+        const next = Object.hasOwn(drains, name)
+            ? `to return it to service, run \`quorate undrain ${name}\``
+            : `for a running host, use \`quorate drain ${name}\` or \`quorate reboot ${name}\``;
+        if (alive.isUnsettled)
+            return [blocker(`${name} is unreachable, but its node is still Ready`, "it may have only just died")];
+        return [blocker(`${name} is not ${request.isOff ? "off" : "dead"}: ${signs.join(", and ")}`, next)];
+    }
+    if (!cutsPower(fence) || request.unattended) return [];
+    const [response] = alive.responses;
+    const warnings = [
+        response && `${name} loses power although ${response}; see \`quorate doctor node ${name}\``,
+        stoppedRun &&
+            `run ${stoppedRun} has stopped at ${name}; check on its console that it is not booting or updating its firmware`,
     ];
-    return { node, responses, witnesses, bootId: own.answers[host.name] };
+    return findingsOf(
+        "warning",
+        warnings.filter((line) => line !== undefined),
+    );
 }
 
-/** Why the host is certainly not off. */
-export function signsOfLife({ node, responses }: Liveness): string[] {
-    return [...(node?.ready ? ["its node is Ready"] : []), ...responses];
-}
-
-/** Why the host is not dead. A node whose kubelet has failed counts as dead even if it responds, because its pods are stuck. */
-export function signsOfHealth({ node, responses }: Liveness): readonly string[] {
-    if (node === undefined) return responses;
-    return node.ready ? ["its node is Ready"] : [];
-}
-
-/** The other hosts in service that this machine cannot reach. */
-export async function unreachableOthers({ host, inventory, ports }: HostContext): Promise<string[]> {
-    const others = inventory.hosts.map(({ name }) => name).filter((name) => name !== host.name);
-    const { failed } = await queryEach(others, (name) => ports.hosts.bootId(name));
-    return others.filter((name) => name in failed);
-}
-
-/** Advice for when quorate may not turn a host off. */
-export function byHandAdvice({ name }: InventoryHost): string {
-    return `turn ${name} off by hand, then run \`quorate fence ${name} --is-off\``;
-}
-
-/** What the host's power settings allow. */
-export interface PowerCheck {
-    readonly findings: readonly Finding[];
-    readonly isVerified: boolean;
-}
-
-/** The facts about the host that the checks of its power settings use. */
-export interface HostFacts {
-    readonly alive: Liveness;
-    readonly drains: DrainRecord;
-    /** The load balancer on this host, if any. The context's inventory lists only the other load balancers. */
-    readonly balancer: InventoryLoadBalancer | undefined;
-}
-
-/** Whether the fence agent works at all, for a host that is not yet known to be dead. */
-export async function agentFindings({ host, ports }: HostContext): Promise<Finding[]> {
-    if (host.power === undefined) return [];
-    try {
-        await ports.power.status(host.name);
-        return [];
-    } catch (error) {
-        if (!(error instanceof PowerError)) throw error;
-        return [blocker(error.message, `fix that, or, if ${host.name} is dead, ${byHandAdvice(host)}`)];
-    }
-}
-
-/** Whether the fence agent may turn the host off. */
-export async function checkAgent(context: HostContext, facts: HostFacts): Promise<PowerCheck> {
-    const { host, ports } = context;
-    const { node, bootId, responses } = facts.alive;
-    const refusal = (found: string, next: string) => ({ findings: [blocker(found, next)], isVerified: false });
-    if (host.power === undefined) return refusal(`${host.name} has no power settings`, byHandAdvice(host));
-    if (isOwnMachine(bootId)) return refusal(`quorate runs on ${host.name}`, "run this command from another machine");
-    // If the node has another address, the inventory is outdated: the probes and power settings refer to a previous
-    // machine.
-    if (host.role === "worker" && node?.address !== undefined && node.address !== host.address) {
-        const found = `node ${host.name} has the address ${node.address}, but the host has ${host.address}`;
-        return refusal(found, `correct its address and power settings, or ${byHandAdvice(host)}`);
-    }
-    try {
-        const verified = await isVerified(ports.power, await ports.power.read(), host.name);
-        const state = await ports.power.status(host.name);
-        const findings = [
-            ...(verified ? [] : await unverifiedFindings(context, facts, state)),
-            ...(state === "on"
-                ? (await lastInstances(context)).map((found) => blocker(found, byHandAdvice(host)))
-                : []),
-            ...(state === "on" ? await lastBalancerFindings(context, facts) : []),
-            ...findingsOf(
-                "warning",
-                responses
-                    .slice(0, 1)
-                    .map((how) => `${host.name} loses power although ${how}; see \`quorate doctor node ${host.name}\``),
-            ),
-        ];
-        return { findings, isVerified: verified };
-    } catch (error) {
-        if (!(error instanceof PowerError)) throw error;
-        return refusal(error.message, `fix that, or ${byHandAdvice(host)}`);
-    }
-}
-
-/**
- * Reasons not to use unverified power settings, which may control another machine. quorate notices such a mistake only
- * if that machine is on, and is a reachable host of the cluster.
- */
-async function unverifiedFindings(context: HostContext, { drains }: HostFacts, state: PowerState): Promise<Finding[]> {
-    const { host, inventory } = context;
-    const unverified = `the power settings of ${host.name} are not verified`;
-    const unwatched = [...(await unreachableOthers(context)), ...(inventory.outOfService ?? [])];
-    if (unwatched.length > 0) {
-        const found = `${unverified}, and may control ${shortList(unwatched)} (unreachable or out of service)`;
-        return [blocker(found, byHandAdvice(host))];
-    }
-    if (state === "off" && drains[host.name]?.fence?.method !== "agent")
-        return [blocker(`${unverified}, so their report that it is off is inconclusive`, byHandAdvice(host))];
-    const risk = "if they are wrong, another machine loses power, and two pods may write to one volume";
-    return findingsOf("warning", [`${unverified}: ${risk}; check them before you continue`]);
-}
-
-/**
- * Reasons not to power off the last load balancer: it may still serve traffic although SSH fails. One that no longer
- * serves may be powered off.
- */
-async function lastBalancerFindings(
-    { host, inventory, ports }: HostContext,
-    { alive, balancer }: HostFacts,
-): Promise<Finding[]> {
-    if (balancer === undefined) return [];
+/** The last load balancer may still serve traffic although SSH fails. One that does not serve may be powered off. */
+async function lastBalancerFindings(fence: PlannedFence): Promise<Finding[]> {
+    const { host, inventory, ports, alive, balancer } = fence;
+    if (balancer === undefined || !cutsPower(fence)) return [];
     const others = inventory.loadBalancers.filter((each) => canReplace(each, balancer)).map((each) => each.host);
     const { answers } = await queryEach(others, (name) => ports.hosts.bootId(name));
     if (Object.keys(answers).length > 0) return [];
     const found = `no load balancer but ${host.name} can serve`;
-    if (alive.responses.length > 0) return [blocker(found, byHandAdvice(host))];
+    if (alive.responses.length > 0) return [blocker(found, adviceIfDead(fence))];
     return findingsOf("warning", [`${found}; if it still does, all its requests fail from now on`]);
 }
 
@@ -177,50 +70,32 @@ async function lastBalancerFindings(
  * The services of which this host may run the last needed instance. They would stop if it is only unreachable, not
  * dead.
  */
-async function lastInstances(context: HostContext): Promise<string[]> {
-    const { host, inventory, ports } = context;
+async function lastInstanceFindings(fence: PlannedFence): Promise<Finding[]> {
+    const { host, inventory, ports } = fence;
+    if (!cutsPower(fence)) return [];
     const found: string[] = [];
     if (hasMember(inventory, host.name) && lackOfQuorumWithout(await ports.etcd.view(), host.name) !== "")
         found.push(`etcd has no quorum without ${host.name}`);
-    if (host.role === "control-plane" && !(await isOtherApiServerReady(context)))
+    if (host.role === "control-plane" && !(await isOtherApiServerReady(fence)))
         found.push(`no API server but that of ${host.name} is ready`);
-    return found;
+    return found.map((each) => blocker(each, adviceIfDead(fence)));
 }
 
-/**
- * Checks `--is-off`. The operator's statement is accepted, unless a fence agent with verified settings reports that the
- * host is on.
- */
-export async function checkOperator({ host, ports }: HostContext): Promise<PowerCheck> {
-    const isOn = async () =>
-        (await isVerified(ports.power, await ports.power.read(), host.name)) &&
-        (await ports.power.status(host.name)) === "on";
-    // Ignore an error of the fence agent: the BMC may have lost power with its host, which is a reason to pass
-    // --is-off.
-    const isContradicted = host.power !== undefined && (await isOn().catch(() => false));
-    const found = blocker(`the fence agent reports that ${host.name} is on`, "run again without --is-off");
-    return { findings: isContradicted ? [found] : [], isVerified: false };
-}
-
-/** Why a timer must leave the host to an operator. */
-export async function unattendedFindings(
-    context: HostContext,
-    facts: HostFacts & Pick<PowerCheck, "isVerified">,
-): Promise<Finding[]> {
-    const { host, ports } = context;
-    const { node, responses, witnesses } = facts.alive;
-    const [down, { [host.name]: record }] = await Promise.all([
-        otherDownHosts(context, facts.drains),
-        ports.power.read(),
-    ]);
-    const entry = facts.drains[host.name];
+/** Why a timer must leave the host to an operator. Nothing keeps it from returning a host that it has turned off. */
+async function unattendedFindings(fence: PlannedFence): Promise<Finding[]> {
+    const { host, ports, request, alive, power, drains } = fence;
+    const { node, responses, witnesses } = alive;
+    const entry = drains[host.name];
     const isOwn = entry?.fence?.unattended === true;
+    if (!request.unattended || (isOwn && power.isVerified && wasTurnedOff(fence))) return [];
+    const [down, { [host.name]: record }] = await Promise.all([otherDownHosts(fence), ports.power.read()]);
     const sinceRepair = ports.clock.now().getTime() - Date.parse(record?.repairedAt ?? "");
     const reasons = [
         ...responses,
         witnesses.length < WITNESSES && `fewer than ${WITNESSES} other hosts could probe it`,
         down.length > 0 && `other hosts are down or unreachable, too (${shortList(down)})`,
-        !facts.isVerified && "its power settings are not verified",
+        power.state !== undefined && !power.isVerified && "its power settings are not verified",
+        power.state === "off" && power.isVerified && "it is off or suspended, and quorate did not turn it off",
         !isOwn && entry !== undefined && `it was ${drainedText(entry)}`,
         !isOwn && node?.cordoned && `it is cordoned${node.cordonedByRun ? ` by run ${node.cordonedByRun}` : ""}`,
         !isOwn && sinceRepair < REPAIR_INTERVAL.milliseconds && `it was already repaired at ${record?.repairedAt}`,
@@ -234,10 +109,10 @@ export async function unattendedFindings(
  * The other hosts that are down. A host that an operator has taken out of service does not count, but one that an
  * unattended repair has left off does.
  */
-async function otherDownHosts(context: HostContext, drains: DrainRecord): Promise<string[]> {
-    const { host, inventory, ports } = context;
+async function otherDownHosts(fence: PlannedFence): Promise<string[]> {
+    const { host, inventory, ports, drains } = fence;
     const [unreachable, nodes] = await Promise.all([
-        unreachableOthers(context),
+        unreachableOthers(fence),
         ports.nodes.list({ withRequests: false }),
     ]);
     const unready = nodes.filter(({ name, ready }) => !ready && !inventory.outOfService?.includes(name));
@@ -247,10 +122,8 @@ async function otherDownHosts(context: HostContext, drains: DrainRecord): Promis
 }
 
 /** Warns of the pods that the taint does not move. */
-export async function stayingPodWarnings(
-    { host, ports }: HostContext,
-    tolerating: readonly string[],
-): Promise<Finding[]> {
+async function stayingPodWarnings({ host, ports, alive, tolerating }: PlannedFence): Promise<Finding[]> {
+    if (alive.node === undefined) return [];
     const bound = await ports.pods.obstacles([host.name]).then(
         (obstacles) => obstacles.filter(({ isBound }) => isBound).map(({ pod }) => pod),
         (error: unknown) => [`unknown (${errorLine(error)})`],

@@ -15,8 +15,10 @@ import type { HostScope, RollingContext } from "../../phases/hostScope";
 import { retryUntilAccepted } from "../../phases/retryUntilAccepted";
 import type { RunSettings } from "../../phases/runSettings";
 import { apiBehindBalancers, behindBalancers } from "../../phases/traffic/behindBalancers";
-import { recordFence } from "../../rolling/drainRecord";
-import { byHandAdvice, liveness, signsOfHealth, signsOfLife, unreachableOthers } from "./fenceChecks";
+import { readFence, recordFence } from "../../rolling/drainRecord";
+import { liveness, signsOfHealth, signsOfLife, unreachableOthers } from "./liveness";
+import { byHandAdvice } from "./powerChecks";
+import { mayBeBooting } from "./powerOn";
 
 // The phases of `quorate fence`. The out-of-service taint is set only once the host is confirmed to be off, because on
 // a running host it can corrupt volumes.
@@ -26,6 +28,10 @@ export interface FenceSettings extends RunSettings {
     readonly drain: { readonly by: string; readonly reason?: string | undefined };
     readonly fence: Pick<Fence, "method" | "unattended">;
     readonly isVerified: boolean;
+    /** Whether the plan has shown that the host responds. */
+    readonly hasResponded: boolean;
+    /** A repair waits for a host that is booting; a fence turns it off. */
+    readonly isRepair: boolean;
     /** Whether a stopped run has taken the host out of service. That run returns it to service when it is resumed. */
     readonly isInRun: boolean;
     /** The PVCs of the pods that the taint deletes. */
@@ -42,15 +48,31 @@ const POWER_OFF_TIMEOUT = Duration.seconds(90);
 
 const isOfNode = ({ host }: Scope): boolean => isNode(host);
 
+/** @throws RefusedError if the host shows a sign of life that the plan did not */
+async function refuseIfRecovered(scope: Scope, next: string): Promise<void> {
+    const { host, settings, action } = scope;
+    let signs: readonly string[] = [];
+    await retryUntilAccepted(
+        scope,
+        { what: `the state of ${host.name}`, deadline: settings.deadlines.ready },
+        async () => {
+            const alive = await liveness(scope);
+            signs = settings.hasResponded || alive.node?.ready ? signsOfHealth(alive) : alive.responses;
+        },
+    );
+    if (signs.length > 0) throw new RefusedError(`${action.noun} of ${host.name}`, signs, next);
+}
+
 const stillDead: Phase<Scope> = {
     name: "still-dead",
     purpose: "check",
     title: ({ host }) => `check that ${host.name} has not recovered`,
     async run(scope) {
-        const { host, ports, action } = scope;
-        const isDead = isNode(host) && (await ports.nodes.node(host.name))?.ready === false;
-        const signs = isDead ? [] : signsOfHealth(await liveness(scope));
-        if (signs.length > 0) throw new RefusedError(`${action.noun} of ${host.name}`, signs, "nothing was changed");
+        const { host, ports, settings, action } = scope;
+        await refuseIfRecovered(scope, "nothing was changed");
+        if (!settings.isRepair || !mayBeBooting(await readFence(scope), ports.clock, settings.deadlines.boot)) return;
+        const found = "it has been turned on, and may be booting";
+        throw new RefusedError(`${action.noun} of ${host.name}`, [found], "run the command again to wait for it");
     },
 };
 
@@ -100,6 +122,8 @@ const powerOff: Phase<Scope> = {
     isFinal: true,
     async run(scope) {
         const { host, ports, settings } = scope;
+        // The phases since the last check may have retried for minutes.
+        await refuseIfRecovered(scope, `its power was not cut; \`quorate undrain ${host.name}\` returns it to service`);
         await ports.power.off(host.name).catch((error: unknown) => {
             throw error instanceof PowerError ? notOff(scope, error.message) : error;
         });
@@ -139,7 +163,11 @@ const taint: Phase<Scope> = {
             ]);
             const signs = [...signsOfLife(alive), ...(power === "on" ? ["its fence agent reports that it is on"] : [])];
             if (signs.length > 0) return signs;
-            await recordFence(scope, { ...settings.fence, stage: "off" });
+            await recordFence(scope, {
+                ...settings.fence,
+                stage: "off",
+                ...(alive.node?.bootId && { bootId: alive.node.bootId }),
+            });
             if (ageOf(start, ports.clock) > POWER_OFF_TIMEOUT.milliseconds)
                 return ["the confirmation has taken too long"];
             if (alive.node) await ports.nodes.setOutOfService(host.name, true);

@@ -2,14 +2,17 @@ import type { Duration } from "../../../model/duration";
 import { inventoryNodes } from "../../../model/inventory";
 import { RefusedError } from "../../base/refusedError";
 import { shortList } from "../../base/shortList";
-import { drainedText } from "../../cluster/drains";
+import { drainedText, type DrainRecord } from "../../cluster/drains";
 import { isVerified } from "../../cluster/power";
 import type { Report } from "../../cluster/report";
-import { activePause, pauseText } from "../../cluster/unattended";
+import { activePause, type FailedRepair, pauseText, type UnattendedState } from "../../cluster/unattended";
 import type { RollingContext } from "../../phases/hostScope";
 
 /** The name under which `quorate status` shows the timer. */
 export const REPAIR_SCHEDULE = "repair";
+
+/** Each attempt holds the cluster lock for minutes, so a repair that keeps failing is left to an operator. */
+const ATTEMPTS = 3;
 
 type Cluster = Omit<RollingContext, "settings">;
 
@@ -45,21 +48,45 @@ export async function hostToRepair(cluster: Cluster, downFor: Duration, log: Rep
     if (host === undefined) return void log(`no node in service has been NotReady for ${downFor}`);
     const pause = activePause(state, now);
     const refuse = (found: string, next: string) => new RefusedError("repair", [found], next);
-    // Retry a repair that was killed, but not one that has failed. Only a failed repair has reported a result since it
-    // started.
-    const { blocked, seenAt = "" } = state.schedules[REPAIR_SCHEDULE] ?? {};
-    if (begun && blocked && Date.parse(seenAt) >= Date.parse(drains[begun]?.since ?? "")) {
+    const entry = drains[host];
+    // A host that has recovered without a power cut only has to be returned to service.
+    const hasRecovered = entry?.fence?.stage === "declared" && nodes.some(({ name, ready }) => name === host && ready);
+    if (entry && attemptsLeft(state, entry) <= 0 && !hasRecovered) {
         const others = dead.filter((name) => !Object.hasOwn(drains, name));
         const waiting = others.length === 0 ? "" : `, so ${shortList(others)} is not repaired either`;
         const next = `fix it and run \`quorate undrain ${host}\`, or keep it out of service with \`quorate fence ${host}\``;
         throw refuse(`the unattended repair of ${host} did not finish${waiting}`, next);
     }
-    if (pause)
+    // A pause prevents a power cut, but not the return of a host whose power has been cut.
+    if (
+        pause &&
+        (entry === undefined || (entry.fence?.stage === "declared" && (await ports.power.status(host)) === "on"))
+    )
         throw refuse(
             `${host} needs a repair, but unattended runs are ${pauseText(pause)}`,
             `run \`quorate repair ${host}\``,
         );
     return host;
+}
+
+function attemptsLeft({ schedules }: UnattendedState, { runId }: DrainRecord[string]): number {
+    const failed = schedules[REPAIR_SCHEDULE]?.blocked?.failedRepair;
+    return failed?.fenceId === runId ? failed.attemptsLeft : ATTEMPTS;
+}
+
+/** Whether to try again after a repair's run has failed; undefined if it has left the host in service. */
+export async function afterFailure(ports: Cluster["ports"], host: string): Promise<FailedRepair | undefined> {
+    const [{ [host]: entry }, state, power, responds] = await Promise.all([
+        ports.drains.read(),
+        ports.unattended.read(),
+        ports.power.status(host).catch(() => undefined),
+        ports.hosts.bootId(host).then(Boolean, () => false),
+    ]);
+    if (entry?.fence === undefined) return undefined;
+    // If this run has not cut the power, a later one could mistake an operator's power-off for its own.
+    const isNotCut = entry.fence.stage === "declared" && power !== "off";
+    const isNotBack = entry.fence.stage === "starting" && power === "on" && !responds;
+    return { fenceId: entry.runId, attemptsLeft: isNotCut || isNotBack ? 0 : attemptsLeft(state, entry) - 1 };
 }
 
 /** Two remediators would each power-cycle the node while the other waits for it. */

@@ -1,10 +1,12 @@
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import type { Io } from "../../base/io";
+import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { Action, HostSequence } from "../../engine/action";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import type { RollingContext } from "../../phases/hostScope";
 import { deadHostJob, type DeadHostRequest, withFencedPorts } from "./deadHostJob";
+import { mayBeBooting } from "./powerOn";
 import { baselineFor } from "./undrain";
 import { awaitHost, forget, UNDRAIN_SEQUENCES } from "./undrainPhases";
 
@@ -23,6 +25,25 @@ export const REPAIR_HOST: Action = {
     sequences: UNDRAIN_SEQUENCES,
     equip: withFencedPorts,
 };
+
+/**
+ * Whether a repair starts with the fence. An interrupted repair continues where it stopped. A host that was turned on
+ * gets the boot timeout before an operator's repair cuts its power again; a timer never does.
+ */
+export async function needsFence(ports: ClusterPorts, host: string, request: DeadHostRequest): Promise<boolean> {
+    const fence = (await ports.drains.read())[host]?.fence;
+    if (fence === undefined) return true;
+    if (fence.stage === "starting" && request.unattended) return false;
+    if (fence.stage === "off" && fence.method === "operator") return false;
+    if (mayBeBooting(fence, ports.clock, request.bootTimeout)) return false;
+    const responds = await ports.hosts.bootId(host).then(Boolean, () => false);
+    if (fence.stage === "declared") return !responds || (await ports.nodes.node(host))?.ready === false;
+    if (responds) return false;
+    // The fence's preflight reports an agent that fails.
+    const power = await ports.power.status(host).catch(() => undefined);
+    // At `off`, power means that somebody has turned the host on. At `starting`, no power means that nobody has.
+    return power !== (fence.stage === "off" ? "on" : "off");
+}
 
 /** Turns a fenced host on, and returns it to service. @throws ConfigError for an unknown host */
 export function returnJob(
@@ -52,7 +73,9 @@ export function returnJob(
             context: { ...context, settings: { ...context.settings, baseline } },
             plan: { steps: entry ? [{ role, hosts: [name] }] : [], skipped: [] },
             heading: "Would repair:",
-            text: entry ? `${name} (${role}): verify it, and return it to service` : `${name} is already in service.`,
+            text: entry
+                ? `${name} (${role}): turn it on if it is off, wait for it to boot, verify it, and return it to service`
+                : `${name} is already in service.`,
         };
     });
 }

@@ -19,7 +19,7 @@ import { restoreIngress } from "../../phases/traffic/restoreIngress";
 import { withdrawDrained } from "../../phases/traffic/withdrawDrained";
 import { retryUntilAccepted } from "../../phases/retryUntilAccepted";
 import { forgetDrain, restoreNotes } from "../../rolling/drainRecord";
-import { liftFence } from "./powerOn";
+import { liftFence, requireNewBoot } from "./powerOn";
 
 // The phases of `quorate undrain`, which verify a drained or fenced host and return it to service.
 
@@ -40,6 +40,7 @@ export const awaitHost: Phase<HostScope> = {
             const replace = `to replace it, ${remediesFor(inventory).removeHost}, then add a new host`;
             throw new Error(`${found}; check its console; ${replace}`, { cause: error });
         });
+        if (power !== undefined) await requireNewBoot(scope);
     },
 };
 

@@ -110,7 +110,11 @@ export function repairCommand(io: Io): Command {
 function deadHostCommand(command: Command, offered: readonly string[], own: readonly Option[], io: Io): Command {
     addOptions(command, (name) => offered.includes(name));
     const yes = new Option("-y, --yes", "do not ask for confirmation; required without a terminal").default(false);
-    const options = [...own, reasonOption("fenced"), yes, notifyOption()];
+    const unverified = new Option(
+        "--accept-unverified-power",
+        "in an emergency, use unverified power settings; if they control another machine, pods' data can be corrupted",
+    ).conflicts(["isOff", "unattended"]);
+    const options = [...own, unverified, reasonOption("fenced"), yes, notifyOption()];
     inGroup("The run:", options).forEach((option) => command.addOption(option));
     return command.action(async (host: string | undefined, given: FenceOptions) => {
         const { runFence } = require("./runRepair") as typeof import("./runRepair");

@@ -1,8 +1,9 @@
 import { ConfigError } from "../../../model/configError";
 import type { Duration } from "../../../model/duration";
-import { fenceJob, type FenceRequest } from "../../actions/drain/fence";
-import { returnJob } from "../../actions/drain/repair";
-import { hostToRepair, REPAIR_SCHEDULE } from "../../actions/drain/hostToRepair";
+import type { DeadHostRequest } from "../../actions/drain/deadHostJob";
+import { fenceJob, sameCommand } from "../../actions/drain/fence";
+import { needsFence, returnJob } from "../../actions/drain/repair";
+import { afterFailure, hostToRepair, REPAIR_SCHEDULE } from "../../actions/drain/hostToRepair";
 import { errorLine } from "../../base/errorLine";
 import { EXIT } from "../../base/exitCodes";
 import { InterruptedError } from "../../base/interruptedError";
@@ -10,7 +11,8 @@ import type { Io } from "../../base/io";
 import { LockHeldError } from "../../base/lockErrors";
 import { printable } from "../../base/textWidth";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
-import { MAX_REASON } from "../../cluster/unattended";
+import { type FailedRepair, MAX_REASON } from "../../cluster/unattended";
+import { HostRunFailed } from "../../engine/hostRun";
 import { run } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { resolveOneHost } from "../hostSelection";
@@ -19,7 +21,7 @@ import type { RunOptions } from "../options/runOptions";
 import { sessionOf, withCluster } from "../session";
 
 /** The options of `quorate fence` and `quorate repair`. */
-export interface FenceOptions extends FenceRequest, RunOptions {
+export interface FenceOptions extends DeadHostRequest, RunOptions {
     readonly downFor: Duration;
 }
 
@@ -58,33 +60,21 @@ export async function repairHost(
 ): Promise<number> {
     const ports = cluster.ports(undefined, () => undefined);
     const session = sessionOf({ ...options, probe: false }, io);
-    const isCycled = await needsPowerCycle(ports, host, options);
+    const isCycled = await needsFence(ports, host, options);
     if (isCycled) {
         const code = await run(fenceJob(cluster, "repair", host, options, io), session);
         if (code !== EXIT.ok || options.dryRun) return code;
         const signal = session.stop.reason;
-        if (signal) throw new InterruptedError(`${signal}; ${host} stays off; run \`quorate repair ${host}\` again`);
+        if (signal)
+            throw new InterruptedError(
+                `${signal}; ${host} stays off; run \`${sameCommand("repair", host, options)}\` again`,
+            );
     }
     const code = await run(returnJob(cluster, host, options, io), { ...session, yes: session.yes || isCycled });
     if (options.dryRun || code === EXIT.interrupted) return code;
     const log = await kernelLogText(ports, host);
     if (log !== undefined) announce(log, options, io);
     return code;
-}
-
-/**
- * Whether the host still has to be powered off. An interrupted repair continues where it stopped, and an unattended one
- * never powers off a host that it may already have powered on.
- */
-async function needsPowerCycle(ports: ClusterPorts, host: string, { unattended }: FenceOptions): Promise<boolean> {
-    const fence = (await ports.drains.read())[host]?.fence;
-    if (fence === undefined) return true;
-    if (fence.stage === "starting" && unattended) return false;
-    if (fence.stage === "off" && fence.method === "operator") return false;
-    return ports.hosts.bootId(host).then(
-        async () => fence.stage === "declared" && (await ports.nodes.node(host))?.ready === false,
-        () => true,
-    );
 }
 
 /** The end of the previous boot's kernel log as text; undefined if the host is unreachable. */
@@ -100,27 +90,40 @@ async function kernelLogText(ports: ClusterPorts, host: string): Promise<string 
 export async function repairUnattended(cluster: MaintenanceCluster, options: FenceOptions, io: Io): Promise<number> {
     const log = (line: string) => void io.stderr.write(`quorate: ${line}\n`);
     const ports = cluster.ports(undefined, log);
-    const report = (reason: string | undefined) => (options.dryRun ? Promise.resolve() : reportOutcome(ports, reason));
+    const report = async (reason?: string, failedHost?: string) => {
+        if (options.dryRun) return;
+        await reportOutcome(
+            ports,
+            reason,
+            failedHost === undefined ? undefined : await afterFailure(ports, failedHost),
+        );
+    };
     const warn = (error: unknown) => log(`warning: the outcome was not recorded in the cluster: ${errorLine(error)}`);
     try {
         const host = await hostToRepair({ inventory: cluster.inventory, ports }, options.downFor, log);
         const code = host === undefined ? EXIT.ok : await repairHost(cluster, host, { ...options, yes: true }, io);
-        if (code !== EXIT.interrupted)
-            await report(code === EXIT.ok ? undefined : `the repair of ${host} did not finish`).catch(warn);
+        if (code === EXIT.ok) await report().catch(warn);
+        else if (code !== EXIT.interrupted) await report(`the repair of ${host} did not finish`, host).catch(warn);
         return code;
     } catch (error) {
-        // Do not record these as a failure, which would stop the next invocation from continuing the repair.
         const isTemporary = error instanceof InterruptedError || error instanceof LockHeldError;
-        if (!isTemporary) await report(error instanceof Error ? error.message : String(error)).catch(warn);
+        const failedHost = error instanceof HostRunFailed ? error.host : undefined;
+        if (!isTemporary) await report(error instanceof Error ? error.message : String(error), failedHost).catch(warn);
         throw error;
     }
 }
 
-async function reportOutcome({ unattended, clock }: ClusterPorts, reason: string | undefined): Promise<void> {
+/** Only a run that has failed uses up an attempt: an error or a refusal before the run keeps the count. */
+async function reportOutcome(
+    { unattended, clock }: ClusterPorts,
+    reason?: string,
+    failed?: FailedRepair,
+): Promise<void> {
     const seenAt = clock.now().toISOString();
     await unattended.update((state) => {
-        const since = state.schedules[REPAIR_SCHEDULE]?.blocked?.since ?? seenAt;
-        const blocked = reason === undefined ? undefined : { since, reason: reason.slice(0, MAX_REASON) };
+        const before = state.schedules[REPAIR_SCHEDULE]?.blocked;
+        const [since, failedRepair] = [before?.since ?? seenAt, failed ?? before?.failedRepair];
+        const blocked = reason === undefined ? undefined : { since, reason: reason.slice(0, MAX_REASON), failedRepair };
         return {
             ...state,
             schedules: { ...state.schedules, [REPAIR_SCHEDULE]: { seenAt, waitingSince: {}, blocked } },

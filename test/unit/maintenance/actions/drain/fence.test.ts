@@ -2,10 +2,11 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { PowerError } from "../../../../../maintenance/cluster/power";
 import { changeable } from "../../engine/simulation/invariants";
-import { boot, hang, turnOff, withPower } from "../../engine/simulation/simPower";
+import { boot, hang, suspend, turnOff, withPower } from "../../engine/simulation/simPower";
 import { Operator } from "../../preflight/operator";
 
 const MINUTE = 60_000;
+const UNVERIFIED = "--yes --accept-unverified-power";
 
 describe("a dead host @slow", function () {
     this.timeout(20_000);
@@ -92,7 +93,7 @@ describe("a dead host @slow", function () {
             });
             for (const verb of ["fence", "repair"]) {
                 const { code, error, seconds } = await operator.quorate(`${verb} w1 --yes`);
-                assert.match(error, /the option pasword: fix that, or, if w1 is dead, turn w1 off by hand/);
+                assert.match(error, /the option pasword: fix that, or if w1 is dead, turn w1 off by hand/);
                 assert.ok(code === 4 && seconds < 5, `exit code ${code} after ${seconds} s`);
             }
         });
@@ -117,11 +118,113 @@ describe("a dead host @slow", function () {
                 await exits(0, "reboot --host lb2");
             });
 
+        for (const verb of ["fence", "repair"])
+            it(`is refused by ${verb} --yes with unverified settings, which may control a foreign machine`, async () => {
+                killHosts("w1");
+                world.power = {};
+                const foreign = { state: "on" };
+                const disconnect = operator.inject(({ power }) => {
+                    power.status = async () => foreign.state;
+                    power.off = async () => void (foreign.state = "off");
+                });
+                await changesNothing(4, `${verb} w1 --yes`, /not verified.* --is-off`.*--accept-unverified-power/);
+                assert.equal(foreign.state, "on");
+                disconnect();
+                await exits(0, `${verb} w1 ${UNVERIFIED}`, /starting this plan\nw1 \(worker\): cut its power/);
+            });
+
+        it("is not turned on with unverified settings after --is-off, which may control another fenced host", async () => {
+            killHosts("w1", "w2");
+            await exits(0, "fence w2 --yes");
+            turnOff(world, host("w1"));
+            swap("w1", "w2");
+            await exits(0, "fence w1 --is-off --yes");
+            await exits(1, "undrain w1 --boot-timeout 1m", /by hand now.*its power settings are not verified/);
+            assert.equal(host("w2").isOff, true);
+        });
+
+        it("does not get its power back while it has the taint, although another host stops responding", async () => {
+            killHosts("w1");
+            await exits(0, "fence w1 --yes");
+            world.power = {};
+            host("w1").isOff = false;
+            operator.inject(({ power }) => {
+                const { off } = power;
+                power.off = (name) => (hang(world, "w2"), off(name));
+            });
+            await exits(1, `fence w1 ${UNVERIFIED}`, /w2 stopped responding, .*it stays off/);
+            assert.equal(host("w1").isOff, true);
+        });
+
+        it("gets no taint if it is turned on while a slow API records that it is off", async () => {
+            killHosts("w1");
+            operator.inject(({ drains }) => {
+                const { write } = drains;
+                drains.write = (record) => {
+                    if (record.w1.fence.stage !== "off") return write(record);
+                    world.now += 2 * MINUTE;
+                    host("w1").isOff = false;
+                    return write(record);
+                };
+            });
+            await exits(1, "fence w1 --yes", /its pods are not released/);
+            assert.deepEqual(taintedHosts(), []);
+        });
+
+        it("is refused with all findings at once, also of a check that fails", async () => {
+            world.power = {};
+            operator.inject(({ etcd }) => (etcd.view = () => Promise.reject(new Error("no route"))));
+            const text = await exits(4, "fence cp1 --yes", /cp1 is not dead/);
+            assert.match(text, /the power settings of cp1 are not verified.*: if cp1 is dead, turn cp1 off by hand/);
+            assert.match(text, /could not be checked \(no route\)/);
+        });
+
+        it("is finished with unverified settings by the command that an interruption advises", async () => {
+            killHosts("w1");
+            world.power = {};
+            const calm = operator.inject(({ nodes }) => {
+                const { cordon } = nodes;
+                nodes.cordon = (...args) => (operator.interrupt(), cordon(...args));
+            });
+            const text = await exits(130, `fence w1 ${UNVERIFIED}`);
+            calm();
+            await exits(0, `${/`quorate (fence w1[^`]*)` again/.exec(text)[1]} --yes`);
+            // Neither a power cut nor a taint is left to consent to.
+            await exits(0, "repair w1 --yes", /confirm that it is off/);
+        });
+
+        it("is not assumed to be off if it may be a suspended virtual machine", async () => {
+            host("w1").host.power.agent = "/usr/sbin/fence_vmware_rest";
+            suspend(world, "w1");
+            killHosts();
+            for (const verb of ["fence", "repair"])
+                await changesNothing(4, `${verb} w1 --yes`, /may only be suspended.*`quorate fence w1 --is-off`/);
+            host("w1").isSuspended = false;
+            await exits(0, "fence w1 --is-off --yes");
+            await exits(0, "repair w1 --yes", /w1 is back in service/);
+        });
+
+        it("is not returned without a new boot", async () => {
+            operator.inject(({ nodes }) => {
+                const { node } = nodes;
+                // The node keeps what its kubelet has last reported.
+                nodes.node = async (name) => ({ ...(await node(name)), bootId: String(host(name).boots) });
+            });
+            suspend(world, "w1");
+            killHosts();
+            await exits(0, "fence w1 --is-off --yes");
+            for (const command of ["repair w1 --yes", "undrain w1"])
+                await exits(1, command, /w1 has not booted since its pods were released.*systemctl reboot/);
+            assert.notEqual(host("w1").cordonedBy, undefined);
+            boot(world, host("w1"));
+            await exits(0, "undrain w1");
+        });
+
         it("gets no taint if unverified settings turn another host off, and that host gets its power back", async () => {
             killHosts("w1");
             swap("w1", "w2");
-            await exits(0, "fence w1 --dry-run", /warning: the power settings of w1 are not verified/);
-            await exits(1, "fence w1 --yes", /w2 stopped responding, .*the power is on again/);
+            await exits(0, `fence w1 ${UNVERIFIED} --dry-run`, /warning: the power settings of w1 are not verified/);
+            await exits(1, `fence w1 ${UNVERIFIED}`, /w2 stopped responding, .*the power is on again/);
             assert.deepEqual(world.violations.splice(0), ["the healthy w2 has lost power"]);
             assert.deepEqual([taintedHosts(), host("w2").isOff], [[], false]);
         });
@@ -130,21 +233,25 @@ describe("a dead host @slow", function () {
             killHosts("w1");
             swap("w1", "w2");
             turnOff(world, host("w2"));
-            await changesNothing(4, "fence w1 --yes", /not verified, and may control w2/);
+            await changesNothing(4, `fence w1 ${UNVERIFIED}`, /not verified, and may control w2/);
         });
 
         it("is refused with unverified settings that may control a host that is out of service", async () => {
             await exits(0, "drain w2");
             killHosts("w1");
             swap("w1", "w2");
-            await changesNothing(4, "fence w1 --yes", /not verified, and may control w2/);
+            await changesNothing(4, `fence w1 ${UNVERIFIED}`, /not verified, and may control w2/);
         });
 
         it("is refused with unverified settings that already report a machine as off", async () => {
             killHosts("w1");
             world.power = {};
             operator.inject(({ power }) => (power.status = async () => "off"));
-            await changesNothing(4, "fence w1 --yes", /not verified, so their report that it is off is inconclusive/);
+            await changesNothing(
+                4,
+                `fence w1 ${UNVERIFIED}`,
+                /not verified, so their report that it is off is inconclusive/,
+            );
         });
 
         it("keeps its power if it runs quorate, and the plan reports that it responds", async () => {
@@ -190,6 +297,19 @@ describe("a dead host @slow", function () {
             await changesNothing(4, "fence cp2 --yes", /etcd has no quorum without cp2/);
         });
 
+        it("keeps its power while it has the only API server that is ready", async () => {
+            host("cp1").readyAt = Infinity;
+            operator.inject(({ hosts }) => (hosts.unreadyApiServer = async (name) => (name === "cp1" ? "" : "down")));
+            await changesNothing(4, "fence cp1 --yes", /no API server but that of cp1 is ready/);
+        });
+
+        it("keeps its power while it responds, and runs the last load balancer", async () => {
+            const [balancer] = world.inventory.loadBalancers;
+            world.inventory = { ...world.inventory, loadBalancers: [{ ...balancer, host: "w1" }] };
+            host("w1").readyAt = Infinity;
+            await changesNothing(4, "fence w1 --yes", /refused: no load balancer but w1 can serve/);
+        });
+
         it("keeps its power if it recovers after the plan", async () => {
             killHosts("w1");
             operator.inject(({ pods }) => {
@@ -224,6 +344,39 @@ describe("a dead host @slow", function () {
             await exits(1, "repair w1 --yes", /did not come back within 600s.*to replace it, remove it from the conf/);
             assert.deepEqual([taintedHosts(), world.drains.w1.fence.stage], [[], "starting"]);
             await exits(0, "reboot --host w2");
+        });
+
+        it("is waited for while it boots, and power-cycled again only after the boot timeout", async () => {
+            killHosts("w1");
+            host("w1").trouble = "never-back";
+            await exits(1, "repair w1 --yes --boot-timeout 1m");
+            await exits(1, "repair w1 --yes", /wait for it to boot[^]*did not come back within 600s/);
+            assert.equal(host("w1").powerCuts, 1);
+            host("w1").trouble = "none";
+            await exits(0, "repair w1 --yes");
+            assert.equal(host("w1").powerCuts, 2);
+        });
+
+        it("is waited for if it is fenced, and was turned on by hand", async () => {
+            killHosts("w1");
+            await exits(0, "fence w1 --yes");
+            boot(world, host("w1"));
+            assert.deepEqual(world.violations.splice(0), ["w1 boots with the out-of-service taint"]);
+            await exits(0, "repair w1 --yes");
+            assert.equal(host("w1").powerCuts, 1);
+        });
+
+        it("keeps its power if another repair turns it on before this one has the lock", async () => {
+            killHosts("w1");
+            await exits(0, "fence w1 --yes");
+            operator.inject(({ pods }) => {
+                pods.obstacles = async () => {
+                    world.drains.w1.fence = { stage: "starting", method: "agent" };
+                    return Object.assign(host("w1"), { taintedAt: undefined, isOff: false }) && [];
+                };
+            });
+            await exits(4, "repair w1 --yes", /it has been turned on, and may be booting/);
+            assert.equal(host("w1").powerCuts, 1);
         });
 
         describe("after a reboot that it did not come back from", () => {
@@ -290,6 +443,7 @@ describe("a dead host @slow", function () {
             ],
             ["it is cordoned", () => (host("w1").cordonedBy = "human"), /it is cordoned/],
             ["its settings have changed", () => swap("w1", "w2"), /its power settings are not verified/],
+            ["it is already off or suspended", () => suspend(world, "w1"), /quorate did not turn it off/],
             ["its BMC is dead", () => (host("w1").hasDeadBmc = true), /fence_ipmilan status timed out/],
             ["runs are paused", () => (world.unattended = { pause, schedules: {} }), /paused by ann/],
             [
@@ -304,6 +458,59 @@ describe("a dead host @slow", function () {
                 await changesNothing(4, TIMER, expected);
                 assert.match(world.unattended.schedules.repair.blocked.reason, expected);
             });
+
+        const respondsAt = (port, method) =>
+            operator.inject((ports) => {
+                const call = ports[port][method];
+                ports[port][method] = (...args) => ((host("w1").upAt = 0), call(...args));
+            });
+
+        for (const command of [TIMER, "repair w1 --yes"]) {
+            it(`is left alone if it responds after the plan: ${command}`, async () => {
+                killHosts("w1");
+                respondsAt("pods", "obstacles");
+                await exits(4, command, /it responds over SSH.*nothing was changed/);
+                assert.deepEqual([host("w1").powerCuts, host("w1").cordonedBy], [undefined, undefined]);
+            });
+
+            it(`keeps its power if it responds right before the power-off: ${command}`, async () => {
+                killHosts("w1");
+                respondsAt("nodes", "cordon");
+                await exits(4, command, /it responds over SSH.*`quorate undrain w1`/);
+                host("w1").readyAt = 0;
+                await exits(0, command === TIMER ? TIMER : "undrain w1");
+                assert.deepEqual([host("w1").powerCuts, world.drains], [undefined, {}]);
+            });
+        }
+
+        for (const [what, fault] of Object.entries({
+            "its pods are not released in time": ({ nodes }) => (nodes.volumesAttached = async () => ["pv-1"]),
+            "its BMC fails to turn it on": ({ power }) => (power.on = () => Promise.reject(new PowerError("busy"))),
+        })) {
+            it(`is finished by the next invocation if ${what}`, async () => {
+                killHosts("w1");
+                const fix = operator.inject(fault);
+                await exits(1, TIMER);
+                fix();
+                await exits(0, TIMER, /w1 is back in service/);
+            });
+
+            it(`is left to an operator after three attempts if ${what}`, async () => {
+                killHosts("w1");
+                operator.inject(fault);
+                for (let attempt = 1; attempt <= 3; attempt++) await exits(1, TIMER);
+                for (let later = 1; later <= 2; later++) await changesNothing(4, TIMER, /repair of w1 did not finish/);
+            });
+        }
+
+        it("is not turned on if its BMC has failed to turn it off, and an operator has done that", async () => {
+            killHosts("w1");
+            const fix = operator.inject(({ power }) => (power.off = () => Promise.reject(new PowerError("busy"))));
+            await exits(1, TIMER, /turn w1 off by hand/);
+            fix();
+            turnOff(world, host("w1"));
+            await changesNothing(4, TIMER, /repair of w1 did not finish/);
+        });
 
         it("stays off if an operator has drained it, and does not prevent the repair of another", async () => {
             await exits(0, "drain w1");

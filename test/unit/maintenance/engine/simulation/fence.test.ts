@@ -65,10 +65,9 @@ describe("a fence or repair that is killed @simulation", function () {
                     assert.equal(host.taintedAt !== undefined, host.hasNode);
                 });
             await killAtEachChange(name, `repair ${name} --yes`, async (operator, host) => {
-                operator.world.now += 60_000;
                 if (name in operator.world.drains) await succeeds(operator, `repair ${name} --yes`);
                 assertInService(operator, host);
-                assert.equal(host.boots, 1);
+                assert.deepEqual([host.powerCuts, host.boots], [1, 1]);
             });
         });
     }
@@ -86,6 +85,35 @@ describe("a fence or repair that is killed @simulation", function () {
             await succeeds(operator, "repair --unattended");
             assertInService(operator, host);
             assert.deepEqual([host.powerCuts, host.boots], [1, 1]);
+        }));
+
+    it("is finished by the timer, although an invocation in between meets an API error", () =>
+        killAtEachChange("w1", "repair --unattended", async (operator, host) => {
+            const fix = operator.inject(({ nodes }) => (nodes.list = () => Promise.reject(new Error("HTTP 503"))));
+            assert.equal((await operator.quorate("repair --unattended")).code, 1);
+            fix();
+            await succeeds(operator, "repair --unattended");
+            assertInService(operator, host);
+        }));
+
+    it("is finished by the timer during a pause if it has cut the power, and otherwise after the pause", () =>
+        killAtEachChange("w1", "repair --unattended", async (operator, host) => {
+            const { world } = operator;
+            world.unattended = { pause: { by: "ann", reason: "", until: "2099-01-01T00:00:00Z" }, schedules: {} };
+            const { powerCuts } = host;
+            const { code, text } = await operator.quorate("repair --unattended");
+            assert.deepEqual([code, host.powerCuts], [powerCuts ? 0 : 4, powerCuts], text);
+            delete world.unattended.pause;
+            await succeeds(operator, "repair --unattended");
+            assertInService(operator, host);
+        }));
+
+    it("is finished by the timer if it has cut the power, although another host has died since", () =>
+        killAtEachChange("w1", "repair --unattended", async (operator, host) => {
+            if (!host.isOff) return;
+            hang(operator.world, "e3");
+            await succeeds(operator, "repair --unattended");
+            assert.deepEqual([operator.world.drains, host.isOff], [{}, false]);
         }));
 
     eachSeed("leaves a host that an undrain returns, even if that is killed too", RUNS / 2, async (seed) => {

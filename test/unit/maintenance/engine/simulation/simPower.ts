@@ -31,6 +31,16 @@ export function turnOff(world: World, host: SimHost): void {
     host.isOff = true;
 }
 
+/** Suspends a virtual machine. Its agent reports it as off, and `on` resumes its processes. */
+export function suspend(world: World, name: string): void {
+    turnOff(world, Object.assign(world.hosts.get(name)!, { isSuspended: true }));
+}
+
+function turnOn(world: World, host: SimHost): void {
+    if (!host.isSuspended) return boot(world, host);
+    Object.assign(host, { isSuspended: false, isOff: false, upAt: world.now, readyAt: world.now });
+}
+
 /** Boots a host, after a reboot or a power-on. */
 export function boot(world: World, host: SimHost): void {
     if (host.taintedAt !== undefined) world.violations.push(`${host.host.name} boots with the out-of-service taint`);
@@ -70,7 +80,7 @@ export function power(world: World, request: Request) {
             host.powerCuts = (host.powerCuts ?? 0) + Number(!host.isOff);
             turnOff(world, host);
         }),
-        on: request((name: string) => void (controlledHost(name).isOff && boot(world, controlledHost(name)))),
+        on: request((name: string) => void (controlledHost(name).isOff && turnOn(world, controlledHost(name)))),
         respondsTo: request((name: string, peer: string) => {
             if (!isUp(world, world.hosts.get(peer)!)) throw new Error(`${peer}: no answer`);
             return isUp(world, world.hosts.get(name)!);

@@ -32,6 +32,7 @@ export interface SimHost {
     /** How often a fence agent has turned it off. */
     powerCuts?: number;
     hasDeadBmc?: boolean;
+    isSuspended?: boolean;
     /** Since when its node has the out-of-service taint. */
     taintedAt?: number;
     kernelLog?: string[];
