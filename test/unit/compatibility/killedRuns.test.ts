@@ -5,7 +5,17 @@ import { assertNothingBroken, assertNothingLeft } from "../maintenance/engine/si
 import { Operator } from "../maintenance/preflight/operator";
 import { apiWith } from "./objectStore";
 import { lostFields, releasedJson } from "./released";
-import { afterEachKill, storedRuns, worldAt } from "./releasedRuns";
+import { afterEachKill, linesOf, storedRuns, vocabulary, worldAt } from "./releasedRuns";
+
+/** A Service with `externalTrafficPolicy: Local` in front of the single replica, and a pod that was pending before. */
+function withLocalService(world, ports) {
+    ports.replacementPods.unscheduled = async () => ["pending-0"];
+    ports.services.loadBalanced = async () => {
+        const pods = [...world.pods.values()].filter(({ owner, readyAt }) => owner === "shop" && readyAt <= world.now);
+        const eligible = pods.map(({ node }) => node);
+        return [{ name: "default/shop", announcers: [], eligible, localPods: pods.map(({ uid }) => uid) }];
+    };
+}
 
 describe("a killed run of commit 4e8aa270", () => {
     const { finish, lastOutput } = storedRuns();
@@ -20,6 +30,30 @@ describe("a killed run of commit 4e8aa270", () => {
                 );
             }));
     }
+
+    describe("that has deferred a node's exclusion from a Service", () => {
+        const name = "local-service-4e8aa270";
+        const runs = storedRuns(withLocalService);
+
+        it("uses no phase, state or note that has been renamed since", async () => {
+            const world = worldAt(releasedJson(`journals/${name}/cluster.json.br`), 0);
+            const today = vocabulary(await runs.finish(world, linesOf(name).slice(0, 1), executePlan));
+            assert.deepEqual(
+                vocabulary(linesOf(name)).filter((word) => !today.includes(word)),
+                [],
+            );
+        });
+
+        it("excludes the node before its reboot, after a kill in any phase @simulation", () =>
+            afterEachKill(name, async (world, prefix) => {
+                const entries = (await runs.finish(world, prefix, executePlan)).map((line) => JSON.parse(line));
+                const notes = entries.filter(({ key }) => ["exclusion-deferred", "boot-id"].includes(key));
+                assert.deepEqual(
+                    notes.map(({ value }) => value),
+                    ["true", "false", "0"],
+                );
+            }));
+    });
 
     describe("that has found wrong power settings", () => {
         const isNoted = ({ key }) => key === "power-mismatch";

@@ -88,8 +88,8 @@ export async function afterEachKill(
     }
 }
 
-/** A state directory for each test of a suite. */
-export function storedRuns() {
+/** A state directory for each test of a suite. @param changePorts adds what the simulated cluster lacks */
+export function storedRuns(changePorts = (_world: World, _ports): unknown => undefined) {
     let home: string;
     let output = "";
     beforeEach(() => (home = mkdtempSync(path.join(tmpdir(), "quorate-journal-"))));
@@ -108,6 +108,7 @@ export function storedRuns() {
         const { runs, runId, file } = store(lines);
         const { io, printed } = fakeIo({ environment: { XDG_STATE_HOME: home } });
         const ports = simPorts(world, random(1), () => undefined);
+        changePorts(world, ports);
         assert.equal(await workOnRun(simCluster(world, ports), OPTIONS, io, work), code, printed().err);
         output = printed().out + printed().err;
         assertNothingBroken(world);
