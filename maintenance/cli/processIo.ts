@@ -9,13 +9,15 @@ import { askSecret } from "./askSecret";
 import { Interrupts } from "./interrupts";
 import { startedByPulumi, whenPulumiIsGone } from "./pulumiTool";
 import { safeOutput } from "./safeOutput";
+import { watchedOutput } from "./watchedOutput";
 
 /** Lets a program such as tee print earlier warnings above the question. Only the order on the screen depends on it. */
 const PIPE_DELAY_MS = 100;
 
 /**
  * Runs `work` with this process's streams and signals, and exits with the status that it returns. If output fails (`|
- * head`, a closed terminal, a full disk), further output is lost, but the work continues.
+ * head`, a closed terminal, a full disk), further output is lost, but the work continues. If standard output is a file that
+ * lacks some of it, the status is then 1.
  */
 export async function runProcess(work: (io: Io) => Promise<number>): Promise<never> {
     const { env: environment, stdin, stdout, stderr } = process;
@@ -30,10 +32,11 @@ export async function runProcess(work: (io: Io) => Promise<number>): Promise<nev
     );
     for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => interrupts.ask());
     process.on("SIGHUP", () => interrupts.hangUp());
+    const watched = watchedOutput(stdout);
     const byPulumi = startedByPulumi(environment);
     const code = await work({
         environment,
-        stdout,
+        stdout: watched.output,
         stderr,
         readStdin,
         ...(stdin.isTTY && { ask }),
@@ -46,9 +49,12 @@ export async function runProcess(work: (io: Io) => Promise<number>): Promise<nev
         goFirst: raisePriority,
     });
     interrupts.handle();
-    await Promise.all([stdout, stderr].map(flushed));
+    await flushed(stdout);
+    const lost = watched.failure();
+    if (lost !== undefined) stderr.write(`quorate: standard output is incomplete: ${lost.message}\n`);
+    await flushed(stderr);
     // Connections to unreachable hosts would keep the process alive for seconds.
-    process.exit(code);
+    process.exit(lost === undefined ? code : EXIT.failed);
 }
 
 /**

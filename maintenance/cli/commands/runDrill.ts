@@ -1,5 +1,5 @@
 import { randomInt } from "node:crypto";
-import { createReadStream, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { createReadStream, existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { Duration } from "../../../model/duration";
@@ -85,8 +85,8 @@ async function conclude(
     const drills = trials.map((trial, index) => evaluateTrial(trial, samples, nextFault(index)));
     const report = { ...head, passed: drills.every(({ verdict }) => ["passed", "skipped"].includes(verdict)), drills };
     if (measured === undefined) return report;
-    writeFileSync(file("drills.json"), dataText(report, "json"));
-    writeFileSync(page, availabilityPage(measured, { title: drillSummary(report), header: drillHeader(report) }));
+    replaceFile(file("drills.json"), dataText(report, "json"));
+    replaceFile(page, availabilityPage(measured, { title: drillSummary(report), header: drillHeader(report) }));
     return report;
 }
 

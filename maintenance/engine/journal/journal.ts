@@ -68,7 +68,10 @@ export interface Journal {
  */
 export function parseJournal(text: string, path = "journal"): JournalEntry[] {
     const complete = text.slice(0, text.lastIndexOf("\n") + 1);
-    const lines = complete.split("\n").filter((line) => line !== "");
+    const lines = complete
+        .split("\n")
+        .filter((line) => line !== "")
+        .flatMap(withoutCutEntries);
     const values = lines.map(readJson);
     // Any line may have a version: a newer quorate may have resumed the run.
     for (const value of values) refuseNewerFormat("journal", value, path);
@@ -79,6 +82,14 @@ export function parseJournal(text: string, path = "journal"): JournalEntry[] {
             `${path} line ${index + 1} is ${JSON.stringify(line.slice(0, 120))}; expected an entry of quorate's own: the file was changed or belongs to another version; check the cluster with \`quorate status\` and continue by hand`,
         );
     });
+}
+
+/** On a full disk, earlier releases wrote the start of an entry, and then the next entry on the same line. */
+function withoutCutEntries(line: string): string[] {
+    if (!line.startsWith("{") || readJson(line) !== undefined) return [line];
+    const pieces = line.split(/(?=\{"time":")/);
+    const isWhole = (piece = "") => readJson(piece) !== undefined;
+    return isWhole(pieces.at(-1)) ? pieces.filter(isWhole) : [line];
 }
 
 function readJson(line: string): unknown {

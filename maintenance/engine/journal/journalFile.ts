@@ -1,14 +1,16 @@
-import { closeSync, fstatSync, fsyncSync, ftruncateSync, openSync, readFileSync, writeSync } from "node:fs";
+import { closeSync, fstatSync, fsyncSync, ftruncateSync, openSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { STORED_FORMATS } from "../../../model/storedFormat";
+import { appendWhole } from "../../base/appendWhole";
 import type { Clock } from "../../base/clock";
+import { errorLine } from "../../base/errorLine";
 import { LockLostError } from "../../base/lockErrors";
 import { type Journal, type JournalEntry, parseJournal } from "./journal";
 
 /**
  * A journal in a new or existing file. Every entry is flushed to disk before the next step. Once another process has
  * written to the file, `append` throws LockLostError, so that a process that was suspended cannot overwrite that
- * progress.
+ * progress. An entry that does not fit on the disk is an error, and leaves the file as it was.
  */
 export interface JournalFile extends Journal {
     close(): void;
@@ -20,9 +22,9 @@ export interface JournalFile extends Journal {
  */
 export function openJournalFile(path: string, clock: Clock): JournalFile {
     const file = openSync(path, "a+", 0o600);
-    const text = readFileSync(path, "utf8");
-    const entries: JournalEntry[] = parseJournal(text, path);
-    let bytes = Buffer.byteLength(text.slice(0, text.lastIndexOf("\n") + 1));
+    const content = readFileSync(path);
+    const entries: JournalEntry[] = parseJournal(content.toString(), path);
+    let bytes = content.lastIndexOf("\n") + 1;
     ftruncateSync(file, bytes);
     flushDirectory(dirname(path));
     return {
@@ -33,8 +35,14 @@ export function openJournalFile(path: string, clock: Clock): JournalFile {
             }
             const version = entry.kind === "run" && { formatVersion: STORED_FORMATS.journal.version };
             const stamped = { time: clock.now().toISOString(), ...version, ...entry } as JournalEntry;
-            bytes += writeSync(file, `${JSON.stringify(stamped)}\n`);
-            fsyncSync(file);
+            const line = `${JSON.stringify(stamped)}\n`;
+            try {
+                appendWhole(file, line, true);
+            } catch (cause) {
+                const message = `cannot write ${path}: ${errorLine(cause)}; free disk space there first`;
+                return Promise.reject(new Error(message, { cause }));
+            }
+            bytes += Buffer.byteLength(line);
             entries.push(stamped);
             return Promise.resolve();
         },

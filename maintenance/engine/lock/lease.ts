@@ -11,6 +11,7 @@ import { isUpRun } from "../../cluster/upRun";
 import { hasEnded } from "../journal/runEnded";
 import type { LockOptions } from "./lockClaim";
 import { RunLock } from "./runLock";
+import { isAlive } from "../../base/isAlive";
 
 /** The run for which a process takes the lock. */
 export interface Purpose extends Pick<LockOptions, "isInOutage"> {
@@ -70,15 +71,6 @@ export function isDeadHere(holder: { readonly machine: string; readonly pid: num
 export function seemsLive({ holder, renewedAt, durationSeconds }: LeaseRecord): boolean {
     const isRenewed = Math.abs(systemClock.now().getTime() - renewedAt.getTime()) <= durationSeconds * 1000;
     return isRenewed && (parseHolder(holder)?.machine === machineName() ? isAliveHere(holder) : holder !== "");
-}
-
-function isAlive(pid: number): boolean {
-    try {
-        process.kill(pid, 0);
-        return true;
-    } catch (error) {
-        return (error as NodeJS.ErrnoException).code === "EPERM";
-    }
 }
 
 /** The interval between attempts while another step of `pulumi up` holds the lock. */

@@ -1,5 +1,6 @@
-import { appendFileSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { appendWholeTo } from "../../base/appendWhole";
 import { LockHeldError } from "../../base/lockErrors";
 import { holderText, parseHolder } from "../../cluster/lockHolder";
 import { isAliveHere, ownHolder } from "./lease";
@@ -13,7 +14,7 @@ import { isAliveHere, ownHolder } from "./lease";
 export function takeLocalLock(directory: string, runId: string): boolean {
     const path = join(directory, "processes");
     const own = ownHolder(runId);
-    appendFileSync(path, `${holderText(own)}\n`, { mode: 0o600 });
+    appendWholeTo(path, `${holderText(own)}\n`, 0o600);
     const lines = readFileSync(path, "utf8").split("\n");
     const earlier = lines.slice(0, lines.lastIndexOf(holderText(own)));
     const alive = earlier.find(isAliveHere);

@@ -1,10 +1,11 @@
 import { createHash } from "node:crypto";
-import { mkdir, open, rename, rm, writeFile } from "node:fs/promises";
+import { mkdir, open, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import { bundleOf, type SnapshotManifest, type SnapshotPlace, type Snapshots } from "../../../cluster/snapshots";
 import { dataFormat } from "../../options/commonOptions";
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
+import { replaceFile } from "../../../base/replaceFile";
 import { withProgress, type ProgressLine } from "../../../report/progressLine";
 import { dataText } from "../../../report/dataText";
 import { systemClock } from "../../../base/clock";
@@ -37,7 +38,7 @@ export async function pullSnapshot(
     try {
         await withProgress(io, (report) => fetch(snapshots, place, snapshot, { partial, report }));
         // Write the manifest first, so that a snapshot file never exists without one.
-        await writeFile(path.join(options.to, `${snapshot.name}.json`), `${JSON.stringify(snapshot)}\n`);
+        replaceFile(path.join(options.to, `${snapshot.name}.json`), `${JSON.stringify(snapshot)}\n`);
         await rename(partial, file);
     } finally {
         await rm(partial, { force: true });

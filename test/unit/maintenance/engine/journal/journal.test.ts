@@ -70,6 +70,22 @@ describe("a journal", () => {
         assert.equal(parseJournal(readFileSync(path, "utf8")).length, 2);
     });
 
+    it("opens if an earlier release has appended to an entry that a full disk had cut at any byte", async () => {
+        const path = join(directory, "journal.ndjson");
+        const line = (state) => Buffer.from(`${JSON.stringify({ time: "", kind: "host", host: "wörker", state })}\n`);
+        const cut = line("back");
+        for (let length = 1; length < cut.length; length++) {
+            const bytes = Buffer.concat([line("away"), cut.subarray(0, length), line("done")]);
+            const states = parseJournal(bytes.toString()).map(({ state }) => state);
+            assert.deepEqual(states, length === cut.length - 1 ? ["away", "back", "done"] : ["away", "done"]);
+        }
+        appendFileSync(path, Buffer.concat([line("away"), cut.subarray(0, cut.indexOf("ö") + 1), line("done")]));
+        const journal = openJournalFile(path, fakeClock());
+        await journal.append({ kind: "end", outcome: "finished" });
+        journal.close();
+        assert.equal(parseJournal(readFileSync(path, "utf8")).length, 3);
+    });
+
     it("can be read while it is being written, without changing it", async () => {
         const path = journalPath(directory, "run-1");
         const writer = openJournalFile(join(makeRunFolder(directory, "run-1"), "journal.ndjson"), fakeClock());
