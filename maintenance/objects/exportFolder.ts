@@ -1,4 +1,5 @@
-import { mkdir, mkdtemp, readdir, readlink, realpath, rename, rm, writeFile } from "node:fs/promises";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { readdir, readlink, realpath } from "node:fs/promises";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { ConfigError } from "../../model/configError";
@@ -8,6 +9,7 @@ import { readTextFile } from "../base/textFile";
 import { isRecord } from "./apiObject";
 import { parseYaml } from "./kubernetesYaml";
 import type { ObjectFile } from "./objectFile";
+import { discardAbandoned, replaceFolder } from "./partialFolder";
 
 /** The file that marks a directory as an export, and records the export's options. */
 export const MARKER = "quorate-export.yaml";
@@ -38,7 +40,7 @@ export type WriteObject = (file: ObjectFile, isSecret: boolean) => Promise<void>
 
 /**
  * Fills a temporary directory, and renames it into place once it is complete. Replaces an earlier export, and keeps a
- * symbolic link.
+ * symbolic link. Secrets stay in memory until the end, so that even SIGKILL during the requests leaves none on the disk.
  * @param marker the content of `MARKER`
  * @throws RefusedError if the path holds anything else
  */
@@ -47,24 +49,27 @@ export async function writeDirectoryAtomically<T>(
     fill: (write: WriteObject, isReplacing: boolean) => Promise<T>,
 ): Promise<T> {
     const final = await linkedFolder(path.resolve(folder));
+    discardAbandoned(final);
     const isReplacing = await holdsExport(final, marker);
-    await mkdir(path.dirname(final), { recursive: true });
-    // mkdtemp makes it readable only by its owner.
-    const temporary = await mkdtemp(`${final}.partial-`);
-    const complete = path.join(temporary, "new");
-    try {
-        await mkdir(complete);
-        await writeFile(path.join(complete, MARKER), marker);
-        const result = await fill(async (file, isSecret) => {
+    mkdirSync(path.dirname(final), { recursive: true });
+    return replaceFolder(final, async (complete) => {
+        const write = (file: Pick<ObjectFile, "path" | "text">, mode: number) => {
             const target = path.join(complete, file.path);
-            await mkdir(path.dirname(target), { recursive: true });
-            await writeFile(target, file.text, { flag: "wx", mode: isSecret ? 0o600 : 0o666 });
-        }, isReplacing);
-        await swapDirectories(complete, final, path.join(temporary, "before"));
+            mkdirSync(path.dirname(target), { recursive: true });
+            writeFileSync(target, file.text, { flag: "wx", mode });
+        };
+        write({ path: MARKER, text: marker }, 0o666);
+        const secrets: ObjectFile[] = [];
+        const result = await fill(
+            async (file, isSecret) => void (isSecret ? secrets.push(file) : write(file, 0o666)),
+            isReplacing,
+        );
+        // An export on another machine takes this one for abandoned.
+        if (!existsSync(path.join(complete, MARKER)))
+            throw new Error(`${complete} was deleted meanwhile; export again`);
+        for (const file of secrets) write(file, 0o600);
         return result;
-    } finally {
-        await rm(temporary, { recursive: true, force: true });
-    }
+    });
 }
 
 /** The target of a symbolic link, even if it does not exist. Any other path is returned unchanged. */
@@ -96,23 +101,6 @@ async function holdsExport(final: string, marker: string): Promise<boolean> {
     if (strange !== undefined) throw refused(final, `${strange} is not part of an export and would be deleted`);
     if (isDeepStrictEqual(earlier, parseMarker(marker))) return true;
     throw refused(final, `the directory contains an export with other options, which are listed in ${MARKER}`);
-}
-
-/** Restores the old directory if the new one cannot be renamed. */
-async function swapDirectories(complete: string, final: string, before: string): Promise<void> {
-    const isThere = await rename(final, before).then(
-        () => true,
-        (error: unknown) => {
-            if ((error as NodeJS.ErrnoException).code === "ENOENT") return false;
-            throw error;
-        },
-    );
-    try {
-        await rename(complete, final);
-    } catch (error) {
-        if (isThere) await rename(before, final);
-        throw error;
-    }
 }
 
 function refused(folder: string, seen: string): RefusedError {

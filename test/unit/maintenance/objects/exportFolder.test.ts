@@ -5,6 +5,7 @@ import {
     mkdtempSync,
     readdirSync,
     readFileSync,
+    renameSync,
     rmSync,
     statSync,
     symlinkSync,
@@ -45,6 +46,39 @@ describe("an export's directory", () => {
         await assert.rejects(broken, /the API is gone/);
         assert.deepEqual(files().sort(), ["quorate-export.yaml", "shop/pods/a.yaml"]);
         assert.deepEqual(readdirSync(parent), ["objects"]);
+    });
+
+    it("deletes what a killed export has left, but not a running export's or the user's own", async () => {
+        const kept = [
+            `objects.partial-${process.ppid}-aB3dE6/new`,
+            "objects.partial-backup/notes",
+            "other.partial-aB3dE6/new",
+        ];
+        for (const name of [...kept, "objects.partial-aB3dE6/new/shop/secrets"])
+            mkdirSync(path.join(parent, name), { recursive: true });
+        await write({});
+        assert.deepEqual(readdirSync(parent).sort(), ["objects", ...kept.map(path.dirname)]);
+    });
+
+    it("gets the earlier export back after a kill between the two renames", async () => {
+        await write({ "shop/pods/a.yaml": "1" });
+        mkdirSync(`${directory()}.partial-aB3dE6/new`, { recursive: true });
+        renameSync(directory(), `${directory()}.partial-aB3dE6/before`);
+        const fail = () => Promise.reject(new Error("the API is gone"));
+        await assert.rejects(writeDirectoryAtomically({ folder: directory(), marker: "all" }, fail), /is gone/);
+        assert.deepEqual(
+            [files().sort(), readdirSync(parent)],
+            [["quorate-export.yaml", "shop/pods/a.yaml"], ["objects"]],
+        );
+    });
+
+    it("is not replaced by an export whose files were deleted meanwhile", async () => {
+        const robbed = writeDirectoryAtomically({ folder: directory(), marker: "all" }, async (one) => {
+            rmSync(path.join(parent, readdirSync(parent)[0]), { recursive: true });
+            await one({ path: "shop/pods/b.yaml", text: "2" }, false);
+        });
+        await assert.rejects(robbed, /was deleted/);
+        assert.deepEqual(readdirSync(parent), []);
     });
 
     it("makes Secrets readable only by their owner", async () => {
