@@ -4,12 +4,12 @@ import { sshAddressOf } from "../../model/hosts";
 import { RefusedError } from "../base/refusedError";
 import { handshakeLimit } from "../base/staggered";
 import type { NamedHost } from "./answers";
-import { knownHostStatus } from "./knownHosts";
+import { knownHostStatus, knownKeys } from "./knownHosts";
 
 /** Where host keys come from: a scan of the host, and the operator's known_hosts. */
 export interface KeySources {
-    /** @throws Error saying why there is no key */
-    scan(address: string, port: number): Promise<string>;
+    /** @param types the key types to prefer @throws Error saying why there is no key */
+    scan(address: string, port: number, types: readonly string[]): Promise<string>;
     /** The content of a known_hosts file. */
     readonly knownHosts: string;
 }
@@ -75,7 +75,8 @@ export async function withKeys(
             const found = (shows: string, next: string) =>
                 findings.push({ hosts: [host], seen: `${name} (${address}) shows ${shows}`, next });
             try {
-                const hostKey = await inTurn(() => scan(address, port));
+                const types = knownKeys(knownHosts, address, port).map(({ type }) => type);
+                const hostKey = await inTurn(() => scan(address, port, types));
                 const status = knownHostStatus(knownHosts, address, port, hostKey);
                 if (status === "changed") found("an SSH key that differs from the one in known_hosts", ifChanged(port));
                 if (status === "revoked") found("an SSH key that known_hosts marks @revoked", IF_REVOKED);

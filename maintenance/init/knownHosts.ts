@@ -5,22 +5,46 @@ export type KnownHostStatus = "known" | "new" | "changed" | "revoked";
 
 /**
  * Looks a host key up in known_hosts (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT"): `known` if it is listed, `changed` if
- * only other keys of its type are, and `revoked` if it is marked so for any host. Ignores patterns and CAs.
+ * only other keys are, of any type, and `revoked` if it is marked so for any host. Ignores CAs.
  */
 export function knownHostStatus(knownHosts: string, address: string, port: number, hostKey: string): KnownHostStatus {
-    const host = port === 22 ? address : `[${address}]:${port}`;
-    const [type, key] = hostKey.split(" ");
-    const lines = knownHosts.split("\n").map((line) => line.trim().split(/\s+/));
-    if (lines.some(([marker, , , itsKey]) => marker === "@revoked" && itsKey === key)) return "revoked";
-    const known = lines
-        .filter(([names = "", itsType]) => itsType === type && isNamed(host, names))
-        .map(([, , itsKey]) => itsKey);
+    const [, key] = hostKey.split(" ");
+    if (linesOf(knownHosts).some(([marker, , , itsKey]) => marker === "@revoked" && itsKey === key)) return "revoked";
+    const known = knownKeys(knownHosts, address, port);
     if (known.length === 0) return "new";
-    return known.includes(key) ? "known" : "changed";
+    return known.some((each) => each.key === key) ? "known" : "changed";
+}
+
+/** The keys that known_hosts has for a host. */
+export function knownKeys(
+    knownHosts: string,
+    address: string,
+    port: number,
+): readonly { readonly type: string; readonly key: string }[] {
+    const host = (port === 22 ? address : `[${address}]:${port}`).toLowerCase();
+    return linesOf(knownHosts)
+        .filter(([names = "", , key]) => key !== undefined && !/^[#@]/.test(names) && isNamed(host, names))
+        .map(([, type = "", key = ""]) => ({ type, key }));
+}
+
+function linesOf(knownHosts: string): string[][] {
+    return knownHosts.split("\n").map((line) => line.trim().split(/\s+/));
 }
 
 function isNamed(host: string, names: string): boolean {
     const [, version, salt = "", digest] = names.split("|");
-    if (version !== "1") return names.split(",").includes(host);
-    return createHmac("sha1", Buffer.from(salt, "base64")).update(host).digest("base64") === digest;
+    if (version === "1")
+        return createHmac("sha1", Buffer.from(salt, "base64")).update(host).digest("base64") === digest;
+    const patterns = names.toLowerCase().split(",");
+    const matching = patterns.filter((pattern) => matches(host, pattern.replace(/^!/, "")));
+    return matching.length > 0 && !matching.some((pattern) => pattern.startsWith("!"));
+}
+
+function matches(host: string, pattern: string): boolean {
+    if (!/[*?]/.test(pattern)) return pattern === host;
+    const source = pattern
+        .replace(/[^\w*?]/g, "\\$&")
+        .replaceAll("?", ".")
+        .replace(/\*+/g, ".*");
+    return new RegExp(`^${source}$`).test(host);
 }

@@ -54,6 +54,7 @@ export function otherTypeKey(): TestKey {
 export async function startSshServer(options: {
     readonly clientKey: TestKey;
     readonly hostKey?: TestKey;
+    readonly secondHostKey?: TestKey;
     readonly onCommand?: CommandHandler;
     /** Replaces `onCommand`: handles the raw command and its input, as a login shell does. */
     readonly onLogin?: (sent: string, channel: ServerChannel) => void;
@@ -70,7 +71,8 @@ export async function startSshServer(options: {
     const open = new Set<Connection>();
     let resolveForwardRequest = () => undefined as void;
     const forwardRequested = new Promise<void>((resolve) => (resolveForwardRequest = resolve));
-    const server = new Server({ hostKeys: [hostKey.privateKey] }, (client) => {
+    const hostKeys = [hostKey, options.secondHostKey].flatMap((key) => key?.privateKey ?? []);
+    const server = new Server({ hostKeys }, (client) => {
         open.add(client);
         client.on("error", () => undefined);
         client.on("close", () => open.delete(client));

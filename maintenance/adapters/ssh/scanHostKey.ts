@@ -1,5 +1,6 @@
 import { Client, type ServerHostKeyAlgorithm } from "ssh2";
 import type { Duration } from "../../../model/duration";
+import { hostKeyAlgorithms } from "../../../model/hostKey";
 
 /** The shortest keys first. A host presents the first of these that it has. */
 const PREFERRED: ServerHostKeyAlgorithm[] = [
@@ -14,9 +15,17 @@ const PREFERRED: ServerHostKeyAlgorithm[] = [
 /**
  * The public key that a host presents, as `ssh-keyscan` prints it without the host name. It does not log in, and does
  * not verify the key: the operator must confirm it.
+ * @param types the key types to prefer, such as `ssh-rsa`
  * @throws Error with the reason if no key is received
  */
-export function scanHostKey(address: string, port: number, timeout: Duration): Promise<string> {
+export function scanHostKey(
+    address: string,
+    port: number,
+    timeout: Duration,
+    types: readonly string[] = [],
+): Promise<string> {
+    const wanted = types.flatMap(hostKeyAlgorithms);
+    const algorithms = PREFERRED.toSorted((a, b) => Number(wanted.includes(b)) - Number(wanted.includes(a)));
     return new Promise((resolve, reject) => {
         const client = new Client();
         const fail = (why: string) => {
@@ -34,7 +43,7 @@ export function scanHostKey(address: string, port: number, timeout: Duration): P
             port,
             username: "nobody",
             readyTimeout: 0,
-            algorithms: { serverHostKey: PREFERRED },
+            algorithms: { serverHostKey: algorithms },
             hostVerifier: (key: Buffer) => {
                 const type = key.toString("latin1", 4, 4 + key.readUInt32BE());
                 resolve(`${type} ${key.toString("base64")}`);

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { scanHostKey } from "../../../../../maintenance/adapters/ssh/scanHostKey";
+import { withKeys } from "../../../../../maintenance/init/hostKeys";
 import { Duration } from "../../../../../model/duration";
 import { hostKeySchema } from "../../../../../model/hostKey";
 import { otherTypeKey, startSilentServer, startSshServer, testKey } from "../../../../fakes/sshServer";
@@ -24,6 +25,24 @@ describe("the scan for a host's key", () => {
             }
         });
     }
+
+    it("gets the key of the type that known_hosts has, and compares that one", async () => {
+        const [modern, older] = [testKey(), otherTypeKey()];
+        const server = await startSshServer({ clientKey: testKey(), hostKey: modern, secondHostKey: older });
+        const keyed = (line) =>
+            withKeys([{ name: "w1", address: "127.0.0.1" }], server.port, {
+                scan: (address, port, types) => scanHostKey(address, port, TIMEOUT, types),
+                knownHosts: `[127.0.0.1]:${server.port} ${line}`,
+            });
+        try {
+            const [{ hostKey, known }] = await keyed(older.publicLine);
+            assert.deepEqual([older.publicLine.startsWith(hostKey), known], [true, true]);
+            for (const line of [otherTypeKey().publicLine, "ssh-rsa AAAA"])
+                await assert.rejects(keyed(line), /differs from the one in known_hosts/);
+        } finally {
+            await server.close();
+        }
+    });
 
     it("reports a closed port", async () => {
         const server = await startSshServer({ clientKey: testKey() });
