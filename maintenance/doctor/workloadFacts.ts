@@ -17,6 +17,7 @@ import type { PodFacts } from "../facts/disruption/disruptionFacts";
 import type { ImpactFacts } from "../facts/disruption/gatherImpactFacts";
 import { cpuRequestWarnings } from "./cpuRequests";
 import type { Diagnosis } from "./diagnosis";
+import { listedIn } from "../adapters/kubernetes/listResponse";
 
 const INVENTORY_PATH = `/api/v1/namespaces/kube-system/configmaps/${INVENTORY_RECORD.name}`;
 
@@ -37,7 +38,8 @@ export interface WorkloadFacts extends PodFacts, ImpactFacts {
 /** Whether the credentials may list the pods of all namespaces. @throws if the API is unreachable, or rejects the credentials */
 export async function mayListAllPods(api: ApiCaller): Promise<boolean> {
     try {
-        await readBody(api, { path: "/api/v1/pods", query: { limit: "1" }, accept: METADATA_ONLY });
+        const body = await readBody(api, { path: "/api/v1/pods", query: { limit: "1" }, accept: METADATA_ONLY });
+        listedIn(JSON.parse(body.toString()), "pods");
         return true;
     } catch (error) {
         if (isForbidden(error)) return false;

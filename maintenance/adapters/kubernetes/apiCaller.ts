@@ -12,6 +12,7 @@ import { useDial } from "./dial";
 import { KeepAlivePool, type Connection } from "./keepAlivePool";
 import type { ClusterAccess } from "./kubeconfig";
 import { expiredCertificateHint } from "./ownCertificates";
+import { checkListModel } from "./listResponse";
 
 /** One entry of an error's `details.causes`. */
 export interface ApiCause {
@@ -160,6 +161,7 @@ export function openApiCaller(access: ClusterAccess, servers: readonly string[],
                 try {
                     const options = requestOptions(limit, contentType, connection, route);
                     const result = await request(new api(config), options);
+                    checkListModel(result);
                     preferred = index;
                     return result;
                 } catch (error) {

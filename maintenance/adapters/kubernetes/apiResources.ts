@@ -1,6 +1,7 @@
 import { ApiError, NoAnswerError, type ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
 import { readEach } from "./clusterReads";
+import { listedIn } from "./listResponse";
 
 /** A resource that the API serves, in one of its versions. */
 export interface ApiResource {
@@ -36,7 +37,7 @@ interface Group {
  * (https://kubernetes.io/docs/concepts/overview/kubernetes-api/#discovery-api).
  */
 export async function readApis(api: ApiCaller): Promise<ServedApis> {
-    const { groups } = await readJson<{ readonly groups: readonly Group[] }>(api, "/apis");
+    const groups = listedIn<Group>(await readJson(api, "/apis"), "/apis", "groups");
     const versions = groups.flatMap(({ versions: all, preferredVersion: { groupVersion: first } }) => [
         first,
         ...all.map(({ groupVersion }) => groupVersion).filter((version) => version !== first),
@@ -95,8 +96,7 @@ export async function orUnreadable<T extends object>(what: string, read: () => P
 /** The kinds of one API version. @throws ApiError, with 404 if it is not served */
 export async function resourcesOf(api: ApiCaller, apiVersion: string): Promise<readonly ApiResource[]> {
     const path = `${apiVersion.includes("/") ? "/apis" : "/api"}/${apiVersion}`;
-    const { resources } = await readJson<{ readonly resources: readonly Omit<ApiResource, "apiVersion">[] }>(api, path);
-    return resources
+    return listedIn<Omit<ApiResource, "apiVersion">>(await readJson(api, path), path, "resources")
         .filter(({ name }) => !name.includes("/"))
         .map(({ name, kind, namespaced, verbs }) => ({ apiVersion, name, kind, namespaced, verbs }));
 }

@@ -2,6 +2,7 @@ import type { V1ContainerStateTerminated, V1Pod } from "@kubernetes/client-node"
 import type { ComponentCrash } from "../../cluster/components";
 import type { ApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
+import { listedIn } from "./listResponse";
 
 const PODS = "/api/v1/namespaces/kube-system/pods";
 const ELECTED = ["kube-controller-manager", "kube-scheduler"];
@@ -26,7 +27,7 @@ const componentOf = (pod: V1Pod): string => pod.metadata?.labels?.["component"] 
  */
 export async function componentCrashes(api: ApiCaller): Promise<ComponentCrash[]> {
     const body = await readBody(api, { path: PODS, query: { labelSelector: "tier=control-plane" } });
-    const pods = (JSON.parse(body.toString()) as { items?: V1Pod[] | null }).items ?? [];
+    const pods = listedIn<V1Pod>(JSON.parse(body.toString()), PODS);
     const elected = pods.filter((pod) => ELECTED.includes(componentOf(pod)));
     return (await Promise.all(elected.map((pod) => crashOf(api, pod, apiReadySince(pods, pod.spec?.nodeName))))).flat();
 }

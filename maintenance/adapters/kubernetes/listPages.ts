@@ -1,6 +1,7 @@
 import { ApiError, type ApiCaller } from "./apiCaller";
 import { readBody, type GetRequest } from "./apiRead";
 import { parseLean } from "./leanJson";
+import { listedIn } from "./listResponse";
 
 /** Objects per page, as in client-go (tools/pager). */
 const PAGE = 500;
@@ -9,8 +10,7 @@ const EXPIRED = 410;
 
 interface Page<T> {
     readonly metadata?: { readonly continue?: string };
-    /** Missing or null for an empty list. */
-    readonly items?: readonly T[] | null;
+    readonly items: readonly T[];
 }
 
 /**
@@ -19,24 +19,27 @@ interface Page<T> {
  * memory, whereas a single response of 100 MB costs twice as much to read. If the continue token expires, the list is
  * read again in one request.
  * @param parse parses one page; by default it drops `managedFields`
+ * @throws Error if a response is not a list
  */
 export async function listPages<T>(
     api: ApiCaller,
     request: GetRequest,
     parse: (body: Buffer) => unknown = parseLean,
 ): Promise<readonly T[]> {
-    const read = async (query: GetRequest["query"]) =>
-        parse(await readBody(api, { ...request, query: { ...request.query, ...query } })) as Page<T>;
+    const read = async (query: GetRequest["query"]): Promise<Page<T>> => {
+        const page = parse(await readBody(api, { ...request, query: { ...request.query, ...query } }));
+        return { ...(page as object), items: listedIn<T>(page, request.path) };
+    };
     const pages: (readonly T[])[] = [];
     let next = "";
     do {
         try {
             const page = await read({ limit: `${PAGE}`, ...(next !== "" && { continue: next }) });
-            pages.push(page.items ?? []);
+            pages.push(page.items);
             next = page.metadata?.continue ?? "";
         } catch (error) {
             if (next === "" || !(error instanceof ApiError && error.code === EXPIRED)) throw error;
-            return (await read({})).items ?? [];
+            return (await read({})).items;
         }
     } while (next !== "");
     return pages.flat();

@@ -3,6 +3,7 @@ import type { Rebooter } from "../../cluster/nodes";
 import { ApiError, type ApiCaller, NOT_FOUND } from "./apiCaller";
 import { readJson } from "./apiRead";
 import type { ClusterReads } from "./clusterReads";
+import { listedIn } from "./listResponse";
 
 const PLANS = "/apis/upgrade.cattle.io/v1/plans";
 /** Authorization comes first, so a restricted user also gets this where the resource does not exist. */
@@ -26,7 +27,7 @@ export async function readRebooters(api: ApiCaller, reads: Pick<ClusterReads, "l
 
 async function readPlans(api: ApiCaller): Promise<readonly UpgradePlan[]> {
     try {
-        return (await readJson<{ readonly items: readonly UpgradePlan[] }>(api, PLANS)).items;
+        return listedIn<UpgradePlan>(await readJson(api, PLANS), PLANS);
     } catch (error) {
         if (error instanceof ApiError && [NOT_FOUND, FORBIDDEN].includes(error.code)) return [];
         throw error;

@@ -1,7 +1,9 @@
 import type { CoreV1Event, V1Pod } from "@kubernetes/client-node";
+import { redact } from "../../base/redact";
 import type { SandboxFailure } from "../../cluster/components";
 import type { ApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
+import { listedIn } from "./listResponse";
 
 /** A sample is enough to name a node, and keeps the cost independent of the cluster's size. */
 const LIMIT = "500";
@@ -23,7 +25,7 @@ export async function sandboxFailures(api: ApiCaller): Promise<readonly SandboxF
             node: spec?.nodeName ?? "",
             since: new Date(status?.startTime ?? timeOf(event)),
             failedAt: timeOf(event),
-            message: event.message ?? "",
+            message: redact(event.message ?? ""),
         };
     });
 }
@@ -37,5 +39,5 @@ function awaitsSandbox({ metadata, spec, status }: V1Pod): boolean {
 
 async function firstPage<T>(api: ApiCaller, resource: string, fieldSelector: string): Promise<readonly T[]> {
     const body = await readBody(api, { path: `/api/v1/${resource}`, query: { fieldSelector, limit: LIMIT } });
-    return (JSON.parse(body.toString()) as { items?: T[] | null }).items ?? [];
+    return listedIn<T>(JSON.parse(body.toString()), resource);
 }

@@ -9,6 +9,7 @@ import { readJson } from "./apiRead";
 import { readEach } from "./clusterReads";
 import { parseLean } from "./leanJson";
 import { listPages } from "./listPages";
+import { listedIn } from "./listResponse";
 
 interface ServiceName {
     readonly namespace: string;
@@ -60,8 +61,8 @@ async function admissionWebhooks(api: ApiCaller, kind: string): Promise<readonly
 
 /** Reduces a page of CRDs to its conversion webhooks, so that the large schemas do not accumulate. */
 function parseConversions(body: Buffer): object {
-    const page = parseLean(body) as { readonly items?: readonly V1CustomResourceDefinition[] | null };
-    const items = (page.items ?? []).flatMap(({ metadata, spec }): Webhook[] => {
+    const page = parseLean(body) as object;
+    const items = listedIn<V1CustomResourceDefinition>(page, CRDS).flatMap(({ metadata, spec }): Webhook[] => {
         const service = spec.conversion?.webhook?.clientConfig?.service;
         const title = `the conversion webhook of CustomResourceDefinition ${metadata?.name}`;
         const alternative = "or delete the CustomResourceDefinition if it and all its objects are obsolete";

@@ -1,5 +1,10 @@
 import assert from "node:assert/strict";
+import { readApis } from "../../../maintenance/adapters/kubernetes/apiResources";
 import { freshReads } from "../../../maintenance/adapters/kubernetes/clusterReads";
+import { componentCrashes } from "../../../maintenance/adapters/kubernetes/componentCrashes";
+import { evictionsAreWatched } from "../../../maintenance/adapters/kubernetes/evictionWatchers";
+import { sandboxFailures } from "../../../maintenance/adapters/kubernetes/sandboxFailures";
+import { mayListAllPods } from "../../../maintenance/doctor/workloadFacts";
 import { refusal, startRebootApi, type FakeResponse, type RebootApi } from "./rebootApi";
 
 /** A page with the objects of these names, and its continue token. */
@@ -38,6 +43,18 @@ describe("long lists over the Kubernetes API", () => {
     it("may be empty, with null for their items", async () => {
         assert.deepEqual(await names(() => ({ body: { metadata: {}, items: null } })), []);
     });
+
+    for (const read of [
+        ...[componentCrashes, evictionsAreWatched, mayListAllPods, readApis, sandboxFailures],
+        function nodes(api) {
+            return freshReads(api).list("v1/nodes");
+        },
+    ]) {
+        it(`are not empty for ${read.name} if a proxy responds with 200 and something else`, async () => {
+            server = await startRebootApi(() => ({ body: { message: "login required" } }));
+            await assert.rejects(read(server.api), /response .*is not a list/);
+        });
+    }
 
     it("are refused with the server's own message", async () => {
         const reason = 'nodes is forbidden: User "eve" cannot list resource "nodes"';
