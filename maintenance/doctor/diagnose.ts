@@ -7,7 +7,7 @@ import { manifestCopies } from "../checks/manifestCopies";
 import { packageInstallation } from "../checks/packages";
 import { remediesFor } from "../distributions/distribution";
 import type { ReportedFinding } from "../report/statusShape";
-import { type Diagnosis, isIgnored, subjectOf } from "./diagnosis";
+import { type Diagnosis, isIgnored, subjectOf, withoutSecrets } from "./diagnosis";
 import type { Examination, Probes } from "./examination";
 import { hostCause, OUT_OF_SERVICE } from "./hostRules";
 import { nodeShutdownCause } from "./nodeShutdown";
@@ -30,7 +30,7 @@ const LATENT = [packageInstallation.name, manifestCopies.name];
 const LOG_LIMIT = 20;
 
 /**
- * Every cause, from hosts up to Services; a symptom is listed under its cause.
+ * Every cause, from hosts up to Services; a symptom is listed under its cause. Secrets in quotes are redacted.
  * @param status the findings of `quorate status`
  * @throws ConfigError if the focus names nothing, or several things
  */
@@ -76,8 +76,11 @@ export async function diagnose(
         .filter(({ check, subject }) => LATENT.includes(check) && isWanted(`host ${subject}`))
         .map(fromStatus);
     // A finding about a pod or a Service does not account for a missing Node.
-    if (found.length > 0) return [...found, ...symptoms.filter(({ rule }) => rule === "nodes"), ...latent];
-    return [...symptoms, ...(cluster.apiError === "" ? [] : [apiDiagnosis(cluster)]), ...latent];
+    const others =
+        found.length > 0
+            ? symptoms.filter(({ rule }) => rule === "nodes")
+            : [...symptoms, ...(cluster.apiError === "" ? [] : [apiDiagnosis(cluster)])];
+    return [...found, ...others, ...latent].map(withoutSecrets);
 }
 
 function isExternal(subject: string, [service = ""]: readonly string[] = []): boolean {

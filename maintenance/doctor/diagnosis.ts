@@ -1,4 +1,5 @@
 import type { KubernetesObject } from "@kubernetes/client-node";
+import { redact, redactLines } from "../base/redact";
 
 /** A cause that a rule has found. */
 export interface Cause {
@@ -19,6 +20,12 @@ export interface Diagnosis extends Cause {
     readonly subject: string;
     /** Other subjects whose symptoms it accounts for. */
     readonly affects: readonly string[];
+}
+
+/** Redacts what a cause quotes from logs, events and journals. Rules see the original, and their advice is left as it is. */
+export function withoutSecrets<T extends Cause>(found: T): T {
+    const { cause, evidence, log } = found;
+    return { ...found, cause: redact(cause), evidence: evidence.map(redact), ...(log && { log: redactLines(log) }) };
 }
 
 /** In the API's error for a pod that Pod Security refuses. */

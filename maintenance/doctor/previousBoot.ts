@@ -1,3 +1,4 @@
+import { redactLines } from "../base/redact";
 import type { Diagnosis } from "./diagnosis";
 import type { Examination } from "./examination";
 
@@ -6,7 +7,7 @@ export function previousBootWarnings({ hosts }: Pick<Examination, "hosts">): Dia
     return Object.entries(hosts).flatMap(([name, state]) => {
         const [bootedAt] = typeof state === "string" ? [] : (state.lines["abrupt-boot"] ?? []);
         if (typeof state === "string" || bootedAt === undefined) return [];
-        const log = state.lines["previous-kernel"] ?? [];
+        const log = redactLines(state.lines["previous-kernel"] ?? []);
         const hasPanicked = log.some((line) => line.includes("Kernel panic"));
         return {
             subject: `host ${name}`,

@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { redact } from "../base/redact";
 import { replaceFile } from "../base/replaceFile";
 import type { StatusReport } from "../report/statusShape";
 import type { Diagnosis } from "./diagnosis";
@@ -20,35 +21,14 @@ const OMITTED = new Set([
     "volumeAttributes",
 ]);
 
-/** Patterns of secrets that a log line or an event may still contain, each with its replacement. */
-const SECRETS: readonly (readonly [RegExp, string])[] = [
-    [/-----BEGIN [A-Z ]*PRIVATE KEY-----[^]*?(-----END [A-Z ]*-----|$)/g, "[redacted]"],
-    [/\beyJ[\w-]{8,}\.[\w-]{8,}\.?[\w-]*|AGE-SECRET-KEY-\w+|\b[a-z0-9]{6}\.[a-z0-9]{16}\b(?![.-]\w)/g, "[redacted]"],
-    [/\b(Bearer|Basic|Authorization: *(?!Bearer|Basic)\w+) +[\w+/=.~-]{8,}/gi, "$1 [redacted]"],
-    [/(:\/\/)(?:[^/\s:@]*:(?!\d+\/)\S*|[^/\s]+)@/g, "$1[redacted]@"],
-    // A line of a PEM block, or an embedded key.
-    [/^[A-Za-z0-9+/]{40,}=*$|\bLS0t[A-Za-z0-9+/]+=*/gm, "[redacted]"],
-    // A probe's output is the container's own.
-    [/(probe failed:|probeResult="failure" output=)[^]*/gi, "$1 [redacted]"],
-    [/(--[\w-]*(?:pass|secret|token|key)[\w-]* +)[^-\s]\S*/gi, "$1[redacted]"],
-    [
-        /((?:pass(?:w(?:or)?d|phrase|\b)|secret|token|credentials?|signature|(?:api|access|account|private)[-_]?key)\w*\\?["']?\s*[=:]\s*)(\\?"[^"]*"|'[^']*'|[^\s&,]+)/gi,
-        "$1[redacted]",
-    ],
-    // kubelet logs the whole spec of a container that it cannot start.
-    [/&Container\{.*/g, "[redacted]"],
-];
-
-/** The text without keys, tokens and passwords. */
-export function redact(text: string): string {
-    return SECRETS.reduce((left, [pattern, replacement]) => left.replace(pattern, replacement), text);
-}
+/** A probe's output is the container's own, like its log. */
+const PROBE_OUTPUT = /(probe failed:|probeResult="failure" output=)[^]*/gi;
 
 function json(value: unknown): string {
     const replacer = (key: string, each: unknown) => {
         if (OMITTED.has(key)) return undefined;
         if (key === "terminated") return { ...(each as object), message: undefined };
-        return typeof each === "string" ? redact(each) : each;
+        return typeof each === "string" ? redact(each).replace(PROBE_OUTPUT, "$1 [redacted]") : each;
     };
     return `${JSON.stringify(value, replacer, 2)}\n`;
 }

@@ -1,5 +1,6 @@
 import type { Duplex } from "node:stream";
 import type { Duration } from "../../../model/duration";
+import { redact } from "../../base/redact";
 
 /** A host as SSH reaches it. OpenSSH takes what is missing from its own configuration. */
 export interface RemoteHost {
@@ -123,9 +124,9 @@ export class SessionRefusedError extends RemoteError {
 
 const TAIL_LINES = 5;
 
-/** The end of an output, for an error message. */
+/** The end of an output, for an error message. It can quote a journal, so secrets are redacted. */
 export function tail(text: string, lines = TAIL_LINES): string {
-    return text.trimEnd().split("\n").slice(-lines).join("\n");
+    return redact(text.trimEnd().split("\n").slice(-lines).join("\n"));
 }
 
 /**

@@ -2,7 +2,7 @@ import { ownerLabel } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/evictionQueues";
 import type { Workload } from "../../cluster/pods";
 import { remediesFor } from "../../distributions/distribution";
-import { type Cause, subjectOf } from "../../doctor/diagnosis";
+import { type Cause, subjectOf, withoutSecrets } from "../../doctor/diagnosis";
 import { podCause, refusalCause } from "../../doctor/podRules";
 import type { RollingContext } from "../hostScope";
 
@@ -25,8 +25,10 @@ async function causesOf({ inventory, ports }: Context, workload: Workload): Prom
     const claimEvents = all.filter(({ involvedObject }) => involvedObject.kind === "PersistentVolumeClaim");
     const now = ports.clock.now().getTime();
     const byRule = new Map<string, string>();
-    const add = (subject: string, { rule, cause, evidence, next }: Cause) =>
+    const add = (subject: string, found: Cause) => {
+        const { rule, cause, evidence, next } = withoutSecrets(found);
         byRule.set(rule, `${subject}: ${cause} (${evidence.join("; ").replace(/\s+/g, " ")}): ${next}`);
+    };
     for (const { kind, name, message } of refusals)
         add(`${kind} ${namespace}/${name}`, refusalCause({ kind, metadata: { namespace, name } }, message, remedies));
     for (const pod of pods) {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { diagnose } from "../../../../maintenance/doctor/diagnose";
-import { redact, supportFiles } from "../../../../maintenance/doctor/supportBundle";
+import { redact } from "../../../../maintenance/base/redact";
+import { supportFiles } from "../../../../maintenance/doctor/supportBundle";
 import { cluster, crashedPod, probes } from "./sampleExamination";
 
 describe("a support bundle", () => {
@@ -25,9 +26,32 @@ describe("a support bundle", () => {
         "redis://u:p@hunter2@db postgres://u:a/hunter2@db",
         "client-key-data: LS0thunter2; AccountKey=hunter2; Authorization: token ghp_hunter2",
         "MHcCAQEEIhunter2hunter2hunter2hunter2hunter2hunter2hunter2oAoGCC",
-        "Readiness probe failed: cannot log in with hunter2",
+        "hunter2=\n-----END PRIVATE KEY-----",
+        "open shop:hunter2@tcp(db:3306)/shop jdbc:oracle:thin:shop/hunter2@db",
+        "postgres://shop:123/hunter2@db",
+        '{"url":"mysql:\\/\\/shop:hunter2@db","auth":"hunter2"}',
+        "Server=db;Uid=shop;Pwd=hunter2; MYSQL_PWD=hunter2 STRIPE_KEY=hunter2 GET /maps?key=hunter2",
+        "{password => 'hunter2'} ALTER USER shop PASSWORD 'hunter2'; curl -u shop:hunter2 db",
+        "rejected ghp_hunter2hunter2hunter2 and sk-proj-hunter2hunter2hunter2",
+        "POST https://hooks.slack.com/services/T0/B0/hunter2",
+        "Cookie: theme=dark; session=hunter2",
         "-----BEGIN EC PRIVATE KEY-----\nhunter2",
     ]) {
         it(`redacts ${JSON.stringify(line)}`, () => assert.doesNotMatch(redact(line), /hunter2/));
+    }
+
+    it("has no output of probes", () => {
+        const events = [{ message: "Readiness probe failed: cannot log in with hunter2" }];
+        assert.doesNotMatch(supportFiles(cluster({ events }), {}, [])["events.json"], /hunter2/);
+    });
+
+    for (const line of [
+        'MountVolume.SetUp failed for volume "db-secret" : secret "db" not found',
+        "failed to fetch anonymous token: unexpected status: 401 Unauthorized",
+        "pulling https://registry.example.org:5000/app@sha256:0a1b",
+        'FATAL: password authentication failed for user "shop"',
+        "taint key=node.kubernetes.io/unreachable",
+    ]) {
+        it(`keeps ${JSON.stringify(line)}`, () => assert.equal(redact(line), line));
     }
 });
