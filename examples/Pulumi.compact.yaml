@@ -52,6 +52,10 @@ config:
       # The network that all hosts and the endpoint are in.
       hosts: 192.0.2.0/24
 
+    snapshots:
+      # Hourly etcd snapshots. Create a key with `age-keygen -o ~/snapshots.key`, keep it safe, and write its public key here.
+      recipients: [age1example0replace0xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx]
+
     artifacts:
       # Every node downloads from the projects' own sites, and every file is checked by sha256.
       source: release

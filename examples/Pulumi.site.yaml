@@ -181,6 +181,10 @@ config:
       # packets from addresses they do not know. Within one plain layer-2 network host-gw is faster.
       mode: vxlan
 
+    snapshots:
+      # Hourly etcd snapshots. Create a key with `age-keygen -o ~/snapshots.key`, keep it safe, and write its public key here.
+      recipients: [age1example0replace0xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx]
+
     artifacts:
       # The same files as the projects' own sites, at https://mirror.plant-7.example.org/dl.k8s.io/... and so on.
       source: mirror

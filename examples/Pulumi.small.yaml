@@ -73,6 +73,10 @@ config:
       pods: 10.244.0.0/16
       services: 10.96.0.0/12
 
+    snapshots:
+      # Hourly etcd snapshots. Create a key with `age-keygen -o ~/snapshots.key`, keep it safe, and write its public key here.
+      recipients: [age1example0replace0xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx]
+
     artifacts:
       # Every node downloads from the projects' own sites, and every file is checked by sha256.
       source: release

@@ -139,7 +139,9 @@ export const clusterFileSchema = z.strictObject({
     balancers: balancersSchema.prefault({}).describe("The load balancers in front of the cluster."),
     snapshots: z
         .strictObject({
-            recipients: z.array(recipientSchema).describe("age public keys that encrypt each snapshot."),
+            recipients: z
+                .array(recipientSchema)
+                .describe("age public keys that encrypt each snapshot; `[]` if another tool backs up etcd."),
             keep: keepSchema
                 .extend({
                     onDemand: keepSchema.shape.onDemand.describe(

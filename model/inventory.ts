@@ -199,7 +199,10 @@ const schema = z.object({
      * applies.
      */
     nodeGracePeriodMs: z.number().positive().optional(),
-    /** Only for another installer's cluster, which has no policy: the age public keys of its on-demand snapshots. */
+    /**
+     * For another installer's cluster, which has no policy: the age public keys of its on-demand snapshots. For any
+     * cluster, an empty list means that the operator has declined snapshots.
+     */
     snapshotRecipients: z.array(storedText("an age public key", (text) => /^age1[a-z0-9]+$/.test(text))).optional(),
     /** Only for another installer's cluster: its retention, unless that is the default. */
     snapshotKeep: z.record(z.enum(["last", "hourly", "daily", "weekly", "onDemand"]), z.int().min(0)).optional(),

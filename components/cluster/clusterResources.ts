@@ -141,14 +141,14 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
             })),
         ),
     );
-    hostCommand(
+    const stored = hostCommand(
         `${name}-inventory`,
         { host: first, access, script: () => inventory.apply(renderInventoryRecord) },
         childOptions,
     );
     if (takesSnapshots(config)) {
         const secrets = args.snapshotSecrets ?? {};
-        new Snapshots(`${name}-snapshots`, { config, access, inventory, verified, secrets }, childOptions);
+        new Snapshots(`${name}-snapshots`, { config, access, inventory, verified, stored, secrets }, childOptions);
     }
     return {
         // `turn` and `appliedBy` are added last, so that a change to either does not rerun the steps that store the

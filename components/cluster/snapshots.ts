@@ -17,6 +17,8 @@ export interface SnapshotsArgs {
     readonly inventory: pulumi.Output<ClusterInventory>;
     /** The step that verifies the cluster. */
     readonly verified: pulumi.Resource;
+    /** The step that stores the inventory in the cluster. The first snapshot must contain it. */
+    readonly stored: pulumi.Resource;
     /** Plain text here; every resource receives them as a secret. */
     readonly secrets: SnapshotSecrets;
 }
@@ -25,8 +27,10 @@ export interface SnapshotsArgs {
 export class Snapshots extends pulumi.ComponentResource {
     constructor(name: string, args: SnapshotsArgs, options?: pulumi.ComponentResourceOptions) {
         super("quorate:index:Snapshots", name, {}, options);
-        const { config, access, inventory, verified, secrets } = args;
+        const { config, access, inventory, verified, stored, secrets } = args;
         const hasCredentials = config.snapshots.stores.length > 0 || secrets.webhook !== undefined;
+        // With a shared store, the first host takes the first snapshot, and the others find it there.
+        let first: pulumi.Resource | undefined;
         for (const host of snapshotHosts(config)) {
             const credentials = hasCredentials
                 ? hostCommand(
@@ -40,7 +44,7 @@ export class Snapshots extends pulumi.ComponentResource {
                       { parent: this, dependsOn: verified },
                   )
                 : undefined;
-            hostCommand(
+            const step = hostCommand(
                 `${host.name}-snapshots`,
                 {
                     host,
@@ -48,8 +52,9 @@ export class Snapshots extends pulumi.ComponentResource {
                     script: () =>
                         inventory.apply((known) => renderSnapshots(config, host, { inventory: known, hasCredentials })),
                 },
-                { parent: this, ...(credentials && { dependsOn: credentials }) },
+                { parent: this, dependsOn: [stored, credentials ?? [], first ?? []].flat() },
             );
+            if (config.snapshots.stores.length > 0) first ??= step;
         }
         this.registerOutputs({});
     }

@@ -18,6 +18,8 @@ const cluster = new HaCluster("prod", {
     network: { hosts: "192.0.2.0/24", mode: "none" },
     kubeProxy: { enabled: false },
     artifacts: { source: "release" },
+    // The public key from `age-keygen -o ~/snapshots.key`.
+    snapshots: { recipients: [new pulumi.Config().require("snapshotRecipient")] },
 });
 
 const provider = new kubernetes.Provider("prod", {

@@ -108,6 +108,8 @@ const cluster = new HaCluster("prod", {
     endpoint: { placement: "control-planes", address: network.vip, port: 8443, ingress: [] },
     network: { hosts: `${network.address}/${network.prefixLength}` },
     artifacts: { source: "release" },
+    // The public key from `age-keygen -o ~/snapshots.key`.
+    snapshots: { recipients: [new pulumi.Config().require("snapshotRecipient")] },
 });
 
 /** Describes the cluster; contains no secret. */

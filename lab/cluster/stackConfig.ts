@@ -60,6 +60,8 @@ export function labClusterConfig(
         network: { hosts: labNetwork.cidr },
         artifacts,
         kubelet: { allowCgroupV1: cgroupV1, extraConfig: ON_A_FULL_DISK },
+        // The tests that need snapshots add their own key.
+        snapshots: { recipients: [] },
         protect: false,
         allowDrills: true,
     });

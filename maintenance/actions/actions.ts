@@ -30,7 +30,7 @@ import { RECONCILE_WITHOUT_API, reconcileWithoutApiJob } from "./reconcile/witho
 import { RECOVER } from "./recover/phases";
 import { recoverJob } from "./recover/recover";
 import { RESTORE } from "./restore/phases";
-import { restoreJob, undoRestoreJob } from "./restore/restore";
+import { restoreJob, type RestoreKeys, undoRestoreJob } from "./restore/restore";
 import { UPGRADE } from "./upgrade/upgrade";
 
 export { certsJob } from "./certs/certs";
@@ -73,24 +73,19 @@ export const HOST_ACTIONS: readonly Action<Context>[] = [
 
 /**
  * The job that finishes or rolls back the command that holds a host lock.
- * @param identities secret keys of age, for a restore that has not staged its data yet
  * @throws StoredFormatError for a command that this version does not know
  */
 export function interruptedJob(
     cluster: SshCluster,
     lock: RestoreLock,
-    { abort, identities }: { readonly abort: boolean; readonly identities: string | undefined },
+    { abort, ...keys }: { readonly abort: boolean } & RestoreKeys,
 ): Job<Context> {
     const command = lockedCommand(lock);
     const action = HOST_ACTIONS.find((each) => `${command} `.startsWith(`${each.command} `));
     const words = command.slice(action?.command.length).trim().split(" ");
     const [first = "", ...rest] = words;
     const jobs = new Map<unknown, () => Job<Context>>([
-        [
-            RESTORE,
-            () =>
-                abort || first === "--undo" ? undoRestoreJob(cluster, {}) : restoreJob(cluster, first, { identities }),
-        ],
+        [RESTORE, () => (abort || first === "--undo" ? undoRestoreJob(cluster, {}) : restoreJob(cluster, first, keys))],
         [RECOVER, () => recoverJob(cluster, { gone: rest, abort })],
         [REPLACE, () => replaceJob(cluster, first, { evenHealthy: true, abort })],
         [RENEW_EXPIRED, () => expiredCertificatesJob(cluster, { host: [] })],

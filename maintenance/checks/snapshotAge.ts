@@ -1,4 +1,5 @@
 import { inventoryHosts, type ClusterInventory } from "../../model/inventory";
+import { distributionOf } from "../distributions/distribution";
 import type { Observation } from "../facts/clusterFacts";
 import { newestSnapshots } from "../facts/newestSnapshots";
 import { formatAge } from "./formatAge";
@@ -8,14 +9,14 @@ type Policy = NonNullable<ClusterInventory["snapshotPolicy"]>;
 
 const NEXT = "read `journalctl -u quorate-snapshot` on the host, then run `quorate snapshot create`";
 
-/** Scheduled etcd snapshots are taken, complete and not overdue (TRAPS 14). Passes if none are configured. */
+/** Scheduled etcd snapshots are taken, complete and not overdue (TRAPS 14). Passes if they are declined. */
 export const snapshots: Check<Observation> = {
     name: "snapshots",
     title: "every store has a fresh snapshot of etcd",
 
     findings: (observation) => {
         const policy = observation.inventory.snapshotPolicy;
-        if (policy === null) return [];
+        if (policy === null) return unconfigured(observation.inventory);
         const hosts = inventoryHosts(observation.inventory, "control-plane");
         return [
             ...hosts.flatMap(({ name }) => timerFindings(observation, name, policy)),
@@ -23,6 +24,24 @@ export const snapshots: Check<Observation> = {
         ];
     },
 };
+
+/** Only a warning on another installer's cluster, because quorate cannot see the backups that other tools take there. */
+function unconfigured(inventory: ClusterInventory): Finding[] {
+    if (inventory.snapshotRecipients !== undefined) return [];
+    const {
+        remedies,
+        snapshots: { areInstalled },
+    } = distributionOf(inventory);
+    const next = [
+        `create a key with \`age-keygen -o ~/snapshots.key\` and keep it safe, then ${remedies.editKey("add these lines with its public key")}; \`recipients: []\` declines snapshots`,
+        "snapshots:",
+        "  recipients: [age1...]",
+    ].join("\n");
+    const found = "it has no etcd snapshots configured, so quorate cannot restore it";
+    return [
+        (areInstalled ? problem : warning)({ subject: `cluster ${inventory.clusterName}`, found, expected: "", next }),
+    ];
+}
 
 function timerFindings({ facts }: Observation, host: string, { alarmAgeMs }: Policy): Finding[] {
     const answer = facts.snapshots[host];

@@ -30,9 +30,11 @@ export function readAgeKeyFile(file: string): string {
     throw refuse(`holds ${found}; ${USE_KEYGEN_FILE}`);
 }
 
-/** For a command that cannot continue without `--key`. */
-export function missingKeyError(): ConfigError {
-    return keyError(`is missing; ${USE_KEYGEN_FILE}`);
+/** For a command that cannot continue without a key. @param directory where it has looked for one */
+export function missingKeyError(directory: string): ConfigError {
+    return keyError(
+        `is missing, and ${directory} has no key; use the file that \`quorate init\` or \`age-keygen -o\` created`,
+    );
 }
 
 function keyError(message: string): ConfigError {

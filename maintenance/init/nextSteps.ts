@@ -44,6 +44,15 @@ export function nextSteps(stack: string, files: readonly string[], hasAgent: boo
     return `Wrote ${files.join(", ")}\n\nNext steps:\n${lines.join("\n")}\n\n${INGRESS}\n`;
 }
 
+/** Says where the secret key of the snapshots is, and to keep it safe. */
+export function snapshotKeyNotice(file: string): string {
+    return [
+        "The control planes will take an etcd snapshot every hour. Only this key decrypts them:",
+        `  ${file}`,
+        "Keep a copy of it in a safe place, outside the cluster and git. Without it, no snapshot can be restored.",
+    ].join("\n");
+}
+
 /**
  * Explains that the endpoint needs an external load balancer, and how to get managed ones before the first `pulumi up`.
  */

@@ -33,6 +33,11 @@ const commentsFor = (stack: string): readonly (readonly [path: readonly string[]
     [["network", "pods"], OVERLAP_COMMENT],
     [["network", "services"], OVERLAP_COMMENT],
     [["schedulePodsOnControlPlanes"], "There are no workers. Remove this when you add some."],
+    [
+        ["snapshots"],
+        "Hourly etcd snapshots, on the control planes' disks. Add `stores` to survive the loss of all of them.",
+    ],
+    [["snapshots", "recipients"], "Public keys. `quorate init` saved the secret key outside this project."],
 ];
 
 /** The configuration of a stack, in the text of its file `Pulumi.<stack>.yaml`. */
@@ -72,6 +77,13 @@ export class StackFile {
         if (!this.hasCluster)
             throw new ConfigError(this.name, [{ path: KEY, message: "is missing; run `quorate init`" }]);
         return (this.data as { config: Record<string, unknown> }).config[KEY];
+    }
+
+    /** The value of `snapshots.recipients`, unvalidated; empty if the file has no such list. */
+    get recipients(): readonly unknown[] {
+        const cluster = (this.hasCluster ? this.cluster : null) as { snapshots?: { recipients?: unknown } } | null;
+        const recipients = cluster?.snapshots?.recipients;
+        return Array.isArray(recipients) ? recipients : [];
     }
 
     get hasCluster(): boolean {

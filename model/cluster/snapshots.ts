@@ -111,14 +111,15 @@ export const keepSchema = z.strictObject({
     ),
 });
 
-export const snapshotsSchema = z.strictObject({
+const fields = z.strictObject({
     recipients: z
         .array(recipientSchema)
-        .default([])
+        .optional()
         .meta({
             description:
                 "age public keys, `age1...`. Each matching private key decrypts every snapshot, and nothing else " +
-                "can: store the private keys outside the cluster. If the list is empty, no snapshots are taken.",
+                "can: store the private keys outside the cluster. Without any, no snapshots are taken, which " +
+                "`quorate status` reports as a problem unless you write `[]`.",
             later: "yes",
         }),
     /**
@@ -151,13 +152,21 @@ export const snapshotsSchema = z.strictObject({
     }),
 });
 
+/** `areDeclined` distinguishes a written `recipients: []` from a missing key. */
+export const snapshotsSchema = fields.transform(({ recipients, ...others }) => ({
+    ...others,
+    recipients: recipients ?? [],
+    ...(recipients?.length === 0 && { areDeclined: true }),
+}));
+
 /** The section `snapshots`: the schedule, the encryption keys and the stores. */
 export type SnapshotsConfig = z.output<typeof snapshotsSchema>;
 export type SnapshotStore = SnapshotsConfig["stores"][number];
 
 /** Whether scheduled snapshots are enabled. */
 export function takesSnapshots({ snapshots }: { readonly snapshots: SnapshotsConfig }): boolean {
-    return snapshots.recipients.length > 0;
+    // The rules between fields also see a section that is invalid, and so lacks its defaults.
+    return (snapshots.recipients ?? []).length > 0;
 }
 
 /** The age at which the newest snapshot is reported as overdue. */

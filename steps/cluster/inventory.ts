@@ -88,6 +88,7 @@ export function clusterInventory(config: ClusterConfig, caHash: string, founding
         caHash,
         ...(foundingId && { foundingId }),
         ...(times && { nodeGracePeriodMs: times.nodeGracePeriod.milliseconds }),
+        ...(config.snapshots.areDeclined && { snapshotRecipients: [] }),
         snapshotPolicy: snapshotPolicy(config),
     };
 }

@@ -7,3 +7,5 @@ if is_changed /etc/systemd/system/; then limited 60 systemctl daemon-reload; fi
 # The program writes it later.
 remember_file "$metrics/quorate-snapshot.prom"
 ensure_service quorate-snapshot.timer
+# The first check runs here, so that a new cluster has a snapshot when `pulumi up` exits. `quorate status` reports a failure.
+[ -e /var/lib/quorate/snapshots/state ] || bounded 300 systemctl start quorate-snapshot.service || true

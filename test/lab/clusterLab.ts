@@ -134,7 +134,7 @@ export class ClusterLab extends HostsLab {
 
     /** The arguments of `env` for {@link program}. */
     assignments(): string[] {
-        const runs = { XDG_STATE_HOME: path.join(this.state, "runs") };
+        const runs = { XDG_STATE_HOME: path.join(this.state, "runs"), XDG_DATA_HOME: path.resolve(this.state, "data") };
         return Object.entries({ ...this.environment, ...runs }).map(([name, value]) => `${name}=${value}`);
     }
 }

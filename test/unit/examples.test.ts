@@ -14,6 +14,7 @@ import {
 import { type WorkloadsConfig, parseWorkloadsConfig } from "../../model/workloadsConfig";
 import { applicationArgs } from "../../stacks/application";
 import { proxyWarnings } from "../../stacks/onCluster";
+import { withRecipient } from "../fakes/ageKeys";
 
 const directory = path.resolve(__dirname, "../../examples");
 const files = readdirSync(directory).filter((name) => name.endsWith(".yaml"));
@@ -27,7 +28,7 @@ function text(file: string): string {
 }
 
 function stackConfig(file: string): StackFile["config"] {
-    return (parse(text(file)) as StackFile).config;
+    return (parse(withRecipient(text(file))) as StackFile).config;
 }
 
 function example(file: string): ClusterConfig {
@@ -53,6 +54,13 @@ describe("examples", () => {
     for (const file of clusters) {
         it(`${file} is a configuration that a stack accepts`, () => {
             assert.ok(example(file).hosts.length > 0);
+        });
+
+        it(`${file} is refused until it has the user's own snapshot key`, () => {
+            assert.throws(
+                () => parseClusterConfig(parse(text(file)).config["quorate:cluster"]),
+                /snapshots\.recipients/,
+            );
         });
 
         it(`${file} gives each host a distinct placeholder key`, () => {

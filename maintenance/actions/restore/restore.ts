@@ -31,9 +31,14 @@ export interface RestoreResult {
     readonly awaySeconds: number;
 }
 
-interface RestoreRequest {
-    /** Secret keys of age. A restore needs them until every member has staged its data. */
+/** Secret keys of age. A restore needs them until every member has staged its data. */
+export interface RestoreKeys {
     readonly identities?: string | undefined;
+    /** Called only if keys are needed and `identities` is missing. */
+    readonly defaultIdentities?: () => Promise<string | undefined>;
+}
+
+interface RestoreRequest extends RestoreKeys {
     readonly fromCluster?: string | undefined;
 }
 
@@ -67,7 +72,7 @@ export function undoRestoreJob(cluster: SshCluster, { identities }: RestoreReque
 }
 
 /** Returns the function that plans the restore. It inspects the snapshot only once, however often it is called. */
-function restorePlanner(cluster: SshCluster, name: string, { identities, fromCluster }: RestoreRequest) {
+function restorePlanner(cluster: SshCluster, name: string, { fromCluster, ...keys }: RestoreRequest) {
     const { inventory, recovery: ports } = cluster;
     const subject = `restore of ${name}`;
     const command = `${RESTORE.command} ${name}`;
@@ -81,6 +86,7 @@ function restorePlanner(cluster: SshCluster, name: string, { identities, fromClu
         if (resumed === undefined) await refuseUnknownMembers(subject, ports.etcd, remediesFor(inventory));
         const ids = (host: string) => restoreIdsOf(storedStateOf(found, host));
         const isStaged = resumed !== undefined && members.every((host) => ids(host).includes(resumed.id));
+        const identities = keys.identities ?? (isStaged ? undefined : await keys.defaultIdentities?.());
         if (identities === undefined && !isStaged) throw missingKey(resumed !== undefined);
         if (identities !== undefined) {
             const wanted = {
@@ -249,6 +255,6 @@ export async function refuseUnknownMembers(subject: string, etcd: EtcdReadings, 
 function missingKey(isResumed: boolean): ConfigError {
     const message = isResumed
         ? "is missing, and the interrupted restore has not decrypted the snapshot on every host yet; pass it, or roll back with `quorate abort`"
-        : "is missing; use the file that `age-keygen -o` created";
+        : "is missing; use the file that `quorate init` or `age-keygen -o` created";
     return new ConfigError("command line", [{ path: "--key", message }]);
 }

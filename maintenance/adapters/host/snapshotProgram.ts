@@ -103,11 +103,17 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
 export async function openingKey(
     caller: SnapshotCaller,
     { host, store }: Pick<SnapshotPlace, "host" | "store">,
-    { name }: SnapshotManifest,
+    { name, recipients }: SnapshotManifest,
     identities: string,
 ): Promise<readonly string[]> {
     // The host returns a public key that it generates for this purpose, and the start of the file.
     const [recipient = "", fileStart = ""] = (await caller.query(host, ["header", store, name])).split("\n");
-    const { header, ownLength } = await headerFor(Buffer.from(fileStart, "base64"), identities, recipient);
+    const { header, ownLength } = await headerFor(Buffer.from(fileStart, "base64"), identities, recipient).catch(
+        (cause: unknown) => {
+            const why = errorLine(cause);
+            if (!why.includes("no identity matched")) throw cause;
+            throw new Error(`${why}; pass --key with the secret key of ${recipients.join(" or ")}`, { cause });
+        },
+    );
     return [recipient, String(ownLength), header.toString("base64")];
 }

@@ -50,7 +50,7 @@ function memberCommands(io: Io): Command[] {
     });
     const remove = subcommand("remove", "remove a dead or unknown member", {
         description:
-            "Exits with 4 if the other members would have no quorum, and for a healthy member on a configured host: remove that host instead.",
+            "Exits with 4 if the other members would have no quorum, and for a healthy member on a configured host: remove that host instead. Without a terminal it needs --yes.",
         example: ["8e9e05c52164694d --cluster cluster.yaml --dry-run", "check that the others have quorum without it"],
         changes: [],
     });
@@ -62,7 +62,7 @@ function memberCommands(io: Io): Command[] {
     );
     const replace = subcommand("replace", "replace a member whose data is lost or corrupt", {
         description:
-            "Stops the member and the API server on its host, sets its data aside, removes it, and adds a new member that gets its data from the others. The others must be healthy.",
+            "Stops the member and the API server on its host, sets its data aside, removes it, and adds a new member that gets its data from the others. The others must be healthy. Without a terminal it needs --yes.",
         example: ["cp2 --cluster cluster.yaml", "the etcd disk of cp2 was replaced, and is empty"],
         changes: [
             new Option("--even-healthy", "replace a member that still responds, such as a corrupt one").default(false),

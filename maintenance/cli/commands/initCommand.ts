@@ -18,7 +18,8 @@ export function initCommand(io: Io): Command {
         .description(
             "Prompts for hosts and their roles, fetches the SSH host keys, shows their fingerprints, and " +
                 "writes the stack file that `pulumi up` reads, usually Pulumi.<stack>.yaml. The rest of that " +
-                "file is preserved.\n" +
+                "file is preserved. It also creates the key that decrypts the cluster's snapshots, in " +
+                "~/.local/share/quorate/keys.\n" +
                 "It does not log in to any host. Values given as options are not prompted for. All errors are " +
                 "reported at once, and nothing is written if there are any (exit status 2).",
         );

@@ -10,7 +10,7 @@ export function recoverCommand(io: Io): Command {
     const command = new Command("recover")
         .summary("recover etcd after permanent quorum loss")
         .description(
-            "Creates a new etcd cluster from the surviving member with the newest log, which the other survivors then join. Needs only SSH. If the lost hosts may come back, wait for them instead: then no write is lost.\nExits with 4 while etcd has quorum, or could have it. After an interruption, `quorate resume` or the same command finishes it.",
+            "Creates a new etcd cluster from the surviving member with the newest log, which the other survivors then join. Needs only SSH. If the lost hosts may come back, wait for them instead: then no write is lost.\nExits with 4 while etcd has quorum, or could have it. Without a terminal it needs --yes. After an interruption, `quorate resume` or the same command finishes it.",
         );
     addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
     addChangeOptions(command, [listOption("--gone <host...>", "reachable hosts whose data is lost", "none")]);

@@ -4,6 +4,7 @@ import type { Io } from "../../base/io";
 import { addClusterOptions } from "../options/commonOptions";
 import { examples } from "../options/examples";
 import { addChangeOptions, type ChangeOptions } from "../options/runOptions";
+import { keyOption } from "../options/keyOption";
 
 interface RestoreOptions extends ChangeOptions {
     readonly key?: string;
@@ -17,12 +18,12 @@ export function restoreCommand(io: Io): Command {
     const command = new Command("restore")
         .summary("restore the cluster from a snapshot")
         .description(
-            "Decrypts the snapshot and stages its data on every etcd member while the cluster keeps running. Then stops every API server and member, swaps the data directories, and starts them again; pods keep running. Needs only SSH, to every control plane and etcd host.\nExits with 4, before any member is touched, if the snapshot cannot be restored. After an interruption, `quorate resume` or the same command finishes it from any machine, and `quorate abort` rolls it back.",
+            "Decrypts the snapshot and stages its data on every etcd member while the cluster keeps running. Then stops every API server and member, swaps the data directories, and starts them again; pods keep running. Needs only SSH, to every control plane and etcd host.\nExits with 4, before any member is touched, if the snapshot cannot be restored. Without a terminal it needs --yes. After an interruption, `quorate resume` or the same command finishes it from any machine, and `quorate abort` rolls it back.",
         )
         .argument("[snapshot]", "snapshot name from `quorate snapshot list`");
     addClusterOptions(command, { meaning: "timeout for each short request", value: "1m" });
     addChangeOptions(command, [
-        new Option("--key <file>", "age secret key that decrypts the snapshot; it stays on this machine"),
+        keyOption("age secret key that decrypts the snapshot; it stays on this machine"),
         new Option("--file <file>", "restore a file from `quorate snapshot pull`, without a store"),
         new Option("--from-cluster <name>", "name of the lost cluster that the snapshot was taken from"),
         new Option("--undo", "return to the data that etcd had before the last restore").default(false),
@@ -31,20 +32,22 @@ export function restoreCommand(io: Io): Command {
         "after",
         examples(command, [
             ["NAME --cluster cluster.yaml --key snapshots.key --dry-run", "show what would be lost"],
-            ["NAME --stack prod --key snapshots.key --from-cluster prod", "restore into a newly created cluster"],
+            ["NAME --stack prod --from-cluster prod", "restore into a newly created cluster"],
             ["--file NAME.tar.zst.age --stack prod --key snapshots.key", "restore a downloaded snapshot"],
-            ["--stack prod --undo --key snapshots.key", "roll back the last restore"],
+            ["--stack prod --undo", "roll back the last restore"],
         ]),
     );
-    return command.action((name: string | undefined, options: RestoreOptions) => {
+    return command.action(async (name: string | undefined, options: RestoreOptions) => {
         const { missingKeyError, readAgeKeyFile } = require("../ageKeyFile") as typeof import("../ageKeyFile");
+        const { keysDirectory, storedIdentities } = require("../snapshotKeys") as typeof import("../snapshotKeys");
         const { distributionOf } =
             require("../../distributions/distribution") as typeof import("../../distributions/distribution");
         const { runOnHosts } = require("../session") as typeof import("../session");
         const { key, file, undo, fromCluster } = options;
         requireOneSource(name, options);
-        if (key === undefined && !undo) throw missingKeyError();
-        const request = { identities: key === undefined ? undefined : readAgeKeyFile(key), fromCluster };
+        const identities = key === undefined ? await storedIdentities(io) : readAgeKeyFile(key);
+        if (identities === undefined && !undo) throw missingKeyError(keysDirectory(io.environment));
+        const request = { identities, fromCluster };
         return runOnHosts(options, io, (cluster, jobs) => {
             distributionOf(cluster.inventory).snapshots.require(cluster.inventory);
             if (file !== undefined) return jobs.restoreFileJob(cluster, file, request);

@@ -3,6 +3,7 @@ import type { Io } from "../../base/io";
 import { addClusterOptions, type ClusterOptions, inGroup } from "../options/commonOptions";
 import { outOfServiceOption } from "../options/drainOptions";
 import { examples } from "../options/examples";
+import { keyOption } from "../options/keyOption";
 import { type ContinueOptions, RUN_OPTIONS, takeOverOption, yesOption } from "../options/runOptions";
 
 const work = () => require("./runResume") as typeof import("./runResume");
@@ -14,11 +15,7 @@ export function resumeCommand(io: Io): Command {
         .description(
             "Finishes the command that holds the host lock, such as a restore, from any machine. Without one, continues the newest reboot, upgrade or certificate renewal started on this machine, with the plan and settings that it started with.",
         )
-        .addOption(
-            new Option("--key <file>", "age secret key, for a restore that has not staged its data yet").helpGroup(
-                "The run:",
-            ),
-        )
+        .addOption(keyOption("age secret key, for a restore that has not staged its data yet").helpGroup("The run:"))
         .action(async (options: ContinueOptions) => io.exit(await work().runResume("resume", options, io)));
 }
 

@@ -8,7 +8,7 @@ import { Duration } from "../../../model/duration";
 import { isYes, type Io } from "../../base/io";
 import { clusterOf, hostsOf, type Answers } from "../../init/answers";
 import { HostKeysRefusedError, keysText, withKeys, type KeyedHost, type KeySources } from "../../init/hostKeys";
-import { nextSteps, ownBalancerNotice } from "../../init/nextSteps";
+import { nextSteps, ownBalancerNotice, snapshotKeyNotice } from "../../init/nextSteps";
 import { HOST_LISTS, problemsOf } from "../../init/problems";
 import { missingProject, readProject } from "../../init/project";
 import { answersTo, NONE, type Round } from "../../init/questions";
@@ -20,6 +20,7 @@ import { replaceFile } from "../../base/replaceFile";
 import { decodeText, encodeLike, readBytes, readTextFile } from "../../base/textFile";
 import type { InitOptions } from "./initCommand";
 import { packageDirectory } from "../installation";
+import { newSnapshotKey, saveSnapshotKey, storedSnapshotKeys } from "../snapshotKeys";
 
 const SCAN_TIMEOUT = Duration.seconds(10);
 const STACK_FILE = { source: "stack file", maxMiB: 16 };
@@ -34,7 +35,8 @@ function defaultKeySources(): KeySources {
 }
 
 /**
- * Writes the stack file of a new cluster, and a Pulumi project if there is none. Writes nothing if it throws.
+ * Writes the stack file and the snapshot key of a new cluster, and a Pulumi project if there is none. Writes nothing if
+ * it throws one of these.
  * @throws ConfigError with every problem
  * @throws RefusedError for unacceptable host keys, or if a prompt is needed without a terminal
  * @throws InterruptedError if the operator declines
@@ -69,14 +71,23 @@ export async function runInit(
         await confirm(`${keys}Are these the keys of your hosts?`, ask);
     }
 
-    const cluster = clusterOf(answers, ({ name }) => hosts.find((host) => host.name === name)?.hostKey ?? "");
+    // A replaced cluster keeps its key, which decrypts the snapshots that it may already have.
+    const keptKey = (await storedSnapshotKeys(io)).find(({ recipient }) => file.recipients.includes(recipient));
+    const key = keptKey ?? (await newSnapshotKey(answers.name, io.environment));
+    const cluster = {
+        ...clusterOf(answers, ({ name }) => hosts.find((host) => host.name === name)?.hostKey ?? ""),
+        snapshots: { recipients: [key.recipient] },
+    };
     const { endpoint } = parseClusterConfig(cluster, fileName);
     const schema = relative(dirname(path), join(packageDirectory(cwd), "docs/reference/stack.schema.json"));
     const files = { ...projectFiles, [fileName]: encodeLike(saved, file.withCluster(cluster, schema, answers.stack)) };
+    // First, so that no stack file names a key that was never saved.
+    if (keptKey === undefined) saveSnapshotKey(key);
     mkdirSync(dirname(path), { recursive: true });
     for (const [name, text] of Object.entries(files)) replaceFile(join(cwd, name), text);
     if (endpoint.kind === "external") io.stdout.write(`${ownBalancerNotice(answers.endpoint, endpoint.port)}\n\n`);
     io.stdout.write(nextSteps(answers.stack, Object.keys(files), Boolean(io.environment["SSH_AUTH_SOCK"])));
+    io.stdout.write(`\n${snapshotKeyNotice(key.file)}\n`);
 }
 
 /**

@@ -32,6 +32,7 @@ import { openRolling } from "../../rolling/rolling";
 import { run } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { sessionOf, withCluster, probedSession } from "../session";
+import { storedIdentities } from "../snapshotKeys";
 
 // `quorate resume`, `quorate abort` and `quorate unlock`. An interrupted run is found either by its journal on this
 // machine, or by its host lock, a file on the control planes and etcd hosts.
@@ -57,7 +58,11 @@ export async function continueRun(
     const lock = options.run === undefined ? firstLock(survey) : hostsLockedBy(survey, options.run)[0]?.[1];
     if (lock === undefined && verb === "resume") warnIfUnmeasured(cluster, options, io);
     if (lock === undefined) return workOnRun(cluster, options, io, verb === "abort" ? rollBackRun : executePlan);
-    const job = interruptedJob(fullCluster, lock, { abort: verb === "abort", identities });
+    const job = interruptedJob(fullCluster, lock, {
+        abort: verb === "abort",
+        identities,
+        defaultIdentities: () => storedIdentities(io),
+    });
     return run(job, sessionOf({ ...options, probe: false }, io));
 }
 

@@ -68,9 +68,10 @@ export function webhookOption(flags: `${string} <url>`, description: string): Op
 }
 
 export function yesOption(): Option {
-    return new Option("-y, --yes", "do not ask for confirmation; implied if standard input is not a terminal").default(
-        false,
-    );
+    return new Option(
+        "-y, --yes",
+        "do not ask for confirmation; implied without a terminal, except for what cannot be undone",
+    ).default(false);
 }
 
 export function takeOverOption(): Option {

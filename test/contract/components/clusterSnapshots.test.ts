@@ -43,6 +43,8 @@ describe("the snapshots of a cluster", () => {
                 "only hosts of the cluster get them",
             );
         }
+        assert.ok(program.inTurn("sample-inventory", "cp1-snapshots"), "the first snapshot has the inventory");
+        assert.ok(program.inTurn("cp1-snapshots", "cp3-snapshots"), "one host takes the first snapshot");
         for (const { name, inputs: given } of program.resources.values()) {
             for (const secret of [SECRET_KEY, WEBHOOK]) assert.ok(!publicText(given).includes(secret), name);
         }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import type { MockResourceArgs } from "@pulumi/pulumi/runtime";
+import { RECIPIENTS } from "../../fakes/ageKeys";
 import { testKey } from "../../fakes/sshServer";
 import { settled } from "./support/recordedProgram";
 
@@ -21,7 +22,10 @@ describe("the Proxmox example, previewed while its host keys and VMs are unknown
             },
         };
         await pulumi.runtime.setMocks(mocks, "proxmox-cluster", "prod", true, "organization");
-        pulumi.runtime.setAllConfig({ "proxmox-cluster:sshPublicKey": testKey().publicLine });
+        pulumi.runtime.setAllConfig({
+            "proxmox-cluster:sshPublicKey": testKey().publicLine,
+            "proxmox-cluster:snapshotRecipient": RECIPIENTS[0],
+        });
         await pulumi.runtime.runInPulumiStack(async () => {
             pulumi.runtime.registerStackTransformation(
                 ({ type, name, opts }) => void ignored.set(`${type.split(":").at(-1)} ${name}`, opts.ignoreChanges),

@@ -21,6 +21,7 @@ describe("quorate init at a terminal", function () {
         const commandLine = [...node, "init", "--cwd", directory].join(" ");
         const terminal = spawn("script", ["--quiet", "--return", "--command", commandLine, "/dev/null"], {
             cwd: ROOT,
+            env: { ...process.env, XDG_DATA_HOME: directory },
             stdio: ["pipe", "pipe", "ignore"],
         });
         let output = "";

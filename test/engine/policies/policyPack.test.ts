@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
+import { withRecipient } from "../../fakes/ageKeys";
 import { findingsComment } from "../../../policies/comment/findingsComment";
 import { RULES } from "../../../policies/rules/rules";
 import { fenced } from "../../unit/docs/manualText";
@@ -48,7 +49,7 @@ describe("pulumi preview --policy-pack policies", function () {
         return { code, output, log, findings };
     };
     const initSmallStack = async (stack: string): Promise<void> => {
-        const { config } = parse(read("examples/Pulumi.small.yaml")) as { config: object };
+        const { config } = parse(withRecipient(read("examples/Pulumi.small.yaml"))) as { config: object };
         await project().write({ [`Pulumi.${stack}.yaml`]: JSON.stringify({ config }) });
         await project().succeed("stack", "init", stack);
     };

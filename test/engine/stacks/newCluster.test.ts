@@ -32,7 +32,7 @@ describe("the stack of a new cluster", function () {
                 yes: true,
                 replace: false,
             },
-            fakeIo().io,
+            fakeIo({ environment: { XDG_DATA_HOME: join(project().program, "data") } }).io,
             { scan: (address) => Promise.resolve(hostKeyOf(address)), knownHosts: "" },
         ),
     );

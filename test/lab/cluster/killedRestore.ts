@@ -47,7 +47,7 @@ export function killedRestoreCases(lab: ClusterLab): void {
         assert.deepEqual([reboot.status, status.status], [75, 4]);
         for (const output of [reboot.stderr, status.stdout])
             assert.match(output, /quorate restore lab-[^]*quorate resume/);
-        await succeeds("abort");
+        await succeeds("abort", "--yes");
         assert.equal(await getLaterConfigMap(), "configmap/later");
         await assertClusterWorks(lab, NODES);
     });
@@ -55,7 +55,7 @@ export function killedRestoreCases(lab: ClusterLab): void {
     for (const phase of PHASES)
         for (const [how, args] of Object.entries({
             // Once the data is staged, no key is needed.
-            resume: () => ["resume", ...(phase === "stage-data" ? ["--key", snapshotKey(lab)] : [])],
+            resume: () => ["resume", "--yes", ...(phase === "stage-data" ? ["--key", snapshotKey(lab)] : [])],
             "the same command": restoreArgs,
         }))
             it(`in ${phase} is finished by ${how}, from another machine`, async () => {

@@ -59,7 +59,7 @@ export function replacementCase(current: () => Operator, installer: string): voi
 
         const other = await operator.quorate("etcd", "replace", node("cp2"), "--even-healthy");
         assert.match(other.stderr, /the member cp1\S* is not a healthy voter/);
-        await operator.succeeds("etcd", "replace", node("cp1"));
+        await operator.succeeds("etcd", "replace", node("cp1"), "--yes");
         await hasWrite("cp1");
         await lab.on("cp1", `test -d ${data}/replaced-*`);
         await nothingLeft(operator);

@@ -61,10 +61,10 @@ describe("each recovery command in each state of a cluster", function () {
     const onAll = (script: string) => Promise.all(CONTROL_PLANES.map((host) => lab.on(host, script)));
     const argsOf = (command: Command) =>
         ({
-            recover: ["recover"],
+            recover: ["recover", "--yes"],
             repair: ["etcd", "repair"],
-            replace: ["etcd", "replace", "cp2", "--even-healthy"],
-            restore: ["restore", snapshot, "--key", snapshotKey(lab)],
+            replace: ["etcd", "replace", "cp2", "--even-healthy", "--yes"],
+            restore: ["restore", snapshot, "--key", snapshotKey(lab), "--yes"],
             certs: ["certs", "renew"],
         })[command];
 

@@ -199,7 +199,7 @@ function restore(lab: ClusterLab): void {
         const snapshot = (await operator.succeeds("snapshot", "create")).stdout.trim();
         await kubectlOk(lab, "delete", "secret", name);
         await kubectlOk(lab, "create", "configmap", name);
-        await operator.succeeds("restore", snapshot, "--key", "snapshots.key");
+        await operator.succeeds("restore", snapshot, "--key", "snapshots.key", "--yes");
         await operator.awaitHealthy();
         const value = await kubectlOk(lab, "get", "secret", name, "--output=jsonpath={.data.key}");
         assert.equal(Buffer.from(value, "base64").toString(), "readable");

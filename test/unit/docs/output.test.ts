@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
+import { withRecipient } from "../../fakes/ageKeys";
 import { parseWorkload } from "../../../components/workload/workloadArgs";
 import { refuseMissingHook } from "../../../maintenance/endpoints/hook/refuseMissingHook";
 import { messageOf } from "../../../maintenance/base/exitCodes";
@@ -46,7 +47,7 @@ describe("the guides show the real output", () => {
 
     it("of Pound on the control planes", () => {
         const example = read("examples/Pulumi.compact.yaml").replace(/^( +)placement:/m, "$1kind: pound\n$&");
-        const { config } = parse(example) as { config: Record<string, unknown> };
+        const { config } = parse(withRecipient(example)) as { config: Record<string, unknown> };
         const { message } = errorOf(() => parseClusterConfig(config["quorate:cluster"]));
         assert.ok(message.split("\n  ").includes(documentedOutput("concepts/topologies", "refused")), message);
     });

@@ -15,6 +15,7 @@ const OWN = { name: "db", apiVersion: "apps/v1", kind: "StatefulSet", expression
 function checksOf(healthChecks) {
     const config = parseClusterConfig({
         ...parse(read("examples/Pulumi.small.yaml")).config["quorate:cluster"],
+        snapshots: {},
         healthChecks,
     });
     const stored = parseInventory(JSON.parse(JSON.stringify(clusterInventory(config, ""))));

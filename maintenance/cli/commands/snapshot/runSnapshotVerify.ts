@@ -11,6 +11,7 @@ import { snapshotVerificationText, type Copy, type DecryptedContent } from "../.
 import { errorLine } from "../../../base/errorLine";
 import { findSnapshot, type SnapshotCluster, snapshotProblems } from "../../../cluster/findSnapshot";
 import { withSnapshots } from "../../hostsOfCluster";
+import { storedIdentities } from "../../snapshotKeys";
 import type { VerifySnapshotOptions } from "./snapshotCommand";
 
 /** Reads all copies of a snapshot and returns the exit status: 4 when one is damaged. @throws ConfigError */
@@ -25,7 +26,7 @@ export async function verifySnapshot(
     name: string | undefined,
     options: VerifySnapshotOptions,
     io: Io,
-    identities: string | undefined = readIdentities(options),
+    givenIdentities: string | undefined = readIdentities(options),
 ): Promise<number> {
     if (name !== undefined && options.file !== undefined)
         throw new ConfigError("command line", [{ path: "--file", message: "cannot be combined with a snapshot name" }]);
@@ -33,6 +34,11 @@ export async function verifySnapshot(
     const cluster = { ...given, snapshots: pulled ?? given.snapshots };
     const contents = await cluster.snapshots.contents();
     const { snapshot, places } = findSnapshot(contents, cluster.inventory, pulled?.name ?? name);
+    const identities = givenIdentities ?? (await storedIdentities(io, snapshot.recipients));
+    if (identities === undefined && options.deep) {
+        const message = "needs the key that decrypts the snapshot; add --key FILE";
+        throw new ConfigError("command line", [{ path: "--deep", message }]);
+    }
     const copies: Copy[] = [];
     for (const place of places) copies.push(await readCopy(cluster, place, snapshot, io));
     const intact = places.find((_, index) => copies[index]?.problem === undefined);
@@ -47,12 +53,9 @@ export async function verifySnapshot(
     return problems.length === 0 ? EXIT.ok : EXIT.unhealthy;
 }
 
-/** @throws ConfigError for a file that holds no key, and for `--deep` without one */
-function readIdentities({ key, deep }: VerifySnapshotOptions): string | undefined {
-    if (key !== undefined) return readAgeKeyFile(key);
-    if (!deep) return undefined;
-    const message = "needs the key that decrypts the snapshot; add --key FILE";
-    throw new ConfigError("command line", [{ path: "--deep", message }]);
+/** @throws ConfigError for a file that holds no key */
+function readIdentities({ key }: VerifySnapshotOptions): string | undefined {
+    return key === undefined ? undefined : readAgeKeyFile(key);
 }
 
 async function readCopy(

@@ -1,6 +1,7 @@
 import { Command, Option } from "commander";
 import { addClusterOptions, inGroup, type ClusterOptions } from "../../options/commonOptions";
 import { examples } from "../../options/examples";
+import { keyOption } from "../../options/keyOption";
 import { selectorOption } from "../../options/runOptions";
 import type { Io } from "../../../base/io";
 
@@ -87,12 +88,12 @@ function verifyCommand(io: Io): Command {
     const command = subcommand(
         "verify",
         "check that a snapshot is intact and can be restored",
-        "A control plane reads every stored copy of a snapshot and compares its checksum with the manifest. With --key, it also decrypts one copy. The key stays on this machine: the host gets a key for that file only.\nExits with 4 when a copy is damaged or the snapshot cannot be restored.",
+        "A control plane reads every stored copy of a snapshot and compares its checksum with the manifest. With the secret key, it also decrypts one copy. The key stays on this machine: the host gets a key for that file only.\nExits with 4 when a copy is damaged or the snapshot cannot be restored.",
         ["--cluster cluster.yaml --key snapshots.key --deep", "test that the newest snapshot can be restored"],
     ).argument("[name]", "snapshot name from `quorate snapshot list` (default: the newest)");
     inGroup("Verification:", [
         new Option("--file <file>", "verify a snapshot that `snapshot pull` downloaded: NAME.tar.zst.age or NAME.json"),
-        new Option("--key <file>", "age secret key: decrypt the snapshot, and check its database and keys"),
+        keyOption("age secret key: decrypt the snapshot, and check its database and keys"),
         new Option("--deep", "also restore it into a temporary etcd, and count its objects").default(false),
     ]).forEach((option) => command.addOption(option));
     return command.action(async (name: string | undefined, options: VerifySnapshotOptions) => {

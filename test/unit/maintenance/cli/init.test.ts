@@ -10,7 +10,7 @@ import { InterruptedError } from "../../../../maintenance/base/interruptedError"
 import { RefusedError } from "../../../../maintenance/base/refusedError";
 import { hostsWithRole, parseClusterConfig } from "../../../../model/clusterConfig";
 import { ConfigError } from "../../../../model/configError";
-import { fakeIo } from "../../../fakes/fakeIo";
+import { fakeIo as plainIo } from "../../../fakes/fakeIo";
 import { hostKeyOf, OTHER_HOST_KEY } from "../../model/sampleConfig";
 
 /** Five hosts, as a user types them. */
@@ -21,12 +21,14 @@ const FIVE = {
 };
 
 describe("quorate init", () => {
-    let directory: string;
+    let [directory, data]: string[] = [];
+    const fakeIo = (change = {}) => plainIo({ environment: { XDG_DATA_HOME: data }, ...change });
     beforeEach(() => {
         directory = mkdtempSync(join(tmpdir(), "quorate-init-"));
+        data = mkdtempSync(join(tmpdir(), "quorate-data-"));
         writeFileSync(join(directory, "Pulumi.yaml"), "name: shop\nruntime: nodejs\n");
     });
-    afterEach(() => rmSync(directory, { recursive: true }));
+    afterEach(() => [directory, data].forEach((each) => rmSync(each, { recursive: true })));
 
     const options = (initOptions: Partial<InitOptions>): InitOptions => ({
         cwd: directory,

@@ -20,6 +20,18 @@ describe("the installation of snapshots", () => {
         assert.deepEqual(host().changes(snapshotStep()), []);
     });
 
+    it("waits for the first snapshot, and for no later one", () => {
+        const starts = () =>
+            host()
+                .calls()
+                .filter((call) => call === "systemctl start quorate-snapshot.service");
+        host().changes(snapshotStep());
+        assert.equal(starts().length, 1);
+        host().write(`${STATE}/state`, "looked 1\n");
+        host().changes(snapshotStep());
+        assert.equal(starts().length, 1);
+    });
+
     it("staggers the control planes' checks", () => {
         const firstLook = (place: number) => {
             const timer = snapshotStep({}, place).files?.find(({ path }) => path.endsWith("quorate-snapshot.timer"));
