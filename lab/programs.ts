@@ -46,6 +46,7 @@ const packageOf: Readonly<Record<string, readonly string[]>> = {
     ipmi_sim: ["openipmi"],
     ipmitool: ["ipmitool"],
     fence_ipmilan: ["fence-agents"],
+    snmpget: ["snmp"],
     pip3: ["python3-pip"],
 };
 
@@ -81,6 +82,7 @@ const onDemand = [
     "mksh",
     "shellcheck",
     "pip3",
+    "snmpget",
     ...bmcPrograms,
     ...vmPrograms,
     ...dnfPrograms,

@@ -6,6 +6,14 @@ import { suspendSafeTimeout } from "./suspendSafeTimeout";
 /** Characters of each output stream that are read. */
 const LONGEST_OUTPUT = 1_000_000;
 
+/** What a program is run with. */
+export interface ProgramRequest {
+    readonly input: string;
+    readonly timeout: Duration;
+    /** In addition to that of this process. */
+    readonly environment?: Readonly<Record<string, string>> | undefined;
+}
+
 /** How a program has exited. */
 export interface ProgramResult {
     /** Null if a signal has killed it. */
@@ -24,10 +32,10 @@ export interface ProgramResult {
 export function runProgram(
     program: string,
     args: readonly string[],
-    { input, timeout }: { readonly input: string; readonly timeout: Duration },
+    { input, timeout, environment }: ProgramRequest,
 ): Promise<ProgramResult> {
     return new Promise((resolve, reject) => {
-        const child = spawn(program, args, { detached: true });
+        const child = spawn(program, args, { detached: true, env: { ...process.env, ...environment } });
         const output = { stdout: "", stderr: "" };
         for (const name of ["stdout", "stderr"] as const) {
             child[name].setEncoding("utf8").on("data", (text: string) => {

@@ -1,12 +1,13 @@
 import { createHash } from "node:crypto";
 import { basename } from "node:path";
-import { type HostPower, isSecretOption, OPTION_NAME, whyForbidden } from "../../../model/cluster/power";
-import { ConfigError } from "../../../model/configError";
+import { type HostPower, isSecretOption } from "../../../model/cluster/power";
 import { Duration } from "../../../model/duration";
 import { errorLine } from "../../base/errorLine";
-import { type ProgramResult, runProgram, whyNotRunnable } from "../../base/localProgram";
-import { readTextFile } from "../../base/textFile";
+import { type ProgramRequest, type ProgramResult, runProgram } from "../../base/localProgram";
 import { PowerError, type PowerState } from "../../cluster/power";
+import { type Options, optionsOf } from "./agentOptions";
+import { withoutFalseFlags } from "./falseFlags";
+import { hideSecrets } from "./secretArguments";
 
 /** Longer than the agents' own default timeouts, whose errors say more. */
 const TIMEOUTS = { status: Duration.seconds(60), change: Duration.seconds(180) } as const;
@@ -16,8 +17,6 @@ const STATUS_CODES: Readonly<Record<PowerState, number>> = { on: 0, off: 2 };
 
 /** An agent that ignores an option uses its default, which may select another machine. The warning quotes the value. */
 const IGNORED = /Ignoring (?:unknown )?option '([\w-]*)/g;
-
-type Options = readonly (readonly [name: string, value: string])[];
 
 /** One host's power. Every method throws PowerError. */
 export interface FenceAgent {
@@ -35,15 +34,25 @@ export interface FenceAgent {
  * @param beforeChange throws to prevent `off` and `on`
  */
 export function openFenceAgent(power: HostPower, timeouts = TIMEOUTS, beforeChange?: () => Promise<void>): FenceAgent {
+    let metadata: Promise<ProgramResult> | undefined;
     async function call(action: PowerState | "status", accepts: (result: ProgramResult) => boolean) {
         const fail = (why: string) => new PowerError(`${basename(power.agent)} ${action} ${why}`);
+        const run = (args: readonly string[], request: ProgramRequest) =>
+            runProgram(power.agent, args, request).catch((error: unknown) => {
+                throw fail(errorLine(error));
+            });
         const options = optionsOf(power);
-        // The last line wins, and an agent that gets no action reboots.
-        const input = [...options, ["action", action]].map(([name, value]) => `${name}=${value}\n`).join("");
-        const timeout = action === "status" ? timeouts.status : timeouts.change;
-        const result = await runProgram(power.agent, [], { input, timeout }).catch((error: unknown) => {
-            throw fail(errorLine(error));
+        const effective = await withoutFalseFlags(options, async () => {
+            metadata ??= run(["-o", "metadata"], { input: "", timeout: timeouts.status });
+            return (await metadata).stdout;
         });
+        const hidden = await hideSecrets(power.agent, effective, timeouts.status);
+        // The last line wins, and an agent that gets no action reboots.
+        const input = [...hidden.options, ["action", action]].map(([name, value]) => `${name}=${value}\n`).join("");
+        const timeout = action === "status" ? timeouts.status : timeouts.change;
+        const result = await run([], { input, timeout, environment: hidden.environment }).finally(() =>
+            hidden.close?.(),
+        );
         const ignored = new Set(
             [...`${result.stdout}\n${result.stderr}`.matchAll(IGNORED)].map(([, name = ""]) => name),
         );
@@ -89,37 +98,6 @@ function unknownOptions(power: HostPower, options: Options, names: readonly stri
 function stateOf({ code, stdout }: ProgramResult): PowerState | undefined {
     const state = /^Status: (ON|OFF)\s*$/m.exec(stdout)?.[1]?.toLowerCase() as PowerState | undefined;
     return state && STATUS_CODES[state] === code ? state : undefined;
-}
-
-/** The host's own options come last, and so override those of the file. */
-function optionsOf({ agent, optionsFile, options }: HostPower): Options {
-    const why = whyNotRunnable(agent);
-    if (why !== "")
-        throw new PowerError(`the fence agent ${agent} ${why} on this machine; install fence-agents, or fix \`power\``);
-    return [...(optionsFile === undefined ? [] : readOptions(optionsFile)), ...Object.entries(options)];
-}
-
-function readOptions(path: string): Options {
-    return readLines(path).flatMap((line, index) => {
-        if (line === "" || line.startsWith("#")) return [];
-        const refuse = (why: string) => new PowerError(`line ${index + 1} of ${path} ${why}`);
-        const [, name = "", value = ""] = /^([^=]*)=(.*)$/.exec(line) ?? [];
-        if (!OPTION_NAME.test(name)) throw refuse("is not NAME=VALUE, without spaces around the equals sign");
-        const forbidden = whyForbidden(name);
-        if (forbidden) throw new PowerError(`line ${index + 1} of ${path}: ${name} ${forbidden}`);
-        return [[name, value] as const];
-    });
-}
-
-function readLines(path: string): string[] {
-    try {
-        return readTextFile(path, { source: "optionsFile", maxMiB: 1 })
-            .split("\n")
-            .map((line) => line.trim());
-    } catch (error) {
-        if (!(error instanceof ConfigError)) throw error;
-        throw new PowerError(error.problems.map((problem) => `${problem.path} ${problem.message}`).join("; "));
-    }
 }
 
 /** The agent's last error, without credentials. Its debug lines can contain a password that a script has supplied. */

@@ -1,12 +1,16 @@
 import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:https";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { BMC_USER, startBmc } from "../../../lab/hosts/bmc";
 import { finish } from "../../../lab/process";
 import { openFenceAgent } from "../../../maintenance/adapters/power/fenceAgent";
 import { PowerError } from "../../../maintenance/cluster/power";
+import { testCa } from "../../fakes/testCertificates";
 import { skip } from "../../runner/requirements";
 import { missingForLab } from "../../runner/steps";
 import { freePort } from "../steps/freePort";
@@ -46,15 +50,19 @@ describe("the real fence agents", function () {
         });
     }
 
+    /** A program that records its arguments, as `ps` shows them, and then runs the real one. */
+    function recording(program: string): string {
+        rmSync(file("arguments"), { force: true });
+        const script = `#!/bin/sh\necho "$*" >>${file("arguments")}\nexec /usr/bin/${program} "$@"\n`;
+        writeFileSync(file(program), script, { mode: 0o755 });
+        return file(program);
+    }
+
     describe("fence_ipmilan with ipmi_sim", () => {
         let simulator: ChildProcess;
         let port: number;
-        const agent = (shared = {}) =>
-            open(
-                "fence_ipmilan",
-                { lanplus: 1, cipher: 3, power_wait: 0, ...shared },
-                { ip: BMC_ADDRESS, ipport: String(port) },
-            );
+        const agent = (shared = {}, name = "fence_ipmilan") =>
+            open(name, { lanplus: 1, cipher: 3, power_wait: 0, ...shared }, { ip: BMC_ADDRESS, ipport: String(port) });
 
         beforeEach(async () => {
             port = await freePort();
@@ -81,6 +89,32 @@ describe("the real fence agents", function () {
             assert.deepEqual([read("power"), read("bmc/commands")], ["on\n", "off\non\n"]);
         });
 
+        for (const [name, how, shared] of [
+            ["fence_ipmilan", "a password", () => ({})],
+            ["fence_idrac", "a quoted passwd", () => ({ password: "old", passwd: `"${PASSWORD}"` })],
+            ["fence_ilo4", "a script", () => ({ password: "old", "password-script": `cat ${file("secret")}` })],
+        ] as const)
+            it(`keeps ${how} out of the arguments of ipmitool: ${name}`, async () => {
+                writeFileSync(file("secret"), `${PASSWORD}\n`);
+                assert.equal(await agent({ ...shared(), ipmitool_path: recording("ipmitool") }, name).status(), "on");
+                assert.match(read("arguments"), /chassis power status/);
+                assert.doesNotMatch(read("arguments"), /s3cret/);
+            });
+
+        it("passes the Kg key to ipmitool, but not as an argument", async () => {
+            const ipmitool_path = recording("ipmitool");
+            writeFileSync(ipmitool_path, read("ipmitool").replace("exec", `printf %s "$IPMI_KGKEY" >${file("kg")};`));
+            await fails(agent({ hexadecimal_kg: "0xfe0125270a00", ipmitool_path }).status(), /did not report/);
+            assert.equal(readFileSync(file("kg")).toString("hex"), "fe0125270a");
+            assert.match(read("arguments"), /^(?!.*fe01).* -K/);
+        });
+
+        it("keeps a false flag that is on by default, and an option whose value is 0", async () => {
+            const options = { lanplus: false, use_sudo: false, target: 0, ipmitool_path: recording("ipmitool") };
+            await agent(options, "fence_ilo4").status().catch(String);
+            assert.match(read("arguments"), /^-I lan .* -t 0 /);
+        });
+
         it("fails if the BMC accepts the command, and the host stays on", async () => {
             writeFileSync(file("stuck"), "");
             await fails(agent({ power_timeout: 2 }).off(), /Timed out waiting to power OFF/);
@@ -96,6 +130,51 @@ describe("the real fence agents", function () {
             simulator.kill("SIGSTOP");
             await fails(agent({ power_timeout: 2 }).off(), /did not report the power status/);
         });
+    });
+
+    it("keeps the SNMP community and passwords out of the arguments of snmpget", async () => {
+        const device = createSocket("udp4").bind(0, "127.0.0.1");
+        await once(device, "listening");
+        const packets: Buffer[] = [];
+        device.on("message", (packet) => packets.push(packet));
+        const community = 's3cret "#\\ x';
+        const address = { ip: "127.0.0.1", ipport: String(device.address().port), plug: "1" };
+        try {
+            for (const secrets of [{ community }, { snmp_version: 3, snmp_priv_passwd: PASSWORD }]) {
+                const options = { ...secrets, snmpget_path: `${recording("snmpget")} -r 0 -t 0.2` };
+                await fails(open("fence_ifmib", options, address).status(), /did not report/);
+                assert.doesNotMatch(read("arguments"), /s3cret/);
+            }
+        } finally {
+            device.close();
+        }
+        assert.ok(packets[0].includes(community));
+    });
+
+    describe("with a certificate that is not trusted", () => {
+        let [server, requests, handshakes] = [undefined, 0, 0];
+        before(async () => {
+            server = createServer(testCa().issue("127.0.0.1", new Date(Date.now() + 86_400_000)), (_, response) => {
+                requests++;
+                response.writeHead(500).end();
+            });
+            server.on("keylog", () => handshakes++);
+            await once(server.listen(0, "127.0.0.1"), "listening");
+        });
+        after(() => server?.close());
+
+        for (const [name, own, shared, isSent] of [
+            ["fence_redfish", { ssl_insecure: "true" }, {}, true],
+            ["fence_redfish", { ssl_insecure: "false" }, {}, false],
+            ["fence_redfish", { "ssl-insecure": "0" }, { ssl_insecure: 1 }, false],
+            ["fence_vmware_rest", { plug: "vm" }, { ssl_insecure: '"No"' }, false],
+        ] as const)
+            it(`${name} ${isSent ? "sends" : "verifies it, and sends no"} credentials with ${JSON.stringify({ ...shared, ...own })}`, async () => {
+                [requests, handshakes] = [0, 0];
+                const address = { ip: "127.0.0.1", ipport: String(server.address().port) };
+                await fails(open(name, shared, { ...address, ...own }).status(), /did not report/);
+                assert.deepEqual([requests > 0, handshakes > 0], [isSent, true]);
+            });
     });
 
     describe("fence_redfish with sushy-tools", () => {

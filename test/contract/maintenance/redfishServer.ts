@@ -14,7 +14,7 @@ const SUSHY_TOOLS = "sushy-tools==2.2.0";
 
 /** Installs the fence agents and the simulated BMCs. Returns the directory with sushy-tools. */
 export async function powerPrograms(): Promise<string> {
-    await ensurePrograms([...bmcPrograms, "pip3"], new Progress());
+    await ensurePrograms([...bmcPrograms, "snmpget", "pip3"], new Progress());
     const python = await run("python3", ["--version"]);
     return ensureCached(`artifacts/sushy-tools-${recipeHash(SUSHY_TOOLS, python, process.arch)}`, async (directory) => {
         await run("python3", ["-m", "pip", "install", "--only-binary", ":all:", "--target", directory, SUSHY_TOOLS]);

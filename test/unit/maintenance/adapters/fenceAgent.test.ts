@@ -79,6 +79,9 @@ describe("a fence agent", () => {
         ["it is missing", () => ({ ...settings(), agent: "/missing" }), /is missing on this machine; install/],
         ["its file is missing", () => ({ ...settings(), optionsFile: "/missing" }), /\/missing cannot be read/],
         ["its file has a bare word", () => settings(WORKS, `a=b\n${PASSWORD}`), /line 2 of .* is not NAME=VALUE/],
+        ["it passes its password as an argument", () => settings("# vmware_prepare_command"), /use fence_vmware_rest/],
+        ["its Kg key has a zero byte", () => settings("# ipmitool_path", "hexadecimal_kg=010002"), /another key/],
+        ["its password script fails", () => settings("# ipmitool_path", "passwd_script=false"), /exit status 1/],
         ["its file has an action", () => settings(WORKS, "action=reboot"), /line 1 of .*: action is set by quorate/],
     ])
         it(`is not called if ${what}`, async () => {
@@ -94,6 +97,13 @@ describe("a fence agent", () => {
             /the lock is lost/,
         );
         assert.deepEqual(actions(), ["status"]);
+    });
+
+    it("never gets a false ssl_insecure, which the hash of its settings still includes", async () => {
+        const power = settings(WORKS, "ssl_insecure=false");
+        await openFenceAgent(power).status();
+        assert.equal(read("input"), "ip=192.0.2.1\nssl=1\naction=status\n");
+        assert.equal(settingsHash(power), "c686fceca50592bd974bf37cdd2058ca5177b8f7a80e5a0eb53b7e4a038dd419");
     });
 
     it("has a hash of its settings that changes with every option but the password", () => {
