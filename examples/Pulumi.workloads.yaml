@@ -66,4 +66,4 @@ config:
 
     # Velero backs up all namespaces every night to a store of the cluster's snapshots, here `offsite`, which the cluster's stack
     # must have. It encrypts nothing, so Secrets are left out, or `inClear`. docs/guide/backups.md
-    # backups: { store: offsite, secrets: leftOut }
+    # backups: { store: offsite, secrets: leftOut, volumes: true }

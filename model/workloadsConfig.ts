@@ -138,9 +138,14 @@ const backupsSchema = z.strictObject({
     }),
     schedule: z.string().default("0 1 * * *").meta({ description: "Cron schedule, in UTC." }),
     keepDays: z.number().int().min(1).default(30).meta({ description: "Days until a backup is deleted." }),
-    volumes: z.boolean().default(false).meta({
-        description: "Also backs up the files in pod volumes, using an agent that runs as root on each node.",
-    }),
+    volumes: z
+        .boolean()
+        .optional()
+        .meta({
+            description:
+                "Whether backups contain the files in pod volumes, which an agent reads as root on each node. Anyone who " +
+                "can read the store can read them, so it defaults to `true` with `secrets: inClear`, and is required with `leftOut`.",
+        }),
     image: imageSchema.optional().meta({
         description: "Velero image, 1.18 or newer, in your own registry. Defaults to the upstream image.",
     }),

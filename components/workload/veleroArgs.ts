@@ -8,7 +8,7 @@ import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import { environmentSchema } from "./environment";
 import { requiredBecause, wholeNumber } from "./fields";
 import { burstableExceedsRequests, resourcesSchema } from "./resources";
-import { type Rule, withRules } from "./rules";
+import { problemIf, type Rule, withRules } from "./rules";
 
 const { endpoint, region, bucket, accessKeyId, ca } = s3StoreSchema.shape;
 
@@ -65,8 +65,11 @@ const fields = z.strictObject({
         }),
     /** Days until a backup is deleted. */
     keepDays: wholeNumber(1).default(30),
-    /** Also backs up the files in pod volumes, using an agent that runs as root on each node. */
-    volumes: z.boolean().default(false),
+    /**
+     * Whether backups contain the files in pod volumes, which an agent reads as root on each node. Anyone who can read
+     * the store can read them, so the default is true with `secrets: "inClear"`, and you must choose with `leftOut`.
+     */
+    volumes: z.boolean().optional(),
     /** Velero image, 1.18 or newer. */
     image: imageSchema.default("docker.io/velero/velero:v1.18.3"),
     /** Image of Velero's S3 plugin. */
@@ -81,7 +84,15 @@ const fields = z.strictObject({
     }),
 });
 
-const RULES: readonly Rule<Backups>[] = [burstableExceedsRequests];
+/** Neither default would be safe for a store that may not read Secrets: one loses the data, and the other exposes it. */
+const volumesChosen: Rule<Backups> = ({ secrets, volumes }) =>
+    problemIf(
+        secrets === "leftOut" && volumes === undefined,
+        "volumes",
+        'is required with secrets "leftOut"; write true if all readers of the store may read the files in every volume, or false to restore claims without their data',
+    );
+
+const RULES: readonly Rule<Backups>[] = [burstableExceedsRequests, volumesChosen];
 
 /** The validated arguments, with defaults. */
 export type Backups = z.output<typeof fields>;

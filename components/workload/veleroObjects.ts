@@ -33,7 +33,7 @@ export function veleroObjects(backups: Backups) {
             stringData: { [CREDENTIALS.key]: credentialsFile(backups) },
         } satisfies types.input.core.v1.Secret,
         server: server(backups),
-        agent: backups.volumes ? agent(backups) : undefined,
+        agent: backups.volumes === false ? undefined : agent(backups),
         location: location(backups),
         schedule: schedule(backups),
     };
@@ -52,13 +52,15 @@ function credentialsFile({ store: { accessKeyId, secretAccessKey } }: Backups): 
 
 /** Never two servers at once: a starting server fails the backups that another one has in progress. */
 function server(backups: Backups) {
+    // Its emptyDirs are filled again at each start, so they must not stop a drain.
+    const annotations = { "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes": "plugins,scratch" };
     return {
         metadata: metadataOf(identity(VELERO)),
         spec: {
             replicas: 1,
             strategy: { type: "Recreate" },
             selector: { matchLabels: selectorOf(VELERO) },
-            template: { metadata: podMetadata(identity(VELERO)), spec: serverPod(backups) },
+            template: { metadata: podMetadata({ ...identity(VELERO), annotations }), spec: serverPod(backups) },
         },
     } satisfies types.input.apps.v1.Deployment;
 }
@@ -94,7 +96,7 @@ function location({ store: { endpoint, region, bucket, folder, ca } }: Backups) 
 }
 
 /** The Schedule that backs up all objects. */
-function schedule({ schedule: when, keepDays, secrets, volumes }: Backups) {
+function schedule({ schedule: when, keepDays, secrets, volumes = true }: Backups) {
     return {
         apiVersion: "velero.io/v1",
         kind: "Schedule",

@@ -107,8 +107,7 @@ export function veleroCases(lab: ClusterLab): void {
         assert.equal(Buffer.from(word, "base64").toString(), "sesame");
     });
 
-    it("restore the files in its volumes, if configured to", async () => {
-        await up({ ...BACKUPS, volumes: true });
+    it("restore the files in its volumes", async () => {
         await inShop("exec", "deployment/web", "--", "sh", "-c", "echo sesame > /data/word");
         await createBackup("volumes");
         await deleteAndRestore("volumes");

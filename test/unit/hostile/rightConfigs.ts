@@ -221,6 +221,7 @@ export const validWorkloads: WorkloadsConfigInput = {
     backups: {
         store: "offsite",
         secrets: "leftOut",
+        volumes: false,
         image: "registry.example.org/velero:v1.18.3",
         pluginImage: "registry.example.org/velero-plugin-for-aws:v1.14.3",
     },

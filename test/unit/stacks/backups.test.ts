@@ -30,7 +30,7 @@ function args(store: string, stores: ReturnType<typeof clusterOutputs> | undefin
     const config = {
         cluster: "prod",
         ingress: { controller: "none" },
-        backups: { store, secrets: "leftOut", ...more },
+        backups: { store, secrets: "inClear", ...more },
     };
     const { cluster, backups } = parseWorkloadsConfig(config);
     assert.ok(backups);
@@ -42,6 +42,14 @@ describe("backups in the stack of workloads", () => {
         const { store, env } = parseBackups("velero", args("offsite", clusterOutputs()));
         assert.deepEqual(store, { ...S3, region: "us-east-1", secretAccessKey: SECRET, folder: "velero/sample" });
         assert.deepEqual(env, {});
+    });
+
+    it("contain volumes, unless they are declined", () => {
+        const hasVolumes = (more) =>
+            veleroObjects(parseBackups("velero", args("offsite", clusterOutputs(), more))).schedule.spec.template
+                .defaultVolumesToFsBackup;
+        assert.deepEqual([hasVolumes({}), hasVolumes({ volumes: false })], [true, false]);
+        assert.throws(() => hasVolumes({ secrets: "leftOut" }), /volumes: is required/);
     });
 
     it("trust the private CA of that store", () => {

@@ -54,6 +54,7 @@ export function backupsArgs(): PlainBackupsArgs {
             secretAccessKey: "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY",
         },
         secrets: "leftOut",
+        volumes: false,
     };
 }
 

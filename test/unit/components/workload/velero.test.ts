@@ -38,6 +38,12 @@ describe("backups refuse", () => {
             "schedule",
             /"daily" is not a cron schedule; write minute/,
         ],
+        [
+            "no choice about volumes, in a store that may not read Secrets",
+            (a) => delete a.volumes,
+            "volumes",
+            /write true if .*, or false/,
+        ],
         ["a retention of zero", (a) => (a.keepDays = 0), "keepDays", /of at least 1/],
         ["a mutable image tag", (a) => (a.image = "velero/velero:latest"), "image", /the mutable tag "latest"/],
         ["an unknown key", (a) => (a.interval = "1h"), "(top level)", /unknown "interval"/],
@@ -89,7 +95,7 @@ describe("Velero", () => {
         assert.ok(!("checksumAlgorithm" in location.spec.config));
     });
 
-    it("backs up everything every night for 30 days, by default", () => {
+    it("backs up all objects every night for 30 days, by default", () => {
         assert.deepEqual(objects().schedule.spec, {
             schedule: "0 1 * * *",
             template: {
@@ -128,6 +134,12 @@ describe("Velero", () => {
         );
     });
 
+    it("marks its server's volumes as disposable, so that they stop no drain", () => {
+        const { metadata, spec } = objects().server.spec.template;
+        const disposable = metadata.annotations["cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"];
+        assert.equal(disposable, spec.volumes.map(({ name }) => name).join());
+    });
+
     it("never runs two servers at once", () => {
         const { replicas, strategy } = objects().server.spec;
         assert.deepEqual([replicas, strategy], [1, { type: "Recreate" }]);
@@ -138,9 +150,9 @@ describe("Velero", () => {
         assert.deepEqual(containers[0].env.at(-1), { name: "https_proxy", value: "http://p:1" });
     });
 
-    it("runs a node agent for volumes only if configured", () => {
-        assert.equal(objects().agent, undefined);
-        const { agent, schedule } = objects((args) => (args.volumes = true));
+    it("backs up volumes with a node agent, unless they are declined", () => {
+        assert.equal(objects((args) => (args.volumes = false)).agent, undefined);
+        const { agent, schedule } = objects((args) => ((args.secrets = "inClear"), delete args.volumes));
         assert.equal(schedule.spec.template.defaultVolumesToFsBackup, true);
         const { metadata, spec } = agent.spec.template;
         assert.deepEqual([agent.metadata.name, metadata.labels.role], ["node-agent", "node-agent"]);
