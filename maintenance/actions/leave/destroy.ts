@@ -2,9 +2,9 @@ import pLimit from "p-limit";
 import type { DestroyRequest, LeavingHost, RequestingCluster } from "../../../model/leaveRequest";
 import type { HostTeardown } from "../../adapters/host/hostTeardown";
 import { type StoredHostState, RESET } from "../../adapters/host/storedHostState";
-import { HostKeyError, UnreachableError } from "../../adapters/ssh/remote";
 import { systemClock } from "../../base/clock";
 import type { Phase } from "../../base/phase";
+import { RefusedError } from "../../base/refusedError";
 import type { Action } from "../../engine/action";
 import { type Proposal, run } from "../../engine/run";
 import type { Session } from "../../engine/session";
@@ -14,6 +14,12 @@ import { majorityCaHash, ownership, resolveOwnership, foreignHostWarning } from 
 /** Limits concurrency, because SSH handshakes are CPU-intensive on the operator's machine. */
 const PARALLEL_HOSTS = 50;
 
+/**
+ * Lists the hosts that the operator gives up. It is a variable, because the request is stored in the Pulumi state, which
+ * `pulumi up` cannot change while hosts are unreachable.
+ */
+const LOST_HOSTS = "QUORATE_LOST_HOSTS";
+
 interface DestroySettings {
     readonly hosts: readonly LeavingHost[];
     readonly cluster: RequestingCluster | undefined;
@@ -21,8 +27,10 @@ interface DestroySettings {
     readonly teardown: HostTeardown;
     /** The hosts that belong to this cluster, filled in by the ownership check. */
     readonly ours: LeavingHost[];
-    /** Collected while hosts are reset, so that one failure does not stop the others. */
-    readonly failures: string[];
+    /** The names in {@link LOST_HOSTS}. */
+    readonly lost: readonly string[];
+    /** Why a host that is not given up was not reset, by name. One failure does not stop the other resets. */
+    readonly failures: Map<string, string>;
 }
 
 type DestroyContext = Context & { readonly settings: DestroySettings };
@@ -31,7 +39,10 @@ type DestroyScope = Scope<DestroyContext>;
 const balances = ({ role }: LeavingHost) => role === "load-balancer";
 const serves = (host: LeavingHost) => !balances(host);
 
-/** Hosts that do not belong to this cluster are left unchanged, even if the configuration lists them (TRAPS 71). */
+/**
+ * Hosts that do not belong to this cluster are left unchanged, even if the configuration lists them (TRAPS 71). A host
+ * that cannot be checked may still run with the cluster's keys, so it stops the teardown while the cluster is complete.
+ */
 const checkOwnership: Phase<DestroyScope> = {
     name: "look-at-owners",
     purpose: "check",
@@ -40,17 +51,23 @@ const checkOwnership: Phase<DestroyScope> = {
     async run(scope) {
         const { settings, progress } = scope;
         const { hosts, cluster, teardown } = settings;
-        for (const name of settings.outOfService)
-            progress.warn(`${name}: out of service; skipped; if it comes back, run ${RESET} on it`);
+        for (const name of settings.outOfService) notReset(scope, name, `${name}: out of service`);
         const storedState = new Map<LeavingHost, StoredHostState>();
         await onEach(scope, hosts, async (host) => void storedState.set(host, await teardown.storedState(host)));
         const controlPlanes = hosts.filter(({ role }) => role === "control-plane");
         const evidence = { caHash: majorityCaHash(controlPlanes.map((host) => storedState.get(host))), controlPlanes };
         for (const [host, found] of storedState) {
-            const owner = resolveOwnership(host, found, ownership(host, found, cluster), evidence);
-            if (owner.kind === "ours") scope.settings.ours.push(host);
-            else if ("what" in owner) progress.warn(foreignHostWarning(host, owner.what));
+            const assumed = ownership(host, found, cluster);
+            const owner = resolveOwnership(host, found, assumed, evidence);
+            const mayBeOurs = assumed.kind === "unproved" && found.mark === undefined && evidence.caHash === "";
+            if (owner.kind === "ours") settings.ours.push(host);
+            else if (owner.kind === "clean") continue;
+            else if (mayBeOurs) notReset(scope, host.name, `${host.name}: ${owner.what}`);
+            else progress.warn(foreignHostWarning(host, owner.what));
         }
+        if (settings.failures.size === 0) return;
+        const next = `no host was reset; ${giveUpAdvice(settings)}`;
+        throw new RefusedError("pulumi destroy", [...settings.failures.values()], next, "list");
     },
 };
 
@@ -78,9 +95,10 @@ const resetLoadBalancers: Phase<DestroyScope> = {
 };
 
 /**
- * Resets all hosts of a cluster in parallel, load balancers last. Hosts that are unreachable, have been replaced by
- * another machine, or belong to another cluster are reported and left unchanged.
- * @throws Error naming every reachable host that could not be reset
+ * Resets all hosts of a cluster in parallel, load balancers last. Hosts that belong to another cluster, or that are
+ * given up and cannot be reset, are reported and left unchanged.
+ * @throws RefusedError before the first reset, naming every other host that cannot be checked
+ * @throws Error naming every other host whose reset has failed
  * @throws InterruptedError after a signal before the first reset
  */
 export function destroy(
@@ -88,7 +106,8 @@ export function destroy(
     teardown: HostTeardown,
     session: Session,
 ): Promise<number> {
-    const settings: DestroySettings = { hosts, cluster, outOfService, teardown, ours: [], failures: [] };
+    const lost = (session.io.environment[LOST_HOSTS] ?? "").split(/[\s,]+/);
+    const settings: DestroySettings = { hosts, cluster, outOfService, teardown, lost, ours: [], failures: new Map() };
     const inventory = { clusterName: cluster?.name ?? "unknown", hosts: [] };
     const proposal: Proposal<DestroyContext> = {
         action: DESTROY,
@@ -96,10 +115,9 @@ export function destroy(
         plan: { steps: [{ sequence: "all hosts", hosts: [] }] },
         text: `Would reset ${hosts.map(({ name }) => name).join(", ")}.`,
         result() {
-            if (settings.failures.length === 0) return { text: "every reachable host of the cluster is reset" };
-            throw new Error(
-                `${settings.failures.join("\n")}\nexpected every reachable host to be reset; fix these hosts and run again`,
-            );
+            if (settings.failures.size === 0) return { text: "every reachable host of the cluster is reset" };
+            const next = `expected every host to be reset; ${giveUpAdvice(settings)}`;
+            throw new Error([...settings.failures.values(), next].join("\n"));
         },
     };
     return run(
@@ -119,6 +137,18 @@ export const DESTROY: Action<DestroyContext> = {
     },
 };
 
+function notReset({ settings, progress }: DestroyScope, host: string, why: string): void {
+    if (settings.lost.includes(host)) progress.warn(`${why}; given up; if it comes back, run ${RESET} on it`);
+    else settings.failures.set(host, why);
+}
+
+/** The command also names the hosts that are given up already, so that it works as printed. */
+function giveUpAdvice({ hosts, outOfService, lost, failures }: DestroySettings): string {
+    const all = [...hosts.map(({ name }) => name), ...outOfService];
+    const names = all.filter((name) => failures.has(name) || lost.includes(name));
+    return `these hosts may still run with the cluster's keys: fix them and run again, or give them up with \`${LOST_HOSTS}=${names.join(",")} pulumi destroy\``;
+}
+
 async function onEach(
     scope: DestroyScope,
     hosts: readonly LeavingHost[],
@@ -131,10 +161,7 @@ async function onEach(
                 try {
                     await work(host);
                 } catch (error) {
-                    const { message } = error as Error;
-                    const isGone = error instanceof UnreachableError || error instanceof HostKeyError;
-                    if (isGone) scope.progress.warn(`${message}; skipped`);
-                    else scope.settings.failures.push(message);
+                    notReset(scope, host.name, (error as Error).message);
                 }
             }),
         ),

@@ -58,7 +58,7 @@ export async function runLeave({ timeout }: { readonly timeout: Duration }, io: 
         const report = (line: string) => void io.stderr.write(`quorate: ${line}\n`);
         if (request.purpose === "change") await admit(remote, request, { report, warn }, stop, io);
         else if (request.purpose === "drain-api") await drainApiServer(request, remote, { report, warn });
-        else await destroy(request, openHostTeardown(remote, report), session);
+        else return await destroy(request, openHostTeardown(remote, report), session);
         return EXIT.ok;
     } finally {
         remote.close();

@@ -25,7 +25,7 @@ describe("a delete command that the released version stored", function () {
      * Runs the stored command with its stored request, as the provider does. The request is reduced to cp1, at a
      * loopback address.
      */
-    async function run(purpose: string, change = {}) {
+    async function run(purpose: string, change = {}, environment = {}) {
         assert.ok(existsSync(path.join(CHECKOUT, "dist")), "the stored command runs dist/; run npm run build");
         const { inputs } = leaveCommands("default").find(({ inputs }) => {
             const { purpose: found, host: leaving = { name: "cp1" } } = JSON.parse(inputs!.stdin);
@@ -52,7 +52,7 @@ describe("a delete command that the released version stored", function () {
             request.host &&= localized(request.host);
             const child = spawn("/bin/sh", ["-c", inputs!.delete], {
                 cwd: CHECKOUT,
-                env: { ...process.env, XDG_STATE_HOME: host().at("/state") },
+                env: { ...process.env, XDG_STATE_HOME: host().at("/state"), ...environment },
             });
             child.stdin.end(JSON.stringify({ ...request, ...change }));
             const [stderr, [code]] = await Promise.all([text(child.stderr), once(child, "close")]);
@@ -73,6 +73,14 @@ describe("a delete command that the released version stored", function () {
         assert.deepEqual(host().calls(), [`reset lab ${foundingId}`]);
     });
 
+    it("fails while it cannot reset a host, until that host is given up", async () => {
+        const refused = await run("destroy", { outOfService: ["w3"] });
+        assert.deepEqual([refused.code, host().calls()], [4, []], refused.stderr);
+        const [, name, value] = /`(\w+)=(\S+) pulumi destroy`/.exec(refused.stderr)!;
+        const { code, stderr } = await run("destroy", { outOfService: ["w3"] }, { [name]: value });
+        assert.deepEqual([code, host().calls().length], [0, 1], stderr);
+    });
+
     it("recognizes a host as part of the cluster, and refuses to remove the last control plane", async () => {
         const { code, stderr } = await run("leave");
         assert.match(stderr, /removal of cp1 refused: no other control plane would be left/);
@@ -83,7 +91,7 @@ describe("a delete command that the released version stored", function () {
         host().write(MARK, `${releasedText("host/owner")}format=2\n`);
         const { code, stderr } = await run("destroy");
         assert.match(stderr, /\/var\/lib\/quorate\/owner on cp1: .*\n.*format: is 2; this quorate reads 1/);
-        assert.deepEqual([code, host().calls()], [1, []]);
+        assert.deepEqual([code, host().calls()], [4, []]);
     });
 
     it("runs with the current step library, when a node-local load balancer is removed", () => {

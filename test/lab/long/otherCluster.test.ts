@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { imageReference } from "../../../lab/artifacts/imageCatalogue";
+import { destroyWithLostHosts } from "../cluster/destroyed";
 import { healthy } from "../cluster/healthy";
 import { kubectlOk } from "../cluster/pods";
 import { ClusterLab, untilPrinted } from "../clusterLab";
@@ -58,13 +59,9 @@ function recreatedCluster(topology): void {
         snapshot = created.stdout.trim();
 
         for (const host of Object.keys(HOSTS)) assert.equal((await lab.lab("power", host, "off")).status, 0);
-        for (const args of [
-            ["state", "unprotect", "--all", "--yes"],
-            ["destroy", "--yes", "--skip-preview"],
-        ]) {
-            const { status, stdout, stderr } = await lab.pulumi(...args);
-            assert.equal(status, 0, stderr + stdout);
-        }
+        const { status, stdout, stderr } = await lab.pulumi("state", "unprotect", "--all", "--yes");
+        assert.equal(status, 0, stderr + stdout);
+        await destroyWithLostHosts(lab);
         await startHosts(lab, HOSTS);
         // One worker never comes back.
         lab.configure((cluster) => ({ ...cluster, hosts: cluster.hosts.filter(({ name }) => name !== "w2") }));

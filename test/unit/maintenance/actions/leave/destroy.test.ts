@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { destroy } from "../../../../../maintenance/actions/leave/destroy";
+import { UnreachableError } from "../../../../../maintenance/adapters/ssh/remote";
+import { exitCodeOf } from "../../../../../maintenance/base/exitCodes";
 import { StopRequest } from "../../../../../maintenance/base/stopRequest";
 import type { DestroyRequest } from "../../../../../model/leaveRequest";
 import { fakeIo } from "../../../../fakes/fakeIo";
@@ -9,16 +11,29 @@ import { sampleInventory } from "../../../../fakes/sampleCluster";
 const HOSTS = sampleInventory().hosts.map(({ name }) => name);
 
 /** Destroys the cluster, and records the warnings in the fake. */
-async function runDestroy(request: DestroyRequest, cluster: LeaveCluster): Promise<void> {
+async function runDestroy(request: DestroyRequest, cluster: LeaveCluster, lost = ""): Promise<void> {
     const write = (text: string) =>
         cluster.warnings.push(...(/^quorate: warning: (?!this run has no)(.*)/.exec(text)?.slice(1) ?? []));
-    const { io } = fakeIo({ environment: { XDG_STATE_HOME: "/dev/null" }, stderr: { write } });
+    const { io } = fakeIo({
+        environment: { XDG_STATE_HOME: "/dev/null", QUORATE_LOST_HOSTS: lost },
+        stderr: { write },
+    });
     await destroy(request, cluster.teardown, { io, stop: new StopRequest() });
 }
 
-function destroyCluster(cluster: LeaveCluster, { old = false } = {}): Promise<void> {
+function destroyCluster(cluster: LeaveCluster, { old = false, lost = "" } = {}): Promise<void> {
     const hosts = HOSTS.map((name) => cluster.host(name));
-    return runDestroy({ purpose: "destroy", hosts, ...(!old && { cluster: cluster.identity }) }, cluster);
+    return runDestroy({ purpose: "destroy", hosts, ...(!old && { cluster: cluster.identity }) }, cluster, lost);
+}
+
+/** Asserts that the teardown is refused before any change, and returns the hosts that it advises to give up. */
+async function advisedAsLost(destroying: Promise<void>, cluster: LeaveCluster): Promise<string> {
+    const error = await destroying.then(
+        () => assert.fail("it was not refused"),
+        (thrown) => thrown,
+    );
+    assert.deepEqual([exitCodeOf(error), cluster.changes], [4, []], error.message);
+    return /`QUORATE_LOST_HOSTS=(\S+) pulumi destroy`/.exec(error.message)![1]!;
 }
 
 describe("destroying a cluster", () => {
@@ -42,18 +57,45 @@ describe("destroying a cluster", () => {
     it("explains how to reset a worker that is out of service", async () => {
         const cluster = new LeaveCluster();
         const hosts = [cluster.host("cp1")];
-        await runDestroy({ purpose: "destroy", hosts, cluster: cluster.identity, outOfService: ["w3"] }, cluster);
-        assert.match(cluster.warnings.join(), /^w3: out of service; skipped; .*quorate\/reset on it$/);
+        const request = { purpose: "destroy", hosts, cluster: cluster.identity, outOfService: ["w3"] };
+        await runDestroy(request, cluster, await advisedAsLost(runDestroy(request, cluster), cluster));
+        assert.match(cluster.warnings.join(), /^w3: out of service; given up; .*quorate\/reset on it$/);
     });
 
-    it("skips hosts that are gone or are other machines now, with a warning for each", async () => {
+    for (const old of [false, true])
+        it(`is refused while no host is reachable, until they are given up${old ? ": an earlier request" : ""}`, async () => {
+            const cluster = new LeaveCluster();
+            HOSTS.forEach((name) => cluster.unreachable.add(name));
+            const lost = await advisedAsLost(destroyCluster(cluster, { old }), cluster);
+            assert.deepEqual(lost.split(",").sort(), HOSTS.toSorted());
+            await destroyCluster(cluster, { old, lost });
+        });
+
+    it("resets a host that was given up but is reachable", async () => {
+        const cluster = new LeaveCluster();
+        await destroyCluster(cluster, { lost: "w1" });
+        assert.equal(cluster.installed.size, 0);
+    });
+
+    it("fails if a host becomes unreachable during its reset", async () => {
+        const cluster = new LeaveCluster();
+        const { reset } = cluster.teardown;
+        cluster.teardown.reset = (host, mark) =>
+            host.name === "w2" ? Promise.reject(new UnreachableError("w2", "no route")) : reset(host, mark);
+        await assert.rejects(destroyCluster(cluster), /QUORATE_LOST_HOSTS=w2 pulumi destroy/);
+    });
+
+    it("skips hosts that are gone or are other machines only once each is given up", async () => {
         const cluster = new LeaveCluster();
         cluster.unreachable.add("w1");
         cluster.otherKey.add("lb2");
-        await destroyCluster(cluster);
-        assert.deepEqual(cluster.warnings.sort(), [
-            "lb2: host key mismatch at 10.89.0.12:22; skipped",
-            "w1: cannot connect to SSH at 10.89.0.31:22; skipped",
+        const lost = await advisedAsLost(destroyCluster(cluster, { lost: "w1" }), cluster);
+        cluster.warnings.length = 0;
+        await destroyCluster(cluster, { lost });
+        assert.deepEqual([...cluster.installed].sort(), ["lb2", "w1"]);
+        assert.deepEqual(cluster.warnings.map((line) => line.split("; if")[0]).sort(), [
+            "lb2: host key mismatch at 10.89.0.12:22; given up",
+            "w1: cannot connect to SSH at 10.89.0.31:22; given up",
         ]);
     });
 
@@ -62,7 +104,7 @@ describe("destroying a cluster", () => {
         cluster.failAt = "reset w2";
         await assert.rejects(
             destroyCluster(cluster),
-            /^Error: test: reset w2 was interrupted\nexpected every reachable host to be reset/,
+            /^Error: test: reset w2 was interrupted\nexpected every host to be reset/,
         );
         assert.deepEqual([...cluster.installed], ["w2"]);
         await destroyCluster(cluster);
@@ -148,9 +190,9 @@ describe("destroying a cluster", () => {
         const cluster = new LeaveCluster();
         const found = ["/usr/local/lib/quorate/reset", "/etc/kubernetes/kubelet.conf", "/etc/kubernetes/pki/ca.key"];
         cluster.otherTraces.set("cp1", { mark: undefined, caHash: "sha256:ff", joinedAs: [], found });
-        await runDestroy({ purpose: "destroy", hosts: [cluster.host("cp1")] }, cluster);
+        await runDestroy({ purpose: "destroy", hosts: [cluster.host("cp1")] }, cluster, "cp1");
         assert.deepEqual(cluster.changes, []);
-        assert.match(cluster.warnings[0] ?? "", /no control plane could tell this cluster's CA; nothing was done/);
+        assert.match(cluster.warnings[0] ?? "", /no control plane could tell this cluster's CA; given up/);
     });
 
     it("resets the single control plane that an earlier version bootstrapped", async () => {
@@ -174,7 +216,9 @@ describe("destroying a cluster", () => {
         const cluster = new LeaveCluster();
         for (const name of HOSTS) cluster.otherTraces.set(name, { mark: undefined });
         cluster.unreachable.add("cp1").add("cp2");
-        await destroyCluster(cluster, { old: true });
+        const lost = await advisedAsLost(destroyCluster(cluster, { old: true, lost: "cp1,cp2" }), cluster);
+        assert.equal(lost, "cp1,cp2,cp3,w1,w2,w3");
+        await destroyCluster(cluster, { old: true, lost });
         assert.deepEqual([...cluster.changes].sort(), [
             ...["reset lb1", "reset lb2", "stop keepalived of lb1", "stop keepalived of lb2"],
         ]);
