@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import { createInterface } from "node:readline";
 import { InterruptedError } from "./interruptedError";
+import { verbatim } from "./verbatim";
 
 /** Runs a command that the operator supplied, in a shell on this machine. */
 export type LocalCommand = (command: string, environment: Readonly<Record<string, string>>) => Promise<void>;
@@ -26,7 +27,8 @@ export function runLocally(log: (line: string) => void): LocalCommand {
                 stdio: ["ignore", "pipe", "pipe"],
                 env: { ...process.env, ...environment },
             });
-            for (const input of [child.stdout, child.stderr]) createInterface({ input }).on("line", log);
+            for (const input of [child.stdout, child.stderr])
+                createInterface({ input }).on("line", (line) => log(verbatim(line)));
             child.on("error", reject);
             // Not "close": a background process of the command may keep the output open forever.
             child.on("exit", (code, signal) => {

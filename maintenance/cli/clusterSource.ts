@@ -9,6 +9,7 @@ import { entriesOf, KUBECONFIG_MAX_MIB, kubeconfigPaths, parseKubeconfig } from 
 import type { SshIdentity } from "../adapters/ssh/sshDial";
 import type { OutputsSource, StackOutputs } from "../adapters/pulumi/stackOutputs";
 import { readTextFile } from "../base/textFile";
+import { contextLike, filesOfVariable } from "./naming/usedKubeconfig";
 import type { ClusterOptions } from "./options/commonOptions";
 
 /** Where the options say to read the inventory from. @throws ConfigError if they name no source */
@@ -49,17 +50,28 @@ export function sshIdentity(options: Pick<ClusterOptions, "identity">, environme
  * @throws ConfigError when there is none
  */
 export function kubeconfigSource(
-    { kubeconfig, context }: ClusterOptions,
+    { kubeconfig, context, naming }: ClusterOptions,
     outputs: Pick<StackOutputs, "kubeconfig" | "whyHidden">,
     environment: NodeJS.ProcessEnv,
 ): KubeconfigSource {
     if (kubeconfig !== undefined) return { ...file(kubeconfig, "--kubeconfig"), context };
     const own =
         outputs.kubeconfig === undefined ? undefined : { subject: "stack output kubeconfig", text: outputs.kubeconfig };
-    if (context !== undefined) return withContext(context, own, environment);
-    if (own !== undefined) return own;
+    const found = context === undefined ? own : withContext(context, own, environment);
+    if (found !== undefined) {
+        const isOwn = found.subject === own?.subject;
+        naming?.use(
+            isOwn
+                ? (contextLike(found.text, environment) ?? "stack")
+                : { files: filesOfVariable(environment), context },
+        );
+        return found;
+    }
     const [first] = (environment.KUBECONFIG ?? "").split(delimiter).filter((path) => path !== "");
-    if (first !== undefined) return file(first, "$KUBECONFIG");
+    if (first !== undefined) {
+        naming?.use({ files: [first], context });
+        return file(first, "$KUBECONFIG");
+    }
     const message =
         outputs.whyHidden === undefined
             ? "the outputs hide theirs; write --kubeconfig FILE, or make the outputs with --show-secrets"
@@ -73,7 +85,7 @@ export function kubeconfigSource(
  * @throws ConfigError when there is none
  */
 export function userKubeconfig(
-    { kubeconfig, context }: Pick<ClusterOptions, "kubeconfig" | "context">,
+    { kubeconfig, context, naming }: Pick<ClusterOptions, "kubeconfig" | "context" | "naming">,
     environment: NodeJS.ProcessEnv,
     preferred?: string,
 ): KubeconfigSource {
@@ -91,7 +103,9 @@ export function userKubeconfig(
     const data = parseKubeconfig(source);
     const names = entriesOf(data, "contexts").map(({ name }) => name);
     const chosen = [preferred, data["current-context"]].map((wanted) => names.find((name) => name === wanted));
-    return { ...source, context: context ?? chosen[0] ?? chosen[1] };
+    const used = context ?? chosen[0] ?? chosen[1];
+    naming?.use({ files: kubeconfig === undefined ? filesOfVariable(environment) : [kubeconfig], context: used });
+    return { ...source, context: used };
 }
 
 function withContext(

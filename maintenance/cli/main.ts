@@ -36,6 +36,8 @@ import { versionsCommand } from "./commands/versionsCommand";
 import { useDefaultClusterFile } from "./defaultClusterFile";
 import { openNotifier } from "./notifyCommand";
 import { layOutHelp } from "./helpLayout";
+import { ClusterNaming } from "./naming/clusterNaming";
+import { withClusterNamed } from "./naming/namedOutput";
 import { examples } from "./options/examples";
 import { runProcess } from "./processIo";
 import { safeOutput } from "./safeOutput";
@@ -122,13 +124,17 @@ function withSubcommands(command: Command): Command[] {
 /** Runs one command line, and returns its exit status. Every error is caught here. */
 export async function run(args: readonly string[], given: Io): Promise<number> {
     const { stdout, stderr, environment } = given;
-    const io = { ...given, stdout: safeOutput(stdout, environment), stderr: safeOutput(stderr, environment) };
+    const safe = { ...given, stdout: safeOutput(stdout, environment), stderr: safeOutput(stderr, environment) };
+    const naming = new ClusterNaming();
+    const io = withClusterNamed(safe, naming);
     let code: number = EXIT.ok;
     let notifier: Notifier | undefined;
     try {
         const quorate = program({ ...io, exit: (status) => (code = status) });
         checkArguments(quorate, args);
         quorate.hook("preAction", (_, command) => {
+            naming.select(command);
+            command.setOptionValue("naming", naming);
             try {
                 useDefaultClusterFile(command, io);
             } finally {

@@ -11,7 +11,8 @@ export function openNotifier(command: Command, io: Io): Notifier | undefined {
     if (options.dryRun || options.list || (url === undefined && !unattended)) return undefined;
     const loaded = require("../engine/notifier") as typeof import("../engine/notifier");
     const source = options.cluster ?? options.outputs ?? options.stack ?? options.cwd;
-    const notifier = new loaded.Notifier({ url, command: nameOf(command), source, unattended }, io);
+    const named = (text: string) => options.naming?.apply(text) ?? text;
+    const notifier = new loaded.Notifier({ url, command: nameOf(command), source, unattended, named }, io);
     command.setOptionValue("notifier", notifier);
     return notifier;
 }

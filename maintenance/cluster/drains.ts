@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { type ClusterInventory, type DrainedHost, FENCE_STAGES, hasApiServer, hasMember } from "../../model/inventory";
+import { verbatim } from "../base/verbatim";
 
 /**
  * The drained hosts by name, with what `quorate undrain` needs to return each. It may run days later, on another
@@ -116,5 +117,5 @@ export function drainedText({
     reason,
     fence,
 }: Pick<DrainedHost, "by" | "since" | "reason"> & { readonly fence?: unknown }): string {
-    return `${fence ? "fenced" : "drained"} by ${by} at ${since}${reason && ` (${reason})`}`;
+    return `${fence ? "fenced" : "drained"} by ${by} at ${since}${reason && ` (${verbatim(reason)})`}`;
 }

@@ -53,8 +53,8 @@ export function findSnapshot(
         throw new Error(`no snapshot was found, and some locations could not be listed: ${unlisted.join("; ")}`);
     const message =
         name === undefined
-            ? `${clusterName} has no snapshot, or only ones dated in the future; run quorate snapshot create`
-            : `no snapshot has this name; run quorate snapshot list`;
+            ? `${clusterName} has no snapshot, or only ones dated in the future; run \`quorate snapshot create\``
+            : "no snapshot has this name; run `quorate snapshot list`";
     throw new ConfigError("command line", [{ path: name ?? "snapshot", message }]);
 }
 

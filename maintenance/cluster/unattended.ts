@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { verbatim } from "../base/verbatim";
 
 /** The maximum length of a stored reason. A ConfigMap holds 1 MiB, and a refusal can name hundreds of hosts. */
 export const MAX_REASON = 2000;
@@ -57,7 +58,7 @@ export function activePause({ pause }: UnattendedState, now: Date): Pause | unde
 
 /** Describes a pause. Completes the sentence "unattended runs are ...". */
 export function pauseText({ by, reason, until }: Pause): string {
-    return `paused by ${by} until ${until}: ${reason}`;
+    return `paused by ${by} until ${until}: ${verbatim(reason)}`;
 }
 
 /** Describes a fault. Completes the sentence "unattended runs are ...". */

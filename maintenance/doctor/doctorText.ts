@@ -1,4 +1,5 @@
 import { cutTo, printable } from "../base/textWidth";
+import { verbatim } from "../base/verbatim";
 import type { AvailabilityGap } from "../cluster/gaps";
 import { plural } from "../report/availability/words";
 import { gapsText } from "../report/gapsText";
@@ -36,8 +37,8 @@ function numbered(findings: readonly Diagnosis[], paint: Paint): string[] {
         const more = affects.length > MAX_AFFECTED ? ` and ${affects.length - MAX_AFFECTED} more` : "";
         return [
             paint.title(`${index + 1}. ${quoted(subject)}: ${quoted(cause)}`),
-            ...field("Evidence", evidence),
-            ...field("Log", log),
+            ...field("Evidence", evidence.map(verbatim)),
+            ...field("Log", log.map(verbatim)),
             ...field("Affects", affects.length === 0 ? [] : [affects.slice(0, MAX_AFFECTED).join(", ") + more]),
             ...field("Next", [next]),
         ].join("\n");

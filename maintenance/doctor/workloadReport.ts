@@ -31,8 +31,6 @@ export interface WorkloadRequest {
     readonly context: string;
     /** The namespace is the context's, because the pods of all namespaces may not be listed. */
     readonly isConfined: boolean;
-    /** The options that select the same cluster in the next command, each with a space before it. */
-    readonly options: string;
 }
 
 /** By resource, what cannot be checked if it cannot be read. */
@@ -70,7 +68,7 @@ export function workloadReport(facts: WorkloadFacts, request: WorkloadRequest): 
         complete: failures.size === 0 && !request.isConfined,
         impact: workloadFindings(facts),
         notChecked: [...otherNamespaces(facts, request), ...unread(facts), ...ALWAYS],
-        next: nextStep(facts, request),
+        next: nextStep(facts),
     };
 }
 
@@ -88,11 +86,10 @@ function unread({ failures }: WorkloadFacts): NotChecked[] {
     }));
 }
 
-function nextStep({ failures, manager, isOwnCluster }: WorkloadFacts, { options }: WorkloadRequest): string {
-    const again = `quorate doctor${options}`;
-    if (failures.has("v1/pods")) return `name a namespace whose pods you may list: \`${again} --namespace NAME\``;
+function nextStep({ failures, manager, isOwnCluster }: WorkloadFacts): string {
+    if (failures.has("v1/pods")) return "name a namespace whose pods you may list: `quorate doctor --namespace NAME`";
     if (manager !== undefined)
-        return `run \`${again}\` again before maintenance; quorate does not reboot ${manager} nodes`;
+        return `run \`quorate doctor\` again before maintenance; quorate does not reboot ${manager} nodes`;
     if (isOwnCluster) return "run `quorate doctor --stack NAME`, which also checks the hosts";
-    return `with an admin kubeconfig and SSH to the hosts, run \`quorate discover${options} --save cluster.yaml\``;
+    return "with an admin kubeconfig and SSH to the hosts, run `quorate discover --save cluster.yaml`";
 }

@@ -29,6 +29,8 @@ interface Invocation {
     readonly source: string;
     /** An unattended invocation reports neither its start nor that there was nothing to do. */
     readonly unattended: boolean;
+    /** Adds the cluster to the commands in a text. */
+    readonly named?: (text: string) => string;
 }
 
 /** Collects what a command does, and sends one final notice, whatever the outcome. */
@@ -61,7 +63,7 @@ export class Notifier {
         this.runId = runId;
         if (url === undefined || unattended) return;
         this.hasNews = true;
-        await notify(url, { cluster: this.cluster, runId, state: "started", text }, warn, this.io.environment);
+        await this.send(url, { cluster: this.cluster, runId, state: "started", text }, warn);
     }
 
     /** Adds to the final notice. */
@@ -81,9 +83,14 @@ export class Notifier {
         const withoutRun = REFUSALS.includes(exitCode) ? "refused" : isFailure ? "stopped" : "finished";
         const { state = withoutRun, verdict = "not measured" } = this.ending;
         const notice = { cluster, runId, state, text: text || "there was nothing to do", command, exitCode, verdict };
-        const isDelivered = await notify(url, notice, (line) => this.warn(line), this.io.environment);
+        const isDelivered = await this.send(url, notice, (line) => this.warn(line));
         if (!isFailure) this.writeSent(this.readSent().filter((sent) => sent.command !== command));
         else if (isDelivered) this.writeSent([...this.readSent(), { command, key, at: this.clock.now().getTime() }]);
+    }
+
+    private send(url: string, notice: Notice, warn: (line: string) => void): Promise<boolean> {
+        const text = this.invocation.named?.(notice.text) ?? notice.text;
+        return notify(url, { ...notice, text }, warn, this.io.environment);
     }
 
     /** A lost record only causes a repetition. */

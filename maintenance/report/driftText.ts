@@ -2,6 +2,7 @@ import { groupBy } from "../../model/groupBy";
 import { cutTo, printable } from "../base/textWidth";
 import type { Drift } from "../cluster/drift";
 import type { Paint } from "./paint";
+import { verbatim } from "../base/verbatim";
 
 const MAX_CHANGES = 20;
 const MAX_COLUMNS = 200;
@@ -17,7 +18,7 @@ export function driftText(drift: readonly Drift[], paint: Paint): string {
 
 function lines({ kind, name, summary, changes }: Drift, paint: Paint): string[] {
     const noun = { object: "", taint: "node " }[kind as string] ?? `${kind} `;
-    const shown = changes.slice(0, MAX_CHANGES).map((change) => cutTo(printable(change), MAX_COLUMNS));
+    const shown = changes.slice(0, MAX_CHANGES).map((change) => verbatim(cutTo(printable(change), MAX_COLUMNS)));
     return [
         printable(`  ${noun}${name} ${summary}`),
         ...shown.map((change) => `      ${(change.startsWith("-") ? paint.bad : paint.good)(change)}`),

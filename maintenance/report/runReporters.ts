@@ -80,7 +80,14 @@ export function liveReporter(view: RunView, terminal: Terminal, paint: Paint, cl
         const [columns, rows] = [terminal.columns || 80, terminal.rows || 24];
         const size = { columns, rows: Math.max(3, rows - 2) };
         const lines = [...runTable(current, clock.now().getTime(), paint, size), lastLine(columns)];
-        (terminal.draw ?? terminal.write).call(terminal, `${clear(drawn, columns)}${above}${lines.join("\n")}\n`);
+        const drawRaw = (text: string) => (terminal.draw ?? terminal.write).call(terminal, text);
+        // A line is a message like any other, so it goes through `write`.
+        if (above !== "") {
+            drawRaw(clear(drawn, columns));
+            terminal.write(above);
+            drawn = [];
+        }
+        drawRaw(`${clear(drawn, columns)}${lines.join("\n")}\n`);
         drawn = lines.map(stripVTControlCharacters);
     };
     return {

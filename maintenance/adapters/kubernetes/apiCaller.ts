@@ -8,6 +8,7 @@ import { Observable } from "@kubernetes/client-node/dist/gen/rxjsStub.js";
 import { ServerConfiguration } from "@kubernetes/client-node/dist/gen/servers.js";
 import { Duration } from "../../../model/duration";
 import { verifyLock } from "../../base/fence";
+import { verbatim } from "../../base/verbatim";
 import { useDial } from "./dial";
 import { KeepAlivePool, type Connection } from "./keepAlivePool";
 import type { ClusterAccess } from "./kubeconfig";
@@ -263,7 +264,7 @@ function apiError(code: number, body: unknown): ApiError {
     const causes = status?.details?.causes ?? [];
     return new ApiError(
         code,
-        status?.message ?? text.trim().slice(0, 200),
+        verbatim(String(status?.message ?? text.trim().slice(0, 200))),
         causes.map(({ reason = "", message = "", field = "" }) => ({ reason, message, field })),
     );
 }

@@ -1,5 +1,4 @@
 import { ConfigError } from "../../../model/configError";
-import { shellQuote } from "../../../steps/shellQuote";
 import { type ApiCaller, openApiCaller, orUndefined } from "../../adapters/kubernetes/apiCaller";
 import { readBody } from "../../adapters/kubernetes/apiRead";
 import { dialDirectly, proxyDial } from "../../adapters/kubernetes/dial";
@@ -26,7 +25,7 @@ export async function runWorkloadDoctor(options: DoctorOptions, io: Io): Promise
     if (options.namespace !== undefined) await requireNamespace(api, options.namespace);
     const isConfined = !(await mayListAllPods(api)) && options.namespace === undefined;
     const facts = await gatherWorkloadFacts(api, isConfined ? (access.namespace ?? "default") : options.namespace);
-    const report = workloadReport(facts, { context: source.context ?? "", isConfined, options: selection(options) });
+    const report = workloadReport(facts, { context: source.context ?? "", isConfined });
     const format = dataFormat(options);
     io.stdout.write(
         format ? dataText(report, format) : `${workloadText(report, paintFor(io.stdout, io.environment))}\n`,
@@ -50,10 +49,4 @@ function withProxyVariable(access: ClusterAccess, environment: NodeJS.ProcessEnv
     const isDirect = access.dial === dialDirectly && URL.canParse(access.server);
     const proxy = isDirect ? proxyFor(new URL(access.server), environment) : undefined;
     return proxy === undefined ? access : { ...access, dial: proxyDial(proxy) };
-}
-
-function selection({ kubeconfig, context }: DoctorOptions): string {
-    return Object.entries({ kubeconfig, context })
-        .map(([name, value]) => (value === undefined ? "" : ` --${name} ${shellQuote(value)}`))
-        .join("");
 }

@@ -2,6 +2,7 @@ import { InvalidArgumentError, Option, type Command } from "commander";
 import { Duration } from "../../../model/duration";
 import type { StackOutputs } from "../../adapters/pulumi/stackOutputs";
 import type { DataFormat } from "../../report/dataText";
+import type { ClusterNaming } from "../naming/clusterNaming";
 import { limitOption, oneOf } from "./optionValues";
 
 /** Options that every command about a cluster has. */
@@ -21,6 +22,8 @@ export interface ClusterOptions {
     readonly sudoPasswordFile?: string;
     readonly kubeconfig?: string;
     readonly context?: string;
+    /** Is told which kubeconfig is used, for the commands in messages. */
+    readonly naming?: ClusterNaming;
     readonly json: boolean;
     readonly format?: DataFormat;
     readonly timeout: Duration;

@@ -1,3 +1,4 @@
+import { verbatim } from "../../base/verbatim";
 import { ownerLabel } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/evictionQueues";
 import type { Workload } from "../../cluster/pods";
@@ -27,7 +28,7 @@ async function causesOf({ inventory, ports }: Context, workload: Workload): Prom
     const byRule = new Map<string, string>();
     const add = (subject: string, found: Cause) => {
         const { rule, cause, evidence, next } = withoutSecrets(found);
-        byRule.set(rule, `${subject}: ${cause} (${evidence.join("; ").replace(/\s+/g, " ")}): ${next}`);
+        byRule.set(rule, `${subject}: ${cause} (${verbatim(evidence.join("; ").replace(/\s+/g, " "))}): ${next}`);
     };
     for (const { kind, name, message } of refusals)
         add(`${kind} ${namespace}/${name}`, refusalCause({ kind, metadata: { namespace, name } }, message, remedies));

@@ -15,7 +15,10 @@ export function runControlCases(lab: ClusterLab): void {
         const before = await captureState(lab);
         const { status, stderr } = await lab.quorate(...W1, "--window", closedWindow());
         assert.equal(status, 6, stderr);
-        assert.match(stderr, /the window .* is closed; nothing is left half done; not rebooted: w1; `quorate resume`/);
+        assert.match(
+            stderr,
+            /the window .* is closed; nothing is left half done; not rebooted: w1; `quorate resume --/,
+        );
         await assertUnchanged(lab, before);
         const aborted = await lab.quorate("abort", "--no-probe");
         assert.equal(aborted.status, 0, aborted.stderr);

@@ -90,7 +90,7 @@ export function doctorCases(lab: ClusterLab): void {
         const [, host, command] = [...next.matchAll(/(?:on (\w+), run )?`([^`]+)`/g)].at(-1);
         if (host !== undefined) await lab.on(host, command);
         else if (command.startsWith("quorate ")) await succeeds(lab.quorate(...command.split(" ").slice(1)));
-        else await succeeds(lab.program("sh", "-c", command));
+        else await succeeds(lab.program("bash", "-c", command));
     }
 
     it("finds nothing on a healthy cluster", async () => {

@@ -26,7 +26,7 @@ export function refusedRunCases(lab: ClusterLab): void {
             );
             assert.match(
                 output,
-                /w2: the node is cordoned: wait for its maintenance to finish, or run `kubectl uncordon w2`/,
+                /w2: the node is cordoned: wait for its maintenance to finish, or run `kubectl --.* uncordon w2`/,
             );
             assert.match(
                 output,
@@ -73,7 +73,7 @@ export function refusedRunCases(lab: ClusterLab): void {
             assert.match(output, /w3: the node is not Ready \(.*\): read `journalctl -u kubelet` on the host/);
             assert.match(
                 output,
-                /lb2: .*: check its power, console and network; if it is dead, turn it off by hand, then run `quorate fence lb2 --is-off`/,
+                /lb2: .*: check its power, console and network; if it is dead, turn it off by hand, then run `quorate fence lb2 --is-off --/,
             );
         } finally {
             await lab.on("w3", "systemctl start kubelet");

@@ -107,12 +107,12 @@ export function stoppedRunCases(lab: ClusterLab): void {
         const { status, stderr } = await lab.quorate("reboot", ...args);
         assert.equal(status, 1, stderr);
         assert.match(stderr, /w1 did not come back: no response with a new boot ID within 45s .*; check its console/);
-        assert.match(stderr, /the run has stopped and keeps its lock: fix w1, then run `quorate resume`/);
+        assert.match(stderr, /the run has stopped and keeps its lock: fix w1, then run `quorate resume --/);
         const others = [...before.keys()].filter((host) => host !== "w1");
         assert.deepEqual(await bootIds(lab, others), new Map([...before].filter(([host]) => host !== "w1")));
         const second = await lab.quorate("reboot", "--host", "w3", "--no-probe");
         assert.equal(second.status, 75, second.stderr);
-        assert.match(second.stderr, /it is no longer running, .*: run `quorate resume` or `quorate abort`/);
+        assert.match(second.stderr, /it is no longer running, .*: run `quorate resume --.*` or `quorate abort --/);
         assert.equal((await lab.lab("power", "w1", "on")).status, 0);
         const resumed = await lab.quorate("resume", "--no-probe");
         assert.equal(resumed.status, 0, resumed.stderr);

@@ -33,7 +33,7 @@ export function minorUpgradeCases(lab: ClusterLab, profile: ProfileName, ...opti
         const before = await processes();
         assert.match(await stage(lab, "current"), /run `quorate upgrade` afterwards/);
         assert.deepEqual(await processes(), before);
-        assert.match((await lab.quorate("status")).stdout, /run `quorate upgrade`/);
+        assert.match((await lab.quorate("status")).stdout, /run `quorate upgrade --/);
         await assertEmptyPreview(lab);
     });
 

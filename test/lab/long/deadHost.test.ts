@@ -236,7 +236,9 @@ function patchCases(lab: ClusterLab, hardware: Hardware, client: () => Client): 
         const commands = await hardware.commandsDuring(machines, async () => {
             await hardware.hang(machineOf(dead));
             await untilPrinted("the API to recover", 60_000, () => lab.kubectl("get", "--raw", "/readyz"), /ok/);
-            const advice = /`quorate (fence \S+)`/.exec(await exits(client(), 4, ...patch, "--dry-run"));
+            const advice = /`quorate (fence \S+) --(?:cluster|outputs) /.exec(
+                await exits(client(), 4, ...patch, "--dry-run"),
+            );
             assert.equal(advice?.[1], `fence ${dead}`);
             await exits(client(), 0, "fence", dead, "--yes");
             try {

@@ -59,7 +59,7 @@ describe("a cluster with a worker that is powered off", function () {
         // Kubernetes evicts the worker's pods after five minutes. Until then they use up their PDBs.
         const followAdvice = async () => {
             const plan = await lab.quorate("upgrade", "--no-snapshot", "--dry-run");
-            for (const args of new Set(plan.stderr.match(/(?<=`kubectl )delete pod [^`]+/g)))
+            for (const args of new Set(plan.stderr.match(/(?<=`kubectl [^`]*)delete pod [^`]+/g)))
                 await kubectlOk(lab, ...args.split(" "));
             return plan;
         };

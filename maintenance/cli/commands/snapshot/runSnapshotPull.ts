@@ -82,6 +82,6 @@ async function fetch(
     const found = hash.digest("hex");
     if (found === snapshot.sha256) return;
     throw new Error(
-        `${snapshot.name} from ${place.name} is damaged: its sha256 is ${found}, expected ${snapshot.sha256}; run quorate snapshot verify`,
+        `${snapshot.name} from ${place.name} is damaged: its sha256 is ${found}, expected ${snapshot.sha256}; run \`quorate snapshot verify\``,
     );
 }

@@ -1,0 +1,28 @@
+import { existsSync, readFileSync } from "node:fs";
+import { entriesOf, kubeconfigPaths, parseKubeconfig } from "../../adapters/kubernetes/kubeconfigFile";
+import type { UsedKubeconfig } from "./clusterNaming";
+
+/** The files to name for a kubeconfig that was found as kubectl finds it. Another shell may not have `$KUBECONFIG`. */
+export function filesOfVariable(environment: NodeJS.ProcessEnv): readonly string[] {
+    return environment.KUBECONFIG ? kubeconfigPaths(environment) : [];
+}
+
+/** The user's context for the cluster of a stack's kubeconfig: one with the same server and CA, whatever its name. Never throws. */
+export function contextLike(text: string, environment: NodeJS.ProcessEnv): UsedKubeconfig | undefined {
+    try {
+        const [wanted] = entriesOf(parseKubeconfig({ subject: "", text }), "clusters");
+        for (const path of kubeconfigPaths(environment).filter((each) => existsSync(each))) {
+            const data = parseKubeconfig({ subject: path, text: readFileSync(path, "utf8") });
+            const same = entriesOf(data, "clusters").filter(({ settings }) =>
+                ["server", "certificate-authority-data"].every((key) => settings[key] === wanted?.settings[key]),
+            );
+            const context = entriesOf(data, "contexts").find(({ settings }) =>
+                same.some(({ name }) => name === settings["cluster"]),
+            );
+            if (context !== undefined) return { files: environment.KUBECONFIG ? [path] : [], context: context.name };
+        }
+    } catch {
+        // This command does not depend on the user's kubeconfig.
+    }
+    return undefined;
+}
