@@ -22,7 +22,7 @@ export function scanHostKey(
     address: string,
     port: number,
     timeout: Duration,
-    types: readonly string[] = [],
+    types: readonly string[],
 ): Promise<string> {
     const wanted = types.flatMap(hostKeyAlgorithms);
     const algorithms = PREFERRED.toSorted((a, b) => Number(wanted.includes(b)) - Number(wanted.includes(a)));

@@ -29,7 +29,7 @@ const STACK_FILE = { source: "stack file", maxMiB: 16 };
 function defaultKeySources(): KeySources {
     const path = join(homedir(), ".ssh/known_hosts");
     return {
-        scan: (address, port) => scanHostKey(address, port, SCAN_TIMEOUT),
+        scan: (address, port, types) => scanHostKey(address, port, SCAN_TIMEOUT, types),
         knownHosts: existsSync(path) ? readTextFile(path, { source: "known hosts", maxMiB: 256, lenient: true }) : "",
     };
 }

@@ -15,7 +15,7 @@ describe("the scan for a host's key", () => {
         it(`gets a key of type ${type} in the configuration's format, without logging in`, async () => {
             const server = await startSshServer({ clientKey: testKey(), hostKey });
             try {
-                const key = await scanHostKey("127.0.0.1", server.port, TIMEOUT);
+                const key = await scanHostKey("127.0.0.1", server.port, TIMEOUT, []);
                 assert.equal(key, hostKey.publicLine.split(" ").slice(0, 2).join(" "));
                 assert.ok(key.startsWith(`${type} `));
                 assert.equal(hostKeySchema.parse(key), key);
@@ -47,13 +47,13 @@ describe("the scan for a host's key", () => {
     it("reports a closed port", async () => {
         const server = await startSshServer({ clientKey: testKey() });
         await server.close();
-        await assert.rejects(scanHostKey("127.0.0.1", server.port, TIMEOUT), /ECONNREFUSED/);
+        await assert.rejects(scanHostKey("127.0.0.1", server.port, TIMEOUT, []), /ECONNREFUSED/);
     });
 
     it("gives up on a host that accepts connections but sends nothing", async () => {
         const server = await startSilentServer();
         try {
-            const scan = scanHostKey("127.0.0.1", server.port, Duration.milliseconds(50));
+            const scan = scanHostKey("127.0.0.1", server.port, Duration.milliseconds(50), []);
             await assert.rejects(scan, /^Error: no response within 50ms$/);
         } finally {
             server.close();
