@@ -29,6 +29,8 @@ export const drainRecordSchema = z.record(
                 stage: z.enum(FENCE_STAGES),
                 method: z.enum(["agent", "operator"]),
                 unattended: z.literal(true).optional(),
+                /** Of the power settings that the agent has used. */
+                settingsHash: z.string().optional(),
                 /** The boot whose pods were released. The host must not return with it. */
                 bootId: z.string().optional(),
                 /** When a command last started to turn the host on. */

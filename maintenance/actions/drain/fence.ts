@@ -90,7 +90,13 @@ export function fenceJob(
             ...found.settings,
             ...(await lastKnownState(context, alive, pods)),
             drain: { by: `${operatorName(io.environment)}@${hostname()}`, reason },
-            fence: { method: request.isOff ? "operator" : "agent", ...(request.unattended && { unattended: true }) },
+            fence: request.isOff
+                ? { method: "operator" }
+                : {
+                      method: "agent",
+                      settingsHash: await ports.power.settingsHash(name),
+                      ...(request.unattended && { unattended: true }),
+                  },
             isVerified: power.isVerified,
             hasResponded: alive.responses.length > 0,
             isRepair: verb === "repair",

@@ -26,7 +26,7 @@ import { mayBeBooting } from "./powerOn";
 /** The settings of a `quorate fence` run, as decided by its plan. */
 export interface FenceSettings extends RunSettings {
     readonly drain: { readonly by: string; readonly reason?: string | undefined };
-    readonly fence: Pick<Fence, "method" | "unattended">;
+    readonly fence: Pick<Fence, "method" | "unattended" | "settingsHash">;
     readonly isVerified: boolean;
     /** Whether the plan has shown that the host responds. */
     readonly hasResponded: boolean;

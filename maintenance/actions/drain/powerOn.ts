@@ -44,11 +44,13 @@ export async function requireNewBoot(scope: HostScope): Promise<void> {
 }
 
 /** Powers the host on. Returns why that was not possible; empty on success. */
-async function turnOn({ host, ports: { power } }: HostScope, { method }: Fence): Promise<string> {
+async function turnOn({ host, ports: { power } }: HostScope, { method, settingsHash }: Fence): Promise<string> {
     if (host.power === undefined) return "it has no power settings";
     try {
         // Wrong settings could power on another fenced host, whose node still has the out-of-service taint.
-        if (method !== "agent" && !(await isVerified(power, await power.read(), host.name)))
+        const hash = await power.settingsHash(host.name);
+        const hasTurnedOff = method === "agent" && (settingsHash ?? hash) === hash;
+        if (!hasTurnedOff && !(await isVerified(power, await power.read(), host.name)))
             return "its power settings are not verified";
         await power.on(host.name);
         return "";

@@ -240,7 +240,8 @@ function patchCases(lab: ClusterLab, hardware: Hardware, client: () => Client): 
                 await exits(client(), 4, ...patch, "--dry-run"),
             );
             assert.equal(advice?.[1], `fence ${dead}`);
-            await exits(client(), 0, "fence", dead, "--yes");
+            assert.match(await exits(client(), 4, "fence", dead, "--yes"), /not verified.*--accept-unverified-power/);
+            await exits(client(), 0, "fence", dead, "--yes", "--accept-unverified-power");
             try {
                 await status(client());
                 await exits(client(), 0, ...patch);

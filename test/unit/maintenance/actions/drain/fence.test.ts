@@ -143,6 +143,14 @@ describe("a dead host @slow", function () {
             assert.equal(host("w2").isOff, true);
         });
 
+        it("is not turned on with settings that have changed since they turned it off", async () => {
+            killHosts("w1", "w2");
+            for (const name of ["w1", "w2"]) await exits(0, `fence ${name} --yes`);
+            swap("w1", "w2");
+            await exits(1, "undrain w1 --boot-timeout 1m", /by hand now.*its power settings are not verified/);
+            assert.equal(host("w2").isOff, true);
+        });
+
         it("does not get its power back while it has the taint, although another host stops responding", async () => {
             killHosts("w1");
             await exits(0, "fence w1 --yes");
