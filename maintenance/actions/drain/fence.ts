@@ -78,7 +78,7 @@ export function fenceJob(
         const ports = serving.ports(undefined, warn, inventory);
         const host = inventoryHost(inventory, name);
         const context = { inventory, ports, settings: found.settings, host };
-        const [probed, power] = await Promise.all([liveness(context), readPower(context)]);
+        const [probed, power] = await Promise.all([liveness(context), readPower(context, request)]);
         const balancer = serving.inventory.loadBalancers.find((each) => each.host === name);
         const facts = { ...context, request, power, drains, balancer, stoppedRun };
         const alive = await settledLiveness({ ...facts, alive: probed, tolerating: [] }, report);

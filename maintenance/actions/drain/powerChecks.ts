@@ -1,5 +1,6 @@
 import { basename } from "node:path";
 import type { InventoryHost, InventoryLoadBalancer } from "../../../model/inventory";
+import { errorLine } from "../../base/errorLine";
 import { isOwnMachine } from "../../base/machineName";
 import { shortList } from "../../base/shortList";
 import { blocker, type Finding, findingsOf } from "../../checks/check";
@@ -34,15 +35,20 @@ export interface PlannedFence extends HostContext {
     readonly tolerating: readonly string[];
 }
 
-/** Queries the host's fence agent. @throws if the API cannot be read */
-export async function readPower({ host, ports: { power } }: HostContext): Promise<PowerReading> {
+/** Queries the host's fence agent. @throws if the record of verified settings cannot be read, except with `--is-off` */
+export async function readPower(
+    { host, ports: { power } }: HostContext,
+    { isOff }: DeadHostRequest,
+): Promise<PowerReading> {
     if (host.power === undefined) return { isVerified: false, failure: `${host.name} has no power settings` };
     try {
         const verified = await isVerified(power, await power.read(), host.name);
+        if (isOff && !verified) return { isVerified: false, failure: "its power settings are not verified" };
         return { state: await power.status(host.name), isVerified: verified };
     } catch (error) {
-        if (!(error instanceof PowerError)) throw error;
-        return { isVerified: false, failure: error.message };
+        if (error instanceof PowerError) return { isVerified: false, failure: error.message };
+        if (!isOff) throw error;
+        return { isVerified: false, failure: errorLine(error) };
     }
 }
 

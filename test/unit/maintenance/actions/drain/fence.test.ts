@@ -84,6 +84,12 @@ describe("a dead host @slow", function () {
             await changesNothing(4, "fence w1 --is-off --yes", /the fence agent reports that w1 is on/);
         });
 
+        it("is fenced with --is-off although the record of power settings cannot be read", async () => {
+            turnOff(world, host("w1"));
+            operator.inject(({ power }) => (power.read = () => Promise.reject(new Error("it is damaged"))));
+            await exits(0, "fence w1 --is-off --yes");
+        });
+
         it("is refused for a failing agent without a wait for its node to become NotReady", async () => {
             hang(world, "w1");
             operator.inject(({ nodes, power }) => {
