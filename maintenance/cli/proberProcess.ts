@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Writable } from "node:stream";
+import { text } from "node:stream/consumers";
 import { ConfigError } from "../../model/configError";
 import { Duration } from "../../model/duration";
 import { errorLine } from "../base/errorLine";
@@ -15,8 +16,9 @@ import { readCaFile } from "../probe/caFile";
 import { parseEndpoint } from "../probe/clusterTargets";
 import { firstHandshake, trusting } from "../probe/firstHandshake";
 import { BUDGET_QUERY } from "../probe/interimBudget";
-import { parseProbeReport } from "../probe/reportShape";
+import { parseProbeReport, PROBE_EXIT } from "../probe/reportShape";
 import { COUNTS_REPORT, type RequestCounts } from "../probe/requestCounts";
+import { NO_ROUTES, type RouteChoice } from "../probe/routes/routeChoice";
 import { availabilityDetails } from "../report/availabilityTable";
 import { noColours } from "../report/paint";
 import { isApiOnly, runVerdict } from "../report/runVerdict";
@@ -24,6 +26,7 @@ import { entryArguments } from "./installation";
 import type { RunOptions } from "./options/runOptions";
 
 const HANDSHAKE_TIMEOUT = Duration.seconds(5);
+/** For the response to a query, from the last sign of life. A prober waits for applications to recover before it responds. */
 const QUERY_TIMEOUT = Duration.seconds(30);
 /** A prober that should stop, and reports nothing for this long, is killed. The report of a long run takes many seconds to write. */
 const STOP_TIMEOUT = Duration.seconds(120);
@@ -36,14 +39,16 @@ export function startProber(
     folder: string,
     options: RunOptions,
     write: (text: string) => unknown,
-    flags: readonly string[] = [],
+    { choice = NO_ROUTES, withoutApi = false }: { readonly choice?: RouteChoice; readonly withoutApi?: boolean } = {},
 ): Promise<Prober> {
     const out = attemptFolders(folder).at(-1) ?? folder;
-    // Input that this process has read from a pipe goes to the prober on descriptors 3 and up.
-    const piped = (["cluster", "outputs", "kubeconfig", "probeBodyFile", "probeCaFile"] as const).flatMap((name) => {
+    // The routes, and input that this process has read from a pipe, go to the prober on descriptors 3 and up.
+    const streamed = (["cluster", "outputs", "kubeconfig", "probeBodyFile", "probeCaFile"] as const).flatMap((name) => {
         const bytes = streamedBytes(options[name] ?? "");
         return bytes === undefined ? [] : [{ name, bytes }];
     });
+    const piped = [{ name: "routes", bytes: Buffer.from(JSON.stringify(choice)) }, ...streamed];
+    const flags = ["--routes", "/dev/fd/3", "--output", "json", ...(withoutApi ? ["--no-api"] : [])];
     const paths = Object.fromEntries(piped.map(({ name }, index) => [name, `/dev/fd/${3 + index}`]));
     const child = spawn(
         process.execPath,
@@ -57,7 +62,8 @@ export function startProber(
     ) as ChildProcessWithoutNullStreams;
     piped.forEach(({ bytes }, index) => (child.stdio[3 + index] as Writable).on("error", () => undefined).end(bytes));
     child.stdin.on("error", () => undefined);
-    child.stdout.resume();
+    // The report also comes on standard output, so that a full disk does not cost the verdict.
+    const printed = text(child.stdout).catch(errorLine);
     const ended = new Promise<number>((resolve) => child.on("close", (code) => resolve(code ?? -1)));
     // Until its first request, the prober does not watch its standard input.
     const terminate = () => child.kill("SIGTERM");
@@ -82,7 +88,7 @@ export function startProber(
                     clearTimeout(kill);
                     return {
                         code,
-                        ...resultOf(join(out, "report.json"), options),
+                        ...resultOf(await printed, options),
                         report: join(out, "report.html"),
                     };
                 },
@@ -133,25 +139,36 @@ function queryBudget(child: ChildProcessWithoutNullStreams, responses: EventEmit
         if (!child.kill(BUDGET_QUERY.signal)) throw new Error("the prober has exited");
         const giveUp = () => reject(new Error(`the prober did not respond within ${QUERY_TIMEOUT}`));
         const timer = setTimeout(giveUp, QUERY_TIMEOUT.milliseconds);
+        const refresh = () => timer.refresh();
+        responses.on("counts", refresh);
         responses.once("budget", (exceeded: string) => {
+            responses.off("counts", refresh);
             clearTimeout(timer);
             resolve(exceeded);
         });
     });
 }
 
-/** Whether the newest report in a run's directory covers an application. */
+/** Whether the newest report in a run's directory covers an application that the operator has named. */
 export function hasMeasuredApplication(folder: string): boolean {
     const reports = attemptFolders(folder).map((attempt) => join(attempt, "report.json"));
     const path = reports.findLast((each) => existsSync(each));
-    return path !== undefined && !isApiOnly(parseProbeReport(readFileSync(path, "utf8"), path));
+    const targets = path === undefined ? [] : parseProbeReport(readFileSync(path, "utf8"), path).targets;
+    return targets.some(({ kind, workload }) => kind === "ingress" && workload === undefined);
 }
 
-function resultOf(path: string, { verbose }: RunOptions): Pick<ProberResult, "summary"> & Partial<ProberResult> {
+function resultOf(printed: string, { verbose }: RunOptions): Pick<ProberResult, "summary"> & Partial<ProberResult> {
     try {
-        const report = parseProbeReport(readFileSync(path, "utf8"), path);
+        const report = parseProbeReport(printed, "the report");
         const summary = `${verbose ? `${availabilityDetails(report, noColours)}\n\n` : ""}${runVerdict(report)}\n`;
-        return { summary, exceeded: report.exceeded.join("; ") };
+        const { verdict, exceeded, unsaved } = report;
+        return {
+            code: PROBE_EXIT[verdict],
+            summary,
+            exceeded: exceeded.join("; "),
+            isApiOnly: isApiOnly(report),
+            unsaved,
+        };
     } catch (error) {
         // A crash also exits with 1, which would mean "over budget".
         const summary = `Availability is unknown: the prober left no readable report (${errorLine(error)})\n`;

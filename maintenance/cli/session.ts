@@ -27,6 +27,9 @@ import { withHosts } from "./hostsOfCluster";
 import { matchedRemote, REFUSES } from "./matchClusterFile";
 import { openRemote } from "./openRemote";
 import { checkCertificates, startProber } from "./proberProcess";
+import { routesOfRun } from "./routesOfRun";
+import { chooseRoutes } from "../probe/routes/chooseRoutes";
+import { openRouteReader } from "../probe/routes/clusterRoutes";
 import { proberOptionsOf, type RunOptions, type SessionOptions } from "./options/runOptions";
 import { knownDrains, namesDrainedHost } from "../rolling/drained";
 import { refuseUnknownHosts } from "../rolling/rolling";
@@ -68,6 +71,7 @@ export async function withCluster<T>(
             laneSources: () => openLaneSources(remote, access(), inventory, timeout),
             isApiRelayed: () => isRelayed(access(), ROUTE_TIMEOUT),
             nodeEvents: () => openNodeEvents(access(), inventory),
+            chooseRoutes: (request) => chooseRoutes(inventory, openRouteReader(access(), inventory), request),
             faults: () => openFaultControl(remote, access(), inventory, timeout),
             ownCertificates: () => ownCertificates(access(), inventory),
         });
@@ -116,17 +120,12 @@ export function sessionOf(options: SessionOptions, io: Io): Session {
 }
 
 /**
- * Like {@link sessionOf}, but does not probe the API through a tunnel, whose host reboots too and would cause false
- * failures.
+ * Like {@link sessionOf}, but chooses the applications to measure, and does not probe the API through a tunnel, whose
+ * host reboots too and would cause false failures.
  */
 export async function probedSession(cluster: MaintenanceCluster, options: SessionOptions, io: Io): Promise<Session> {
     const session = sessionOf(options, io);
-    const { startProber: direct } = session;
-    if (direct === undefined) return session;
-    const ofApplication: Session["startProber"] =
-        options.probeIngress === undefined
-            ? undefined
-            : (folder, write) => startProber(folder, { ...options, probe: true }, write, ["--no-api"]);
+    if (session.startProber === undefined) return session;
     const checkRoute = async (): Promise<boolean> => {
         if (!(await cluster.isApiRelayed?.())) return false;
         io.stderr.write(
@@ -134,14 +133,20 @@ export async function probedSession(cluster: MaintenanceCluster, options: Sessio
         );
         return true;
     };
-    if (await checkRoute()) return { ...session, startProber: ofApplication, whyUnmeasured: RELAYED };
-    let isIndirect = false;
+    let isIndirect = await checkRoute();
+    let isUnreachable = false;
+    if (options.dryRun) await routesOfRun(cluster, options, (line) => io.stderr.write(line));
     return {
         ...session,
+        ...(isIndirect && { whyUnmeasured: RELAYED }),
         async startProber(folder, write) {
+            if (isUnreachable) return undefined;
             // Check again: a run that resumes during its own API outage learns the route only when the API is back.
             isIndirect ||= await checkRoute();
-            return (isIndirect ? ofApplication : direct)?.(folder, write);
+            const choice = await routesOfRun(cluster, options, write, folder);
+            isUnreachable = isIndirect && options.probeIngress === undefined && choice.routes.length === 0;
+            if (isUnreachable) return undefined;
+            return startProber(folder, { ...options, probe: true }, write, { choice, withoutApi: isIndirect });
         },
     };
 }

@@ -4,6 +4,7 @@ import type { StopRequest } from "../base/stopRequest";
 import type { Window } from "../base/window";
 import type { HostPart, Outage } from "../cluster/outages";
 import type { Context, HostScope, RecoveryContext, RollingContext, Scope } from "../phases/hostScope";
+import type { OutageEvent } from "../probe/maintenanceEvents";
 import type { Journal } from "./journal/journal";
 import type { MirroredJournal } from "./journal/mirroredJournal";
 import type { Plan, Step } from "./plan";
@@ -58,8 +59,23 @@ export interface Action<C extends Context = RollingContext> {
     readonly stuckHosts?: StuckHosts<C>;
     /** Describes what is wrong with the cluster after the last host; empty if it is healthy. */
     verify?(run: PlanRun<C>, hosts: readonly string[]): Promise<string>;
+    /** Starts observing the outages that the plan has announced, if any. @param earlier the events of earlier attempts */
+    watchOutages?(
+        run: PlanRun<C>,
+        earlier: readonly OutageEvent[],
+        emit: (event: OutageEvent) => void,
+    ): OutageWatch | undefined;
     /** The last line that a run prints. If omitted, the cause of a rollback is thrown instead. */
     summary?(outcome: RunOutcome): string;
+}
+
+/** Observes announced outages until it is closed. */
+export interface OutageWatch {
+    /** Observes them now. Never throws. */
+    poll(): Promise<void>;
+    /** Waits until each is over or overdue, or a signal arrives. */
+    finish(): Promise<void>;
+    close(): void;
 }
 
 /** Decides when the next hosts may start. No host is in progress while it waits. */

@@ -7,7 +7,9 @@ import type { Window } from "../base/window";
 import type { NodeEvents } from "../cluster/nodes";
 import { remediesFor } from "../distributions/distribution";
 import type { Context, RollingContext } from "../phases/hostScope";
+import { announcedOutages } from "../probe/announcedOutages";
 import type { RequestCounts } from "../probe/requestCounts";
+import { outageLines } from "../report/runVerdict";
 import { type Action, type Guard, type PlanRun, RESUME, type RunOutcome } from "./action";
 import { currentOutages } from "./downtime";
 import { budgetAdvice, stopForBudget } from "./errorBudget";
@@ -17,7 +19,7 @@ import { hostsIn, runState } from "./journal/runState";
 import { nodeEventReporter } from "./nodeEvents";
 import type { Notice } from "./notify";
 import { type Plan, plannedHosts, subjectOf } from "./plan";
-import { type Display, openDisplay } from "./runDisplay";
+import { type Display, openDisplay, recordedOutages } from "./runDisplay";
 import { abortRun, hostsLeft, cleanUpRun, runPlan } from "./runPlan";
 import type { Session } from "./session";
 import type { ProberResult, Prober } from "./prober";
@@ -127,6 +129,8 @@ async function execute<C extends Context>(
         () => reporter.warn(leftBehind(run)),
     );
     const stopObserving = execution.lanes?.(display.lane);
+    const outages = session.startProber && action.watchOutages?.(run, recordedOutages(folder), display.outage);
+    const startedAt = run.ports.clock.now().getTime();
     let prober: Prober | undefined;
     let ended: RunEnding;
     let measured: ProberResult | undefined;
@@ -137,19 +141,25 @@ async function execute<C extends Context>(
         prober = await startProber(execution, run);
         prober?.onCounts?.((latest) => display.counts((counts = latest)));
     };
-    const stopReason = async () => (await stopForBudget(run, prober, session)) ?? supervisor?.stopReason();
+    const stopReason = async () => {
+        await outages?.poll();
+        return (await stopForBudget(run, prober, session)) ?? supervisor?.stopReason();
+    };
+    const unmeasured = () => (isRolling && measured === undefined ? unmeasuredText(execution, startedAt) : "");
     try {
         await measure();
         const started = `run ${runId} on ${inventory.clusterName}${folder ? `, in ${folder}` : ""}`;
         reporter.line(started);
         await notifier?.started(runId, started, reporter.warn);
         ended = await work({ ...run, beforeHosts: measure, stopReason });
+        await outages?.finish();
         const failure = supervisor && failedChange(run);
         if (failure) supervisor.fail(runId, failure);
         await lock.release();
         measured = await prober?.stop();
         if (ended.text !== "") reporter.line(ended.text);
         recordEnd(execution, ended.state, ended.error ? "" : ended.text || `the ${action.noun} has finished`, measured);
+        if (unmeasured() !== "") notifier?.add(unmeasured());
     } catch (error) {
         if (error instanceof HostRunFailed) supervisor?.fail(runId, errorLine(error));
         measured = await prober?.stop();
@@ -158,25 +168,32 @@ async function execute<C extends Context>(
         throw withAdvice(error, run, next);
     } finally {
         stopObserving?.();
+        outages?.close();
         display.close();
         if (measured !== undefined) printVerdict(measured, display, session);
         journal.close();
         await events?.flush();
     }
     if (ended.error !== undefined) throw ended.error;
-    const why = session.startProber
-        ? execution.isAborting
-            ? "the prober did not start"
-            : "the run resumed during its outage"
-        : (session.whyUnmeasured ?? "--no-probe");
-    if (isRolling && measured === undefined) io.stderr.write(`quorate: availability was not measured (${why})\n`);
+    if (unmeasured() !== "") io.stderr.write(`quorate: ${unmeasured()}\n`);
     // An unattended run has its own advice. This advice names the application's URL, so it is not sent to a webhook.
     if (ended.isForBudget && supervisor === undefined)
         io.stderr.write(`quorate: ${budgetAdvice(run, session, { measured, counts, leftAtStart }).join("\n")}\n`);
     // The prober's verdict decides the exit status of a run that has succeeded.
-    return ended.exitCode === EXIT.ok && measured !== undefined && measured.code !== 0
-        ? EXIT.overBudget
-        : ended.exitCode;
+    if (ended.exitCode !== EXIT.ok || measured === undefined) return ended.exitCode;
+    return measured.unsaved ? EXIT.failed : measured.code === 0 ? EXIT.ok : EXIT.overBudget;
+}
+
+/** What a rolling run reports in place of a verdict. @param start of this attempt, in milliseconds since 1970 */
+function unmeasuredText<C extends Context>(
+    { session, isAborting, folder, ports }: Execution<C>,
+    start: number,
+): string {
+    const ofProber = isAborting ? "the prober did not start" : "the run resumed during its outage";
+    const why = session.whyUnmeasured ?? (session.startProber ? ofProber : "--no-probe");
+    const events = session.startProber ? recordedOutages(folder) : [];
+    const outages = announcedOutages(events, { start, end: ports.clock.now().getTime() });
+    return [`availability was not measured (${why})`, ...outageLines(outages)].join("\n");
 }
 
 /** The final notice is sent when the command exits, with any error that it throws. */
@@ -188,8 +205,9 @@ function recordEnd(
 ): void {
     if (measured?.exceeded) session.supervisor?.fail(runId, measured.exceeded);
     // A drill evaluates its own measurement, and has no summary.
-    const verdict = measured?.summary ? (VERDICTS[measured.code] ?? "inconclusive") : "not measured";
-    session.notifier?.add(`${text}\n${measured?.summary ?? ""}`.trim(), { state, verdict });
+    const isMeasured = measured?.summary && !(measured.isApiOnly && measured.code === 0);
+    const verdict = isMeasured ? (VERDICTS[measured.code] ?? "inconclusive") : "not measured";
+    session.notifier?.add(`${text}\n${measured?.summary ?? ""}${measured?.unsaved ?? ""}`.trim(), { state, verdict });
 }
 
 /**
@@ -219,10 +237,14 @@ async function startProber<C extends Context>(
 }
 
 /** Prints the verdict, and writes it to the run's log, which outlasts a closed terminal. */
-function printVerdict({ code, summary, report }: ProberResult, display: Display, { io, format }: Session): void {
+function printVerdict(
+    { code, summary, report, unsaved }: ProberResult,
+    display: Display,
+    { io, format }: Session,
+): void {
     const why = code === 0 ? "" : code === 1 ? "the error budget is exceeded; " : "the measurement is inconclusive; ";
     (format === undefined ? io.stdout : io.stderr).write(summary);
-    io.stderr.write(`quorate: ${why}the report is ${report}\n`);
+    io.stderr.write(`quorate: ${why}${unsaved ?? `the report is ${report}`}\n`);
     summary.split("\n").filter(Boolean).forEach(display.log);
 }
 

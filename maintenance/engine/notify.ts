@@ -12,6 +12,7 @@ export interface Notice {
     /** `command`, `exitCode` and `verdict` are set only in the final notice. */
     readonly command?: string;
     readonly exitCode?: number;
+    /** `not measured` also if only the API was measured, and was within budget. */
     readonly verdict?: "within budget" | "over budget" | "inconclusive" | "not measured";
 }
 
@@ -41,7 +42,8 @@ export async function deliver(url: string, notice: Notice, environment: NodeJS.P
 }
 
 /** For example `prod: upgrade finished (over budget, exit code 5)`. */
-function headingOf({ cluster, command = "run", state, verdict, exitCode }: Notice): string {
-    const details = [verdict !== "not measured" && verdict, exitCode && `exit code ${exitCode}`].filter(Boolean);
+function headingOf({ cluster, command = "run", state, runId, verdict, exitCode }: Notice): string {
+    const result = verdict === "not measured" ? runId && "applications not measured" : verdict;
+    const details = [result, exitCode && `exit code ${exitCode}`].filter(Boolean);
     return `${cluster}: ${command} ${state}${details.length > 0 ? ` (${details.join(", ")})` : ""}`;
 }

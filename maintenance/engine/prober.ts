@@ -17,6 +17,10 @@ export interface ProberResult {
     readonly summary: string;
     /** How the error budget is exceeded, also in an inconclusive measurement. */
     readonly exceeded?: string;
+    /** No application was measured. */
+    readonly isApiOnly?: boolean;
+    /** Why its samples or its report could not be saved. */
+    readonly unsaved?: string | undefined;
     /** Path of the report page. */
     readonly report: string;
 }

@@ -1,10 +1,10 @@
-import { appendFileSync } from "node:fs";
+import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { systemClock } from "../base/clock";
 import type { Io } from "../base/io";
 import { type RunReporter, combineReporters } from "../base/runReporter";
 import type { Context } from "../phases/hostScope";
-import type { LaneEvent } from "../probe/maintenanceEvents";
+import { type LaneEvent, type OutageEvent, parseEvents } from "../probe/maintenanceEvents";
 import type { RequestCounts } from "../probe/requestCounts";
 import { type DataFormat, dataLine } from "../report/dataText";
 import { isCapable, paintFor } from "../report/paint";
@@ -34,6 +34,8 @@ export interface Display {
     readonly reporter: RunReporter;
     /** Writes an observed change in the cluster as an event. */
     lane(event: LaneEvent): void;
+    /** Records a change in an announced outage, for the prober and for a resumed run. */
+    outage(event: OutageEvent): void;
     /** Shows what the prober has counted so far. */
     counts(counts: RequestCounts): void;
     /** Writes to the run's log only. */
@@ -55,6 +57,7 @@ export function openDisplay(options: DisplayOptions, io: Io): Display {
     return {
         reporter: combineReporters([eventReporter(write), log, shown.reporter]),
         lane,
+        outage: (event) => record(folder, "events.ndjson", dataLine(event, "json")),
         counts(counts) {
             shown.counts?.(counts);
             printCounts(systemClock.monotonic() - start, counts);
@@ -62,6 +65,17 @@ export function openDisplay(options: DisplayOptions, io: Io): Display {
         log: (line) => log.line(line),
         close: shown.close,
     };
+}
+
+/** What {@link Display.outage} has recorded in a run's directory. */
+export function recordedOutages(folder: string | undefined): readonly OutageEvent[] {
+    try {
+        return folder === undefined
+            ? []
+            : (parseEvents(readFileSync(join(folder, "events.ndjson"), "utf8")).outages ?? []);
+    } catch {
+        return [];
+    }
 }
 
 /** A display without `counts` gets the request counts as plain lines. */

@@ -8,6 +8,8 @@ import type { IngressRoute } from "../cluster/hosts";
 import type { LaneSources } from "../cluster/laneSources";
 import type { NodeEvents } from "../cluster/nodes";
 import type { RecoveryPorts } from "../cluster/recoveryPorts";
+import type { RouteRequest } from "../probe/routes/chooseRoutes";
+import type { RouteChoice } from "../probe/routes/routeChoice";
 import type { DataFormat } from "../report/dataText";
 import type { Notifier } from "./notifier";
 import type { Prober } from "./prober";
@@ -61,6 +63,8 @@ export interface MaintenanceCluster extends SshCluster {
     nodeEvents?(): NodeEvents;
     /** Whether this machine reaches the endpoint only through SSH or a proxy. */
     isApiRelayed?(): Promise<boolean>;
+    /** Chooses the routes to measure, with real requests to them. */
+    chooseRoutes?(request: RouteRequest): Promise<RouteChoice>;
     faults(): FaultControl;
     /** The client certificate of the kubeconfig in use. */
     ownCertificates(): readonly CertificateFacts[];

@@ -32,6 +32,7 @@ const storedSettings = z.object({
     failedBefore: z.record(z.string(), z.array(z.string())).optional(),
     outOfService: z.array(z.string()).optional(),
     healthWarnings: z.array(z.string()).optional(),
+    announced: z.array(z.string()).optional(),
     ignoredGates: z.array(z.string()).optional(),
     settledRuns: z.array(z.string()).optional(),
     hostDelay: storedDuration.optional(),
@@ -49,6 +50,8 @@ export interface RunSettings extends DisruptionSettings {
     readonly outOfService?: readonly string[] | undefined;
     /** The health checks' warnings when the run was planned. If this is missing, no warning stops the run. */
     readonly healthWarnings?: string[] | undefined;
+    /** The workloads whose outage the plan has announced, as `namespace/Kind/name`. */
+    readonly announced?: readonly string[] | undefined;
     /** Earlier runs whose faults were gone or accepted when this one was planned. */
     readonly settledRuns?: readonly string[] | undefined;
     readonly hostDelay?: Duration | undefined;

@@ -19,10 +19,14 @@ export function exceeded(targets: readonly TargetReport[], budget: Budget): stri
     const counted = targets.filter((target) => target.counted);
     const failed = counted.reduce((sum, target) => sum + target.failed, 0);
     const found: string[] = [];
-    if (failed > budget.failed) found.push(`${failed} failed requests; the error budget is ${budget.failed}`);
-    for (const { name, longestOutage } of counted) {
+    if (failed > budget.failed) {
+        const named = counted.filter((target) => target.workload !== undefined && target.failed > 0);
+        const where = named.map((target) => `${target.failed} to ${target.workload} at ${target.url}`).join(", ");
+        found.push(`${failed} failed requests${where && ` (${where})`}; the error budget is ${budget.failed}`);
+    }
+    for (const { name, workload = name, longestOutage } of counted) {
         if (budget.outage === undefined || longestOutage <= budget.outage.milliseconds) continue;
-        found.push(`outage of ${Math.round(longestOutage)} ms at ${name}; the error budget is ${budget.outage}`);
+        found.push(`outage of ${Math.round(longestOutage)} ms at ${workload}; the error budget is ${budget.outage}`);
     }
     return found;
 }

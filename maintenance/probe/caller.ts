@@ -1,5 +1,6 @@
 import * as http from "node:http";
 import * as https from "node:https";
+import { failoverCaller } from "./failoverCaller";
 import { http2Caller } from "./http2Caller";
 import { exchange, type HttpRequest, type Exchange } from "./httpExchange";
 import { NaiveClient } from "./naiveClient";
@@ -30,7 +31,8 @@ export interface Caller {
  * whose connection is busy opens another, as in any client's pool, so no request waits for the previous one.
  */
 export function openCaller(target: Target, secure: boolean, moment: () => Moment): Caller {
-    const { protocol, connection, channels, naive } = target;
+    const { protocol, connection, channels, naive, alternatives } = target;
+    if (alternatives !== undefined) return failoverCaller(alternatives, moment);
     if (protocol === "HTTP/2") return http2Caller(connection, moment);
     if (protocol === "WebSocket") return webSocketCaller(moment);
     const Agent = secure ? https.Agent : http.Agent;

@@ -2,13 +2,16 @@ import { ConfigError } from "../../model/configError";
 import type { ClusterInventory } from "../../model/inventory";
 import { type Application, applicationsOf, isWebSocket, type Repeatable } from "./applications";
 import type { IngressRequests, Method } from "./ingressRequests";
+import type { RouteChoice } from "./routes/routeChoice";
 import { type ServedStatuses, servedStatuses } from "./servedStatuses";
 import { hostHeader, type HttpTarget, type Protocol, type HttpEndpoint, type Target } from "./target";
 
 /** What to probe, and how often. Rates are in requests per second. */
 export interface ProbePlan {
-    /** The URLs of applications behind the ingress. Without any, no ingress traffic is sent. */
+    /** The URLs of applications behind the ingress. */
     readonly ingressUrl: Repeatable;
+    /** The routes that quorate has chosen, and what it knows about those URLs. */
+    readonly choice?: RouteChoice | undefined;
     /** Their Host headers, where a URL's host is not the application's name. */
     readonly ingressHost: Repeatable;
     /** The CA certificates (PEM) that verify the applications. Default: those of Node.js. */
@@ -55,7 +58,8 @@ export function ingressTargets(
         const prefix = index === 0 ? "ingress" : `ingress-${index + 1}`;
         const { protocol: scheme, pathname } = new URL(application.url);
         const url = `${scheme}//${application.host ?? hostHeader(endpoint)}${pathname}`;
-        return targets.map((target) => ({ ...target, name: `${prefix}/${target.name}`, url }));
+        const namespaces = plan.choice?.namespacesOfUrls?.[index];
+        return targets.map((target) => ({ ...target, name: `${prefix}/${target.name}`, url, namespaces }));
     });
     const [first] = overHttp;
     return [...counted, ...(first ? backendTargets(inventory, parseEndpoint(first.url, first.host), plan) : [])];

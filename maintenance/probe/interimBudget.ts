@@ -1,6 +1,6 @@
 import { acceptedFailures } from "./acceptedDowntime";
 import { type Budget, exceeded } from "./budget";
-import type { MaintenanceEvents } from "./maintenanceEvents";
+import type { DowntimeEvents } from "./maintenanceEvents";
 import type { Measurement } from "./measurement";
 import { summarise } from "./targetSummary";
 
@@ -9,15 +9,10 @@ export const BUDGET_QUERY = { signal: "SIGUSR2", prefix: "quorate: exceeded so f
 
 /** What is exceeded while a measurement continues. Summarizes only targets with failures, so that the prober does not stall. */
 export function exceededSoFar(
-    {
-        targets,
-        samples,
-        phases,
-        end,
-    }: Pick<Measurement, "targets" | "samples" | "end"> & Pick<MaintenanceEvents, "phases">,
+    { targets, samples, phases, outages = [], end }: Pick<Measurement, "targets" | "samples" | "end"> & DowntimeEvents,
     budget: Budget,
 ): string[] {
-    const isAccepted = acceptedFailures(phases);
+    const isAccepted = acceptedFailures({ targets, samples }, { phases, outages });
     const failing = new Set(
         samples.filter((each) => each.judged && !each.ok && !isAccepted(each)).map(({ target }) => target),
     );

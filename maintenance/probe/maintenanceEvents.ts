@@ -24,16 +24,31 @@ const laneEvent = z.object({
     value: z.string(),
 });
 
-const eventSchema = z.union([phaseEvent, laneEvent]);
+const outageEvent = z.object({
+    time,
+    /** A workload whose outage the plan has announced. */
+    namespace: z.string(),
+    owner: z.string(),
+    host: z.string(),
+    /** The UID of the evicted pod, which identifies the outage. */
+    pod: z.string(),
+    /** `expected`: the pod is about to be evicted. `overdue`: the run has given up waiting for its replacement. */
+    outage: z.enum(["expected", "down", "over", "overdue"]),
+});
+
+const eventSchema = z.union([phaseEvent, laneEvent, outageEvent]);
 
 export type MaintenanceEvent = z.output<typeof eventSchema>;
 export type PhaseEvent = z.output<typeof phaseEvent>;
 export type LaneEvent = z.output<typeof laneEvent>;
+export type OutageEvent = z.output<typeof outageEvent>;
 
 /** What an events file holds. */
 export interface MaintenanceEvents {
     readonly phases: readonly PhaseEvent[];
     readonly lanes: readonly LaneEvent[];
+    /** Missing means none. */
+    readonly outages?: readonly OutageEvent[];
     /** The number of invalid lines. They are no error, because the writer may have been killed in mid-line. */
     readonly unreadableLines: number;
 }
@@ -46,20 +61,24 @@ export function parseEvents(text: string): MaintenanceEvents {
     return {
         phases: sorted.filter((event): event is PhaseEvent => "phase" in event),
         lanes: sorted.filter((event): event is LaneEvent => "lane" in event),
+        outages: sorted.filter((event): event is OutageEvent => "outage" in event),
         unreadableLines: lines.length - events.length,
     };
 }
 
-/** Returns a function that reads the phases of a growing file, and parses each complete line once. Its writer keeps them in order. */
-export function followPhases(readText: () => string): () => readonly PhaseEvent[] {
-    let phases: readonly PhaseEvent[] = [];
+/** The events that can excuse a failed request. */
+export type DowntimeEvents = Pick<MaintenanceEvents, "phases" | "outages">;
+
+/** Returns a function that reads a growing file, and parses each complete line once. Its writer keeps them in order. */
+export function followEvents(readText: () => string): () => DowntimeEvents {
+    let known: Required<DowntimeEvents> = { phases: [], outages: [] };
     let parsed = 0;
     return () => {
         const text = readText();
         const end = text.lastIndexOf("\n") + 1;
-        phases = [...phases, ...parseEvents(text.slice(parsed, end)).phases];
+        const { phases, outages = [] } = parseEvents(text.slice(parsed, end));
         parsed = end;
-        return phases;
+        return (known = { phases: [...known.phases, ...phases], outages: [...known.outages, ...outages] });
     };
 }
 

@@ -7,6 +7,8 @@ export interface Lane {
     readonly name: string;
     readonly rate: number;
     readonly channels: number;
+    /** Its requests are so few that one may be sent as late as the timeout allows. */
+    readonly isSparse?: boolean;
     /** Sends a request, and resolves when its outcome is recorded. */
     send(request: PlannedRequest): Promise<void>;
 }
@@ -68,7 +70,7 @@ function sendDue(loop: OpenLoop, cursors: readonly Cursor[], inFlight: Set<Promi
     const now = preciseNow();
     for (const cursor of cursors) {
         for (; cursor.next <= now && cursor.next < loop.end && !loop.stop.aborted; advance(loop, cursor)) {
-            if (now - cursor.next > loop.latest) {
+            if (now - cursor.next > (cursor.lane.isSparse ? loop.timeoutMs : loop.latest)) {
                 cursor.missed += 1;
                 continue;
             }

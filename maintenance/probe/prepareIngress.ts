@@ -4,6 +4,7 @@ import { ingressTargets, type ProbePlan, parseEndpoint } from "./clusterTargets"
 import { firstHandshake, trusting } from "./firstHandshake";
 import { precheckTarget } from "./precheckTarget";
 import { fixedLookup } from "./fixedLookup";
+import { routeTarget } from "./routes/routeChoice";
 import type { HttpTarget, HttpEndpoint } from "./target";
 
 /**
@@ -37,5 +38,5 @@ export async function prepareIngress(
         const warning = await precheckTarget(target, timeout);
         if (warning !== undefined) warn(warning);
     }
-    return targets;
+    return [...targets, ...(plan.choice?.routes ?? []).map(routeTarget)];
 }

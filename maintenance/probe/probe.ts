@@ -35,8 +35,11 @@ export interface ProbeRun {
     readonly log: SampleLog;
     /** Stops the run early. What was measured until then counts. */
     readonly stop: AbortSignal;
-    /** Called once, before the first request. */
-    started(targets: readonly Target[]): void;
+    /**
+     * Called once, before the first request.
+     * @param checkRoutes sends one more request to each chosen route, and waits for the results
+     */
+    started(targets: readonly Target[], checkRoutes: () => Promise<void>): void;
     warn(line: string): void;
 }
 
@@ -57,7 +60,14 @@ export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">>
     const start = preciseNow();
     const loop = loopOf(run, start);
     const stopped = timeOfAbort(run.stop);
-    run.started(open.targets);
+    const routes = open.lanes.filter(({ isSparse }) => isSparse);
+    let checks = 0;
+    const checkRoutes = async (): Promise<void> => {
+        const request = { channel: 0, planned: preciseNow(), timeoutMs: run.deadline.milliseconds };
+        await Promise.all(routes.map((lane) => lane.send(request)));
+        checks += 1;
+    };
+    run.started(open.targets, checkRoutes);
     const renewal = setInterval(() => {
         if (api !== undefined && run.access !== undefined) void renewCredentials(api.session, run.access);
     }, CREDENTIALS_EVERY.milliseconds);
@@ -68,6 +78,9 @@ export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">>
         await Promise.all(open.held.map(async (held) => dispatch.set(held.name, await held.finish())));
         if (open.watch !== undefined) dispatch.set("api-watch", await open.watch.finish());
         await readOnceMore(open.lanes, dispatch, run.deadline);
+        for (const [name, sent] of dispatch)
+            if (routes.some((lane) => lane.name === name))
+                dispatch.set(name, { ...sent, planned: sent.planned + checks });
         return {
             cluster: run.inventory.clusterName,
             seed: run.seed,

@@ -3,6 +3,7 @@ import { exceeded, invalidReasons, type Budget } from "./budget";
 import { closedLoop } from "./closedLoop";
 import { groupBy } from "../../model/groupBy";
 import { acceptedFailures } from "./acceptedDowntime";
+import { announcedOutages } from "./announcedOutages";
 import type { Measurement } from "./measurement";
 import { percentiles } from "./percentiles";
 import { PROBE_SCHEMA_VERSION, type ProbeReport, type ReportedFailure, type TargetReport } from "./reportShape";
@@ -18,10 +19,16 @@ export function probeReport(run: Measurement, budget: Budget): ProbeReport {
     const summaries = targetSummaries(run, byTarget);
     const targets = summaries.map(({ reported }) => reported);
     const invalid = invalidReasons(run, targets, budget);
-    const over = exceeded(
-        summaries.map(({ budgeted }) => budgeted),
-        budget,
-    );
+    const outages = announcedOutages(run.events.outages, run);
+    const over = [
+        ...outages.flatMap(({ workload, state }) =>
+            state === "overdue" ? `the outage of ${workload} did not end` : [],
+        ),
+        ...exceeded(
+            summaries.map(({ budgeted }) => budgeted),
+            budget,
+        ),
+    ];
     // The events of a resumed run start with those of its earlier attempts.
     const isMeasured = ({ end }: { readonly end: number }) => end > run.start;
     const phases = phaseSpans(run.events.phases, run.end).filter(isMeasured);
@@ -40,6 +47,7 @@ export function probeReport(run: Measurement, budget: Budget): ProbeReport {
         exceeded: over,
         budget: { failed: budget.failed, outage: budget.outage?.milliseconds ?? null, minRate: budget.minRate },
         targets,
+        ...(outages.length > 0 && { announcedOutages: outages }),
         closedLoop: closedLoops(run, byTarget),
         watch: run.watch === null ? null : { opened: run.watch.opened, gaps: [...run.watch.gaps] },
         stalls: [...run.stalls],
@@ -61,7 +69,7 @@ function targetSummaries(
     run: Measurement,
     byTarget: ReadonlyMap<string, Measurement["samples"]>,
 ): { reported: TargetReport; budgeted: TargetReport }[] {
-    const isAccepted = acceptedFailures(run.events.phases);
+    const isAccepted = acceptedFailures(run, run.events);
     return run.targets.map((target) => {
         const [samples, dispatch] = [byTarget.get(target.name) ?? [], run.dispatch.get(target.name) ?? NOTHING];
         const all = summarise(target, samples, dispatch, run);

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { refuseNewerFormat, STORED_FORMATS } from "../../model/storedFormat";
+import { announcedOutageSchema } from "./announcedOutages";
 import { suspectSchema } from "./suspectPhases";
 import { sampleSchema } from "./sample";
 import { laneSpanSchema, phaseSpanSchema } from "./spans";
@@ -19,6 +20,8 @@ const targetReport = z.object({
     protocol: z.enum(PROTOCOLS).default("HTTP/1.1"),
     /** The application's URL, without its query. */
     url: z.string().optional(),
+    /** Only for a route that quorate has chosen: its workload, as in `Deployment shop/web`. */
+    workload: z.string().optional(),
     connection: sampleSchema.shape.connection,
     /** Whether failures count against the budget. */
     counted: z.boolean(),
@@ -27,7 +30,7 @@ const targetReport = z.object({
     sent: count,
     ok: count,
     failed: count,
-    /** Of `failed`: during downtime that the operator has accepted, so outside the error budget. Missing if there are none. */
+    /** Of `failed`: during accepted downtime or an announced outage, so outside the error budget. Missing if there are none. */
     accepted: count.optional(),
     /** Requests that were not sent or are inconclusive, because of the prober itself. */
     notJudged: count,
@@ -81,8 +84,13 @@ export const probeReportSchema = z.object({
     exceeded: z.array(z.string()),
     budget: z.object({ failed: count, outage: z.number().nullable(), minRate: z.number() }),
     targets: z.array(targetReport),
-    /** From the cluster's routes, if no application was measured. */
+    /** Only in reports of earlier releases, which chose no routes. */
     suggestedApplication: suggestedApplication.optional(),
+    /** Routes that were not measured, each with its reason. Missing if there are none, as are the next two. */
+    unmeasured: z.array(z.string()).optional(),
+    announcedOutages: z.array(announcedOutageSchema).optional(),
+    /** Why samples.ndjson is incomplete, or the report's files are missing. */
+    unsaved: z.string().optional(),
     closedLoop: z.array(z.object({ target: z.string(), requests: count, failed: count })),
     /** Null if the API was not probed. A gap lasts from a watch's close until it is reopened. */
     watch: z.object({ opened: count, gaps: z.array(pause) }).nullable(),
@@ -133,10 +141,16 @@ export function parseProbeReport(text: string, path: string): ProbeReport {
     return { ...schema.parse(stored), schemaVersion: PROBE_SCHEMA_VERSION };
 }
 
+/** The exit statuses of `quorate probe`. Unlike other commands, it exits 2 for a failure that leaves no verdict. */
+export const PROBE_EXIT: Readonly<Record<ProbeReport["verdict"], number>> = {
+    "within budget": 0,
+    "over budget": 1,
+    inconclusive: 2,
+};
+
 export type ProbeReport = z.output<typeof probeReportSchema>;
 export type TargetReport = z.output<typeof targetReport>;
 export type SessionCounts = z.output<typeof sessionCounts>;
 export type ReportedFailure = z.output<typeof failure>;
 export type TimelineSeries = z.output<typeof timelineSeries>;
-export type SuggestedApplication = z.output<typeof suggestedApplication>;
 export type Pause = z.output<typeof pause>;

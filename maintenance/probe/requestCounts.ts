@@ -1,5 +1,5 @@
 import { acceptedFailures } from "./acceptedDowntime";
-import type { PhaseEvent } from "./maintenanceEvents";
+import type { DowntimeEvents } from "./maintenanceEvents";
 import type { Sample } from "./sample";
 import type { Target } from "./target";
 
@@ -10,7 +10,7 @@ export const COUNTS_REPORT = { prefix: "quorate: counts so far:", everyMilliseco
 export interface RequestCounts {
     readonly requests: number;
     readonly failed: number;
-    /** Of `failed`: during downtime that the operator has accepted. */
+    /** Of `failed`: during accepted downtime or an announced outage. */
     readonly accepted: number;
     /** `--budget-failed` */
     readonly allowed: number;
@@ -18,12 +18,12 @@ export interface RequestCounts {
 
 /**
  * Returns a function that counts a growing list of samples. It reads each sample once, so that a long run does not stall the prober.
- * @param readPhases called only when there are new failures
+ * @param readEvents called only when there are new failures
  */
 export function requestCounter(
     { targets, samples }: { readonly targets: readonly Target[]; readonly samples: readonly Sample[] },
     allowed: number,
-    readPhases: () => readonly PhaseEvent[],
+    readEvents: () => DowntimeEvents,
 ): () => RequestCounts {
     const counted = new Set(targets.filter((target) => target.counted).map(({ name }) => name));
     let [read, requests, failed, accepted] = [0, 0, 0, 0];
@@ -33,7 +33,8 @@ export function requestCounter(
         read = samples.length;
         requests += added.length;
         failed += failures.length;
-        if (failures.length > 0) accepted += failures.filter(acceptedFailures(readPhases())).length;
+        if (failures.length > 0)
+            accepted += failures.filter(acceptedFailures({ targets, samples }, readEvents())).length;
         return { requests, failed, accepted, allowed };
     };
 }

@@ -78,6 +78,7 @@ function lane(target: Target, { moment }: Recorder, secure: boolean, perform: (c
         name: target.name,
         rate: target.rate,
         channels: target.channels,
+        isSparse: target.workload !== undefined,
         send: (request) =>
             perform(async (outgoing) => {
                 const answer = await caller.call(outgoing, request.channel, request.timeoutMs);

@@ -18,6 +18,12 @@ export interface Target {
     readonly protocol?: Protocol;
     /** The application's URL with its host name, but without credentials and query, which may be secret. */
     readonly url?: string;
+    /** Only for a route that quorate has chosen: its workload, as in `Deployment shop/web`. */
+    readonly workload?: string;
+    /** An announced outage in one of these namespaces excuses its failures. */
+    readonly namespaces?: readonly string[] | undefined;
+    /** Addresses of nodes that all serve it. A request fails only if none of them responds. */
+    readonly alternatives?: readonly string[];
     /** Whether each request opens a new connection, or uses a keep-alive connection. */
     readonly connection: "new" | "reused";
     /** The number of keep-alive connections or WebSocket sessions; 1 for new connections. */
@@ -53,7 +59,7 @@ export interface HttpEndpoint {
     readonly lookup?: LookupFunction | undefined;
     /** The CAs and the client certificate. Created once, because creating them costs more than a handshake. */
     readonly secureContext?: SecureContext | undefined;
-    /** False only for a kubeconfig with `insecure-skip-tls-verify`. */
+    /** False only for a chosen route, and for a kubeconfig with `insecure-skip-tls-verify`. */
     readonly rejectUnauthorized?: boolean | undefined;
 }
 

@@ -12,12 +12,13 @@ export function summarise(
     { planned, sessions }: Dispatch,
     run: { readonly start: number; readonly end: number },
 ): TargetReport {
-    const { name, kind, protocol = "HTTP/1.1", url, connection, counted } = target;
+    const { name, kind, protocol = "HTTP/1.1", url, workload, connection, counted } = target;
     const judged = samples.filter((sample) => sample.judged);
     const ok = judged.filter((sample) => sample.ok).length;
     const seconds = (run.end - run.start) / 1000;
     return {
         ...{ name, kind, protocol, ...(url !== undefined && { url }), connection, counted, planned },
+        ...(workload !== undefined && { workload }),
         sent: samples.length,
         ok,
         failed: judged.length - ok,

@@ -40,11 +40,18 @@ export function toSample(target: Target, request: Planned, result: Call): Sample
 }
 
 function redirection({ headers: { location } }: Call): string {
-    return location === undefined ? "" : `redirected to ${location}`;
+    return location === undefined ? "" : `redirected to ${withoutSecrets(location)}`;
+}
+
+/** Drops credentials, the query, the fragment and path parameters such as `;jsessionid=`, which carry tokens. */
+function withoutSecrets(url: string): string {
+    return url.replace(/\/\/[^/?#]*@/, "//").replace(/[?#;].*/s, "");
 }
 
 /** The reason in an error response: the message of a Kubernetes Status, or else the first line. */
 function firstLine(body: string): string {
     const message = /"message":\s*"((?:[^"\\]|\\.)*)"/.exec(body)?.[1];
-    return (message ?? body.trimStart().split("\n", 1)[0] ?? "").slice(0, 200);
+    const line = message ?? body.trimStart().split("\n", 1)[0] ?? "";
+    // An error page may repeat the request's URL, or link to a login.
+    return line.replace(/(?<=\/\/)[^\s/"']*@|(?<=\S)[?#;][\w%.~-]+=[^\s"'<>]*/g, "").slice(0, 200);
 }

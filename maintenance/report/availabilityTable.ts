@@ -4,7 +4,7 @@ import { applicationLines, formatSessions } from "./applicationWords";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
 import { printable } from "../base/textWidth";
-import { applicationAdvice, isApiOnly, formatVerdict } from "./runVerdict";
+import { formatVerdict, scopeLines } from "./runVerdict";
 import { totals } from "./totals";
 
 /** How many failures are listed. The report's files have all. */
@@ -12,9 +12,8 @@ const SHOWN = 10;
 
 /** A run's summary for a terminal: targets, failures and the verdict, without a final newline. */
 export function availabilityTable(report: ProbeReport, paint: Paint): string {
-    const advice = printable(applicationAdvice(report, "--ingress-url", "--ingress-host-header"));
-    const scope = isApiOnly(report) ? `Only the API was measured, no application; ${advice}\n` : "";
-    return `${availabilityDetails(report, paint)}\n\n${scope}${verdict(report, paint)}`;
+    const last = [...scopeLines(report).map(printable), verdict(report, paint)];
+    return `${availabilityDetails(report, paint)}\n\n${last.join("\n")}`;
 }
 
 /** {@link availabilityTable} without the verdict. */
@@ -117,6 +116,6 @@ function verdict(report: ProbeReport, paint: Paint): string {
     const { failed, judged } = totals(report);
     const figure = `${failed} of ${judged} requests failed in ${Math.round((report.end - report.start) / 1000)} s`;
     const words = { "within budget": paint.good, "over budget": paint.bad, inconclusive: paint.warn };
-    const reasons = [...report.invalid, ...report.exceeded].map((reason) => `\n  ${reason}`).join("");
+    const reasons = [...report.invalid, ...report.exceeded].map((reason) => `\n  ${printable(reason)}`).join("");
     return `cluster ${report.cluster}: ${figure}: ${words[report.verdict](formatVerdict(report))}${reasons}`;
 }

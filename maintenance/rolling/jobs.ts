@@ -30,6 +30,7 @@ import {
     withoutDeclared,
     withoutWorkers,
 } from "./outOfService";
+import { announcedWorkloads } from "./outageWatch";
 import { planNotice } from "./planNotice";
 import { servingPodLines } from "./servingPodNotice";
 import { planHeading, planText } from "./planText";
@@ -178,6 +179,7 @@ export function leaseJob(
                 ...settings,
                 ...trial.stored,
                 ...(settledRuns && { settledRuns }),
+                announced: drainFacts && announcedWorkloads(drainFacts, plan, settings),
                 healthWarnings: drainFacts?.health && healthWarnings(drainFacts.health),
             };
             return {

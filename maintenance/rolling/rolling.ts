@@ -20,6 +20,7 @@ import { fencedPorts } from "./fencedPorts";
 import { withHooks } from "./hooks";
 import { mirroredJournal } from "../engine/journal/mirroredJournal";
 import { leaseRequest } from "../engine/lock/clusterLock";
+import { watchOutages } from "./outageWatch";
 import { withoutWorkers } from "./outOfService";
 import { type PlanStep, subjectOf, withLast } from "../engine/plan";
 import { type ActionWords } from "./planText";
@@ -46,6 +47,7 @@ export function rollingAction(
         journal: { write: writeSettings, read: readSettings },
         equip: withFenceAndMirror,
         verify: settleAfter,
+        watchOutages,
         scheduler: SCHEDULER,
         stuckHosts: STUCK_HOSTS,
         summary(outcome) {

@@ -1,7 +1,7 @@
 import type { IngressRoute } from "../../cluster/hosts";
 import { type ApiCaller, ApiError } from "../kubernetes/apiCaller";
 import { listPages } from "../kubernetes/listPages";
-import { selectRoutes } from "./ingressRoutes";
+import { type DeclaredRoute, selectRoutes } from "./ingressRoutes";
 
 interface Metadata {
     readonly namespace: string;
@@ -20,13 +20,26 @@ interface HttpRoute {
     readonly spec: {
         readonly parentRefs?: readonly (Partial<Metadata> & { readonly sectionName?: string })[];
         readonly hostnames?: readonly string[];
-        readonly rules?: readonly { readonly matches?: readonly Match[] }[];
+        readonly rules?: readonly {
+            readonly matches?: readonly Match[];
+            readonly backendRefs?: readonly (Partial<Metadata> & {
+                readonly kind?: string;
+                readonly weight?: number;
+            })[];
+        }[];
     };
 }
 
 interface Gateway {
     readonly metadata: Metadata;
-    readonly spec: { readonly listeners: readonly { readonly name: string; readonly hostname?: string }[] };
+    readonly spec: {
+        readonly listeners: readonly {
+            readonly name: string;
+            readonly hostname?: string;
+            readonly protocol?: string;
+        }[];
+    };
+    readonly status?: { readonly addresses?: readonly { readonly value: string }[] };
 }
 
 /**
@@ -34,13 +47,14 @@ interface Gateway {
  * Their Gateways need not be behind the load balancers.
  */
 export async function httpRoutes(api: ApiCaller): Promise<IngressRoute[]> {
+    return selectRoutes(await declaredHttpRoutes(api));
+}
+
+/** Like {@link httpRoutes}, but all routes of each HTTPRoute. */
+export async function declaredHttpRoutes(api: ApiCaller): Promise<DeclaredRoute[][]> {
     const routes = await list<HttpRoute>(api, "httproutes");
     const gateways = routes.length === 0 ? [] : await list<Gateway>(api, "gateways");
-    return selectRoutes(
-        routes.map((route) =>
-            hostnamesOf(route, gateways).flatMap((hostHeader) => pathsOf(route).map((path) => ({ hostHeader, path }))),
-        ),
-    );
+    return routes.map((route) => routesOf(route, gateways));
 }
 
 function list<T>(api: ApiCaller, resource: string): Promise<readonly T[]> {
@@ -50,21 +64,31 @@ function list<T>(api: ApiCaller, resource: string): Promise<readonly T[]> {
     });
 }
 
-/** A route without host names inherits those of its listeners. Undefined stands for any name. */
-function hostnamesOf({ metadata, spec }: HttpRoute, gateways: readonly Gateway[]): readonly (string | undefined)[] {
-    if (spec.hostnames?.length) return spec.hostnames;
-    return (spec.parentRefs ?? []).flatMap(({ name, namespace = metadata.namespace, sectionName }) =>
+function routesOf({ metadata, spec }: HttpRoute, gateways: readonly Gateway[]): DeclaredRoute[] {
+    const parents = (spec.parentRefs ?? []).flatMap(({ name, namespace = metadata.namespace, sectionName }) =>
         gateways
             .filter((gateway) => gateway.metadata.name === name && gateway.metadata.namespace === namespace)
-            .flatMap((gateway) => gateway.spec.listeners)
-            .filter((listener) => sectionName === undefined || listener.name === sectionName)
-            .map(({ hostname }) => hostname),
+            .map(({ spec: { listeners }, status }) => ({
+                listeners: listeners.filter((listener) => sectionName === undefined || listener.name === sectionName),
+                addresses: (status?.addresses ?? []).map(({ value }) => value),
+            })),
+    );
+    const listeners = parents.flatMap((parent) => parent.listeners);
+    const addresses = parents.flatMap((parent) => parent.addresses);
+    const isSecure = listeners.some(({ protocol }) => protocol === "HTTPS");
+    // A route without host names inherits those of its listeners. Undefined stands for any name.
+    const hostnames = spec.hostnames?.length ? spec.hostnames : listeners.map(({ hostname }) => hostname);
+    return hostnames.flatMap((hostHeader) =>
+        (spec.rules ?? []).flatMap(({ matches, backendRefs }) => {
+            const backend = backendRefs?.find(({ kind = "Service", weight }) => kind === "Service" && weight !== 0);
+            const service = backend && `${backend.namespace ?? metadata.namespace}/${backend.name}`;
+            return pathsOf(matches).map((path) => ({ hostHeader, path, service, isSecure, addresses }));
+        }),
     );
 }
 
-function pathsOf({ spec }: HttpRoute): string[] {
-    return (spec.rules ?? [])
-        .flatMap(({ matches }): readonly Match[] => (matches?.length ? matches : [{}]))
+function pathsOf(matches: readonly Match[] | undefined): string[] {
+    return (matches?.length ? matches : [{}])
         .filter(
             ({ method = "GET", headers, queryParams }) => method === "GET" && !headers?.length && !queryParams?.length,
         )

@@ -2,6 +2,17 @@ import type { V1Ingress } from "@kubernetes/client-node";
 import type { IngressRoute } from "../../cluster/hosts";
 import type { ApiCaller } from "../kubernetes/apiCaller";
 import { k8s } from "../kubernetes/client";
+import { listPages } from "../kubernetes/listPages";
+
+/** A route of an Ingress or HTTPRoute, with what its object says about reaching it. */
+export interface DeclaredRoute extends IngressRoute {
+    /** Its backend, as `namespace/name`; undefined if that is no Service. */
+    readonly service: string | undefined;
+    /** Whether it is served over TLS. */
+    readonly isSecure: boolean;
+    /** The addresses that its controller has published. */
+    readonly addresses: readonly string[];
+}
 
 /**
  * Enough to find a working route among those of other controllers and dead paths, and few enough to probe in seconds.
@@ -19,6 +30,15 @@ export async function ingressRoutes(api: ApiCaller): Promise<IngressRoute[]> {
     return selectRoutes(list.items.map(routesOf));
 }
 
+/** The routes of each Ingress, including that of its default backend. */
+export async function declaredIngressRoutes(api: ApiCaller): Promise<DeclaredRoute[][]> {
+    const ingresses = await listPages<V1Ingress>(api, { path: "/apis/networking.k8s.io/v1/ingresses" });
+    return ingresses.map(({ spec = {}, ...ingress }) => {
+        const fallback = spec.defaultBackend ? [{}] : [];
+        return routesOf({ ...ingress, spec: { ...spec, rules: spec.rules?.length ? spec.rules : fallback } });
+    });
+}
+
 /**
  * Distinct routes to request: each object's first before further ones, and those with a host name before those without.
  * A wildcard becomes a name that it matches.
@@ -27,17 +47,27 @@ export function selectRoutes(byObject: readonly (readonly IngressRoute[])[]): In
     const ranked = byObject.flatMap((routes) => routes.map((route, rank) => ({ route, rank })));
     const sorted = ranked
         .sort((left, right) => left.rank - right.rank)
-        .map(({ route }) => ({ ...route, hostHeader: route.hostHeader?.replace(/^\*/, "any") }));
+        .map(({ route }) => ({ hostHeader: matchingName(route.hostHeader), path: route.path }));
     const named = sorted.filter(({ hostHeader }) => hostHeader !== undefined);
     const all = [...named, ...sorted.filter(({ hostHeader }) => hostHeader === undefined)];
     const different = new Map(all.map((route) => [`${route.hostHeader ?? ""}${route.path}`, route]));
     return [...different.values()].slice(0, MAX_ROUTES);
 }
 
-function routesOf({ spec }: V1Ingress): IngressRoute[] {
+/** A name that a route's host name matches, which may be a wildcard. */
+export function matchingName(host: string | undefined): string | undefined {
+    return host?.replace(/^\*/, "any");
+}
+
+function routesOf({ metadata, spec, status }: V1Ingress): DeclaredRoute[] {
+    const addresses = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => ip ?? []);
+    const isSecure = (spec?.tls ?? []).length > 0;
     return (spec?.rules ?? [])
         .flatMap(({ host, http }) =>
-            (http?.paths ?? [{ path: "/" }]).map(({ path = "/" }) => ({ hostHeader: host, path })),
+            (http?.paths ?? [{ path: "/", backend: spec?.defaultBackend }]).map(({ path = "/", backend }) => {
+                const service = backend?.service && `${metadata?.namespace}/${backend.service.name}`;
+                return { hostHeader: host, path, service, isSecure, addresses };
+            }),
         )
         .filter(({ path }) => path.startsWith("/"));
 }

@@ -27,6 +27,7 @@ export interface ProbeOptions extends ClusterOptions, BudgetOptions {
     readonly duration?: Duration;
     readonly maxInFlight: number;
     readonly seed?: number;
+    readonly routes?: string;
     readonly events?: string;
     readonly out?: string;
     readonly untilInputEnds: boolean;
@@ -55,7 +56,7 @@ export function probeCommand(io: Io): Command {
                 "--cluster cluster.yaml --ingress-url http://shop.example.org/ --out probe",
                 "probe until Ctrl-C, and write an HTML report",
             ],
-            ["--stack prod --duration 1m --budget-failed 3", "probe only the API, for one minute"],
+            ["--stack prod --duration 1m --budget-failed 3", "probe the API and up to ten routes, for one minute"],
         ]),
     );
     return command.action(async (options: ProbeOptions) => {
@@ -90,6 +91,7 @@ const OPTIONS: readonly Option[] = [
         2000,
     ),
     numberOption("--seed <number>", "random seed, to repeat the same request schedule", { whole: true }),
+    new Option("--routes <file>", "the routes that a run has chosen for its prober").hideHelp(),
     new Option("--events <file>", "NDJSON file of maintenance events, to correlate with failures"),
     new Option(
         "--until-input-ends",

@@ -1,24 +1,32 @@
 import { randomInt } from "node:crypto";
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import { ConfigError } from "../../../model/configError";
 import { accessTo } from "../clusterAccess";
 import { outputsSource } from "../clusterSource";
 import { dataFormat } from "../options/commonOptions";
-import { messageOf } from "../../base/exitCodes";
+import type { ClusterAccess } from "../../adapters/kubernetes/kubeconfig";
+import { errorLine } from "../../base/errorLine";
+import { EXIT, messageOf } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
+import { replaceFile } from "../../base/replaceFile";
+import { isRecovering } from "../../probe/announcedOutages";
 import { readCaFile } from "../../probe/caFile";
 import { ingressTargets, type ProbePlan } from "../../probe/clusterTargets";
 import { type IngressRequests, readBody } from "../../probe/ingressRequests";
 import { BUDGET_QUERY, exceededSoFar } from "../../probe/interimBudget";
 import { preciseNow } from "../../probe/preciseClock";
-import { followPhases, parseEvents } from "../../probe/maintenanceEvents";
+import { followEvents, parseEvents } from "../../probe/maintenanceEvents";
+import type { Measurement } from "../../probe/measurement";
 import { probe } from "../../probe/probe";
 import { probeReport } from "../../probe/probeReport";
-import type { ProbeReport } from "../../probe/reportShape";
+import { PROBE_EXIT, type ProbeReport } from "../../probe/reportShape";
 import { COUNTS_REPORT, requestCounter } from "../../probe/requestCounts";
-import { openSampleLog, type SampleLog } from "../../probe/sampleLog";
-import { suggestApplication } from "../../probe/suggestApplication";
+import { openSampleLog } from "../../probe/sampleLog";
+import { chooseRoutes } from "../../probe/routes/chooseRoutes";
+import { openRouteReader } from "../../probe/routes/clusterRoutes";
+import { NO_ROUTES, type RouteChoice, routeChoiceSchema } from "../../probe/routes/routeChoice";
 import type { Target } from "../../probe/target";
 import { readStackOutputs, type StackOutputs } from "../../adapters/pulumi/stackOutputs";
 import { availabilityPage } from "../../report/availabilityPage";
@@ -29,15 +37,8 @@ import { printable } from "../../base/textWidth";
 import { readTextFile } from "../../base/textFile";
 import type { ProbeOptions } from "./probeCommand";
 
-/**
- * The exit statuses of `quorate probe`. Unlike other commands, it exits 2 for any failure, because the result is then
- * inconclusive.
- */
-const EXIT_OF: Readonly<Record<ProbeReport["verdict"], number>> = {
-    "within budget": 0,
-    "over budget": 1,
-    inconclusive: 2,
-};
+/** How often a prober checks whether the applications have recovered from an announced outage. */
+const RECOVERY_CHECK_MILLISECONDS = 250;
 
 /** Probes, prints the summary, writes the report and returns the exit status. @throws ConfigError */
 export async function runProbe(options: ProbeOptions, io: Io): Promise<number> {
@@ -46,29 +47,34 @@ export async function runProbe(options: ProbeOptions, io: Io): Promise<number> {
         const format = dataFormat(options);
         const table = () => `${availabilityTable(report, paintFor(io.stdout, io.environment))}\n`;
         io.stdout.write(format === undefined ? table() : dataText(report, format));
-        return EXIT_OF[report.verdict];
+        if (report.unsaved === undefined) return PROBE_EXIT[report.verdict];
+        if (!options.untilInputEnds) io.stderr.write(`quorate: ${printable(report.unsaved)}\n`);
+        return EXIT.failed;
     } catch (error) {
         if (error instanceof ConfigError) throw error;
         io.stderr.write(`${messageOf(error) ?? ""}\n`);
-        return EXIT_OF.inconclusive;
+        return PROBE_EXIT.inconclusive;
     }
 }
 
 async function measure(options: ProbeOptions, io: Io): Promise<ProbeReport> {
     io.goFirst?.();
     const outputs = await readStackOutputs(outputsSource(options));
-    const plan = planOf(options, outputs);
+    const given = planOf(options, outputs);
     const access = options.api ? accessTo(outputs, options, io.environment) : undefined;
     const { out, events } = options;
     if (out !== undefined) makeFolder(out);
     const stop = new AbortController();
-    if (options.untilInputEnds) stopOnStdinClose(stop, io);
+    let lastCheck = (): Promise<void> => Promise.resolve();
+    if (options.untilInputEnds) onStdinClose(() => void lastCheck().finally(() => stop.abort()), io);
     else io.onInterrupt?.(() => stop.abort());
+    const choice = given.choice ?? (await ownChoice(given, outputs, access));
     const log = openSampleLog(out === undefined ? undefined : join(out, "samples.ndjson"));
+    let failure: string | undefined;
     const measured = await probe({
         inventory: outputs.inventory,
         access,
-        plan,
+        plan: { ...given, choice },
         namespace: options.namespace,
         seed: options.seed ?? randomInt(2 ** 31),
         duration: options.duration,
@@ -77,48 +83,70 @@ async function measure(options: ProbeOptions, io: Io): Promise<ProbeReport> {
         maxInFlight: options.maxInFlight,
         log,
         stop: stop.signal,
-        started(targets) {
-            if (options.untilInputEnds) reportToRun(targets, log, options, io);
+        started(targets, checkRoutes) {
+            if (options.untilInputEnds)
+                lastCheck = reportToRun({ targets, samples: log.samples }, checkRoutes, options, io);
             io.stderr.write(`quorate: ${startLine(targets, options)}\n`);
         },
         warn: (line) => io.stderr.write(`quorate: warning: ${printable(line)}\n`),
-    }).finally(() => log.close());
-    const suggestedApplication =
-        access && plan.ingressUrl === undefined && (await suggestApplication(outputs.inventory, access));
+    }).finally(async () => (failure = await log.close()));
     const report = {
         ...probeReport({ ...measured, events: parseEvents(eventsText(events)) }, budgetOf(options)),
-        ...(suggestedApplication && { suggestedApplication }),
+        ...(choice.unmeasured.length > 0 && { unmeasured: choice.unmeasured }),
+        ...(failure !== undefined && { unsaved: `the samples in ${out} are incomplete (${failure})` }),
     };
-    if (out !== undefined) writeReport(out, report);
-    return report;
+    return out === undefined ? report : saveReport(out, report);
+}
+
+/** The routes of a prober that no run has started. */
+async function ownChoice(plan: ProbePlan, { inventory }: StackOutputs, access?: ClusterAccess): Promise<RouteChoice> {
+    if (access === undefined || plan.ingressUrl !== undefined) return NO_ROUTES;
+    return chooseRoutes(inventory, openRouteReader(access, inventory), { named: [] });
 }
 
 /**
- * Stops when standard input closes, and ignores signals. A signal to the whole process group is meant for the parent
- * run, which keeps working for a while and must be measured to its end.
+ * Calls `end` when standard input closes, and ignores signals. A signal to the whole process group is meant for the
+ * parent run, which keeps working for a while and must be measured to its end.
  */
-function stopOnStdinClose(stop: AbortController, io: Io): void {
-    const end = () => stop.abort();
+function onStdinClose(end: () => void, io: Io): void {
     void io.readStdin().then(end, end);
     const leaveIt = () => undefined;
     io.onInterrupt?.(leaveIt, leaveIt);
 }
 
-/** Reports progress to the run that started this prober, until the process exits. */
-function reportToRun(targets: readonly Target[], { samples }: SampleLog, options: ProbeOptions, io: Io): void {
-    const phases = followPhases(() => eventsText(options.events));
-    const count = requestCounter({ targets, samples }, options.budgetFailed, phases);
+/**
+ * Reports progress to the run that started this prober, until the process exits.
+ * @returns the check that precedes each response to the run, and the verdict: at one request a second, the samples so
+ * far may not show that a route has just broken
+ */
+function reportToRun(
+    run: Pick<Measurement, "targets" | "samples">,
+    checkRoutes: () => Promise<void>,
+    options: ProbeOptions,
+    io: Io,
+): () => Promise<void> {
+    const events = followEvents(() => eventsText(options.events));
+    const count = requestCounter(run, options.budgetFailed, events);
     const reportCounts = () => io.stderr.write(`${COUNTS_REPORT.prefix} ${JSON.stringify(count())}\n`);
     setInterval(reportCounts, COUNTS_REPORT.everyMilliseconds).unref();
-    process.on(BUDGET_QUERY.signal, () => {
+    const check = async (): Promise<void> => {
+        while (isRecovering(run, events().outages, preciseNow())) await setTimeout(RECOVERY_CHECK_MILLISECONDS);
+        await checkRoutes();
+    };
+    const respond = async (): Promise<void> => {
+        await check();
         reportCounts();
-        const soFar = { targets, samples, phases: phases(), end: preciseNow() };
+        const soFar = { ...run, ...events(), end: preciseNow() };
         io.stderr.write(`${BUDGET_QUERY.prefix} ${exceededSoFar(soFar, budgetOf(options)).join("; ")}\n`);
-    });
+    };
+    process.on(BUDGET_QUERY.signal, () => void respond());
+    return check;
 }
 
 function planOf(options: ProbeOptions, { inventory }: StackOutputs): ProbePlan {
+    const routes = options.routes && readTextFile(options.routes, { source: "--routes", maxMiB: 1 });
     const plan = {
+        choice: routes ? routeChoiceSchema.parse(JSON.parse(routes)) : undefined,
         ingressUrl: options.ingressUrl,
         ingressHost: options.ingressHostHeader,
         ingressCa: options.caFile === undefined ? undefined : readCaFile(options.caFile, "--ca-file"),
@@ -128,7 +156,7 @@ function planOf(options: ProbeOptions, { inventory }: StackOutputs): ProbePlan {
         apiRate: options.api ? options.apiRate : 0,
         backendRate: options.backendRate,
     };
-    if (ingressTargets(inventory, plan).length === 0 && !options.api) {
+    if (ingressTargets(inventory, plan).length === 0 && !plan.choice?.routes.length && !options.api) {
         throw new ConfigError("command line", [
             {
                 path: "--ingress-url",
@@ -182,7 +210,16 @@ function makeFolder(path: string): void {
     }
 }
 
-function writeReport(out: string, report: ProbeReport): void {
-    writeFileSync(join(out, "report.json"), `${JSON.stringify(report, null, 2)}\n`);
-    writeFileSync(join(out, "report.html"), availabilityPage(report));
+/** Each file is complete or missing. Returns the report, which says so if one is missing. */
+function saveReport(out: string, report: ProbeReport): ProbeReport {
+    const [json, page] = [join(out, "report.json"), join(out, "report.html")];
+    try {
+        // An earlier measurement's files must not pass for this one's.
+        for (const path of [json, page]) rmSync(path, { force: true });
+        replaceFile(json, `${JSON.stringify(report, null, 2)}\n`);
+        replaceFile(page, availabilityPage(report));
+        return report;
+    } catch (error) {
+        return { ...report, unsaved: `the report could not be saved in ${out} (${errorLine(error)})` };
+    }
 }

@@ -1,4 +1,5 @@
 import { Option } from "commander";
+import { ConfigError } from "../../../model/configError";
 import { type Repeatable, valuesOf } from "../../probe/applications";
 import { readCaFile } from "../../probe/caFile";
 import { METHODS, parseContentType, parseMethods, readBody } from "../../probe/ingressRequests";
@@ -43,8 +44,22 @@ export function applicationOptions(urlFlag: string, hostFlag: string): Option[] 
             "Host header and TLS server name, if not the URL's host; one for all URLs, or one for each",
         ),
     ].map((option) =>
-        option.argParser((text, before: Repeatable) => (before === undefined ? text : [...valuesOf(before), text])),
+        option.argParser((text, before: Repeatable) => {
+            refuseCredentials(text, urlFlag);
+            return before === undefined ? text : [...valuesOf(before), text];
+        }),
     );
+}
+
+/** Not one of commander's errors, which quote the value. @throws ConfigError */
+function refuseCredentials(text: string, urlFlag: string): void {
+    const { username, password } = URL.canParse(text) ? new URL(text) : {};
+    if (!username && !password) return;
+    const statusFlag = urlFlag.startsWith("--probe-") ? "--probe-expect-status" : "--expect-status";
+    const message =
+        "has a user name or password, which other users of this machine can read in its arguments; " +
+        `remove it, and use a URL that needs no login, or add ${statusFlag} 401`;
+    throw new ConfigError("command line", [{ path: urlFlag, message }]);
 }
 
 /** The defaults of `quorate probe`, which also apply to the prober that a run starts. */

@@ -16,6 +16,11 @@ export function evictedBefore({ notes }: HostScope, only?: EvictionNote): readon
     return wanted.flatMap((note) => JSON.parse(notes.read(note) ?? "[]") as EvictedPod[]);
 }
 
+/** The pods that a journal note records as evicted; none for any other note. */
+export function evictedIn({ key, value }: { readonly key: string; readonly value: string }): readonly EvictedPod[] {
+    return NOTES.some((note) => note === key) ? (JSON.parse(value) as EvictedPod[]) : [];
+}
+
 /**
  * Records pods before they are evicted, so that a resumed run knows about them.
  * @param previous the pods that were evicted just before these appeared

@@ -1,5 +1,5 @@
 import type { ProbeReport } from "../../probe/reportShape";
-import { isApiOnly, formatVerdict } from "../runVerdict";
+import { isApiOnly, formatVerdict, scopeLines } from "../runVerdict";
 import { totals } from "../totals";
 import { markup, nothing, type Markup } from "./markup";
 import { formatCount, formatLength, plural } from "./words";
@@ -13,11 +13,11 @@ const VERDICT_CLASSES: Readonly<Record<ProbeReport["verdict"], string>> = {
 /** The verdict, its reasons, and the figures behind it. */
 export function header(report: ProbeReport): Markup {
     const { judged, failed } = totals(report);
-    const scope = isApiOnly(report) ? ["Only the API was measured, no application."] : [];
-    const reasons = [...scope, ...report.invalid, ...report.exceeded];
+    const tone = isApiOnly(report) && report.verdict === "within budget" ? "warn" : VERDICT_CLASSES[report.verdict];
+    const reasons = [...scopeLines(report), ...report.invalid, ...report.exceeded];
     return markup`<header><p class="cluster">Availability of cluster <b>${report.cluster}</b></p>
 <h1><span class="number">${formatCount(failed)}</span> of ${plural(judged, "request")} failed</h1>
-<p class="verdict ${VERDICT_CLASSES[report.verdict]}"><strong>${formatVerdict(report)}</strong> ${period(report)}</p>
+<p class="verdict ${tone}"><strong>${formatVerdict(report)}</strong> ${period(report)}</p>
 ${reasons.length === 0 ? nothing : markup`<ul class="reasons">${reasons.map((reason) => markup`<li>${reason}</li>`)}</ul>`}
 <dl class="tiles">${tiles(report).map(({ term, value, note }) => markup`<div><dt>${term}</dt><dd>${value}</dd><dd class="note">${note}</dd></div>`)}</dl></header>`;
 }

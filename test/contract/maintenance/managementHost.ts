@@ -30,6 +30,8 @@ export class ManagementHost {
     isStoreDown = false;
     /** Returns the prober's finding that the error budget is exceeded, if any. */
     exceeded = () => "";
+    /** Replaces parts of the simulated cluster. */
+    cluster = {};
     /** Runs before each request to a port, with a name such as `hosts.reboot` and the arguments. */
     before = (_request, ..._args): unknown => undefined;
 
@@ -47,7 +49,7 @@ export class ManagementHost {
         await once(this.webhook.listen(0, "127.0.0.1"), "listening");
         this.url = `http://127.0.0.1:${this.webhook.address().port}/`;
         unload();
-        replace("proberProcess", { startProber: async (directory) => this.prober(directory) });
+        replace("proberProcess", { startProber: async (...args) => this.prober(...args) });
         replace("session", { withCluster: (_options, io, work) => work(io.cluster) });
         return this;
     }
@@ -80,7 +82,7 @@ export class ManagementHost {
         const { io, printed } = fakeIo({
             environment: { XDG_STATE_HOME: this.home },
             onInterrupt: (stop) => (this.interrupt = stop),
-            cluster: { ...cluster, laneSources: () => lanes },
+            cluster: { ...cluster, laneSources: () => lanes, ...this.cluster },
         });
         const notify = /pause|diff/.test(args[0]) ? [] : ["--notify", this.url];
         const code = await Promise.race([run([...args, ...notify], io), killed]);

@@ -20,8 +20,8 @@ interface ConfigMap {
 export class ApiState {
     readonly objects = new Map<string, ConfigMap>();
     readonly watches = new Set<ServerResponse>();
-    /** The Ingresses; undefined if listing them is forbidden. */
-    ingresses: object[] | undefined;
+    /** The objects of other resources, such as `ingresses`. Listing any other resource is forbidden. */
+    lists: Record<string, { metadata?: { namespace?: string; labels?: Record<string, string> } }[]> = {};
     patches = 0;
     /** The name of the object that each numbered write went to. */
     readonly written = new Map<number, string>();
@@ -93,9 +93,12 @@ function serve(state: ApiState, request: IncomingMessage, response: ServerRespon
     const name = url.pathname.split("/")[6];
     const respond = (status: number, object: unknown) => void response.writeHead(status).end(JSON.stringify(object));
     if (url.pathname === "/readyz") return void response.end("ok");
-    if (url.pathname.startsWith("/apis/")) {
-        response.setHeader("content-type", "application/json");
-        const items = url.pathname.endsWith("/ingresses") ? state.ingresses : undefined;
+    if (!url.pathname.includes("/configmaps")) {
+        const [, namespace, resource] = /(?:namespaces\/([^/]+)\/)?([^/]+)$/.exec(url.pathname);
+        const [label, value] = url.searchParams.get("labelSelector")?.split("=") ?? [];
+        const items = state.lists[resource]
+            ?.filter(({ metadata }) => namespace === undefined || metadata.namespace === namespace)
+            .filter(({ metadata }) => label === undefined || metadata.labels[label] === value);
         return respond(items ? 200 : 403, { items });
     }
     if (request.method === "POST" && state.objects.size >= state.quota)

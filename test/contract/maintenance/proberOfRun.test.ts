@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import childProcess, { execFileSync, spawn } from "node:child_process";
-import { rmSync } from "node:fs";
+import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { mock } from "node:test";
@@ -65,25 +65,18 @@ describe("the prober of a run", function () {
         return (await prober.stop()).summary;
     }
 
-    it("reports that only the API was measured, and suggests a route that then measures the application", async () => {
-        const rules = ["gone", "shop"].map((name) => ({
-            host: `${name}.example.org`,
-            http: { paths: [{ path: "/cart" }] },
-        }));
-        cluster.api.state.ingresses = [{ spec: { rules } }];
-        cluster.web.handler = ({ request, response }) =>
-            void response
-                .writeHead(`${request.headers.host}${request.url}` === "shop.example.org/cart" ? 200 : 404)
-                .end();
-        const first = await verdictWith();
-        assert.match(first, /^Application: not measured; .*\nKubernetes API: 0 of \d+ .*\n.*only the API.*\n$/);
-        const [, probeIngress, probeIngressHost] = /--probe-ingress (\S+) --probe-ingress-host (\S+)/.exec(first)!;
-        const second = await verdictWith({ probeIngress, probeIngressHost, probeRate: 20 });
-        assert.match(second, /^Application: 0 of \d+ requests failed \(GET over HTTP\/1.1\)\n.*\n.*\n$/);
+    it("prints every target before the verdict with --verbose", async () => {
+        assert.match(await verdictWith({ verbose: true }), /api-read\/new[^]*\nApplications: .*--probe-ingress URL\n/);
     });
 
-    it("prints every target before the verdict with --verbose, and needs no permission to list routes", async () => {
-        assert.match(await verdictWith({ verbose: true }), /api-read\/new[^]*\nApplication: .*--probe-ingress URL\n/);
+    it("has its verdict although it cannot save its report", async () => {
+        const prober = await startProberAt(40);
+        await untilMeasured();
+        mkdirSync(join(cluster.folder, "availability/report.json"));
+        const { code, summary, unsaved } = await prober.stop();
+        assert.equal(code, 0);
+        assert.match(summary, /: within budget\n$/);
+        assert.match(unsaved, /^the report could not be saved in /);
     });
 
     it("gets the outputs that the run has read from a pipe", async () => {

@@ -81,6 +81,14 @@ describe("executing a run", () => {
         assert.doesNotMatch(printed().out, /Verdict/);
     });
 
+    it("prints the verdict and exits with 1 if the prober could not save its report", async () => {
+        const { execution, printed } = await start(idleWorld(sampleInventory()));
+        const startProber = async () => ({ stop: async () => ({ code: 0, summary: "Verdict\n", unsaved: "ENOSPC" }) });
+        assert.equal(await executePlan({ ...execution, session: { ...execution.session, startProber } }), 1);
+        assert.equal(printed().out, "Verdict\n");
+        assert.match(printed().err, /quorate: ENOSPC\n$/);
+    });
+
     it("resumes with a stored window whose zone is ambiguous, and reports which zone applies", async () => {
         const { execution, printed } = await start(idleWorld(sampleInventory()), { window: "daily 00:00-24:00 BST" });
         assert.equal(await executePlan(execution), 0);

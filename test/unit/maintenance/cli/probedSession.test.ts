@@ -19,7 +19,7 @@ describe("the prober of a run", () => {
 
     it("does not start behind a jump host, and reports why", async () => {
         const { startProber, whyUnmeasured, err } = await session(true);
-        assert.equal(startProber, undefined);
+        assert.equal(await startProber("/nonexistent", () => undefined), undefined);
         assert.ok(err.includes(`will not be measured: ${whyUnmeasured}`), err);
     });
 

@@ -10,7 +10,10 @@ import { COUNTS_REPORT, requestCounter } from "../../../../maintenance/probe/req
 import { Duration } from "../../../../model/duration";
 import { INGRESS, measurement, sample } from "../probe/probeSamples";
 
-const TARGETS = { ingress: INGRESS, "api-read": { ...INGRESS, name: "api-read/new", kind: "api-read" } };
+const TARGETS = {
+    ingress: { ...INGRESS, namespaces: ["default"] },
+    "api-read": { ...INGRESS, name: "api-read/new", kind: "api-read" },
+};
 
 /** Replaces the prober's process until `close`. The test supplies the requests, and the real code evaluates them. */
 export class SimProber {
@@ -46,12 +49,13 @@ export class SimProber {
     private start(words: string[]) {
         const value = (flag) => (words.includes(flag) ? words[words.indexOf(flag) + 1] : undefined);
         const [stdin, stdout, stderr] = [new PassThrough(), new PassThrough(), new PassThrough()];
-        const targets = [TARGETS["api-read"], ...(value("--ingress-url") ? [INGRESS] : [])];
+        const stdio = [stdin, stdout, stderr, new PassThrough()];
+        const targets = [TARGETS["api-read"], ...(value("--ingress-url") ? [TARGETS.ingress] : [])];
         const [samples, start] = [[], this.world.now];
         const outage = value("--budget-outage") && Duration.parse(value("--budget-outage"));
         const budget = { failed: +value("--budget-failed"), outage, minRate: 0.98, maxStall: Duration.seconds(1) };
         const events = () => parseEvents(readFileSync(value("--events"), { encoding: "utf8", flag: "a+" }));
-        const count = requestCounter({ targets, samples }, budget.failed, () => events().phases);
+        const count = requestCounter({ targets, samples }, budget.failed, events);
         let isAlive = true;
         const kill = (signal) => {
             if (!isAlive || signal !== BUDGET_QUERY.signal) return isAlive;
@@ -60,14 +64,15 @@ export class SimProber {
             process.nextTick(() => stderr.write(`${BUDGET_QUERY.prefix} ${exceeded.join("; ")}\n`));
             return true;
         };
-        const child = Object.assign(new EventEmitter(), { stdin, stdout, stderr, kill });
-        const exit = (code) => void ((isAlive = false), child.emit("close", code));
+        const child = Object.assign(new EventEmitter(), { stdin, stdout, stderr, stdio, kill });
+        const exit = (code) => void ((isAlive = false), stdout.end(), child.emit("close", code));
         mkdirSync(value("--out"));
         stdin.resume().on("end", () => {
             if (!isAlive) return;
             const measured = measurement(samples, { targets, events: events(), start, end: this.world.now + 1 });
             const report = probeReport(measured, budget);
             writeFileSync(`${value("--out")}/report.json`, JSON.stringify(report));
+            stdout.write(JSON.stringify(report));
             exit(["within budget", "over budget", "inconclusive"].indexOf(report.verdict));
         });
         this.current = { targets, samples, exit };

@@ -1,12 +1,10 @@
 import assert from "node:assert/strict";
 import { probeReport } from "../../../../maintenance/probe/probeReport";
-import { chooseApplication } from "../../../../maintenance/probe/suggestApplication";
 import { availabilityPage } from "../../../../maintenance/report/availabilityPage";
 import { availabilityTable } from "../../../../maintenance/report/availabilityTable";
 import { noColours } from "../../../../maintenance/report/paint";
 import { runVerdict } from "../../../../maintenance/report/runVerdict";
 import { Duration } from "../../../../model/duration";
-import { sampleInventory } from "../../../fakes/sampleCluster";
 import { every, measurement } from "./probeSamples";
 
 const BUDGET = { failed: 0, outage: undefined, minRate: 0.98, maxStall: Duration.milliseconds(500) };
@@ -47,31 +45,39 @@ describe("the verdict of a run", () => {
     });
 
     it("reports that only the API was measured, as do the table and the page", () => {
-        const report = { ...GOOD, targets: [API], suggestedApplication: { url: "https://a/$(b)", verified: false } };
-        assert.match(runVerdict(report), /try --probe-ingress 'https:\/\/a\/\$\(b\)'\n.*\nMeasured only the API/);
-        assert.match(availabilityTable(report, noColours), /Only the API was measured.*--ingress-url/);
-        assert.match(availabilityPage(report), /Only the API was measured/);
+        const report = { ...GOOD, targets: [API], unmeasured: ["Service shop/web (HTTP 503)"] };
+        assert.match(
+            runVerdict(report),
+            /^Applications: not measured.*\n {2}not measured: Service shop\/web \(HTTP 503\)\n/,
+        );
+        for (const text of [runVerdict(report), availabilityTable(report, noColours), availabilityPage(report)]) {
+            assert.match(text, /applications not measured; the API is within budget/);
+            assert.doesNotMatch(text, /: within budget|verdict good/);
+        }
+    });
+
+    it("lists the outages that have not ended, then the longest, and counts the rest", () => {
+        const over = Array.from({ length: 12 }, (_, index) => ({
+            workload: `StatefulSet a/db${index}`,
+            host: "w1",
+            milliseconds: 1000 * (index + 1),
+            state: "over",
+        }));
+        const announcedOutages = [
+            ...over,
+            { workload: "StatefulSet a/slow", host: "w2", milliseconds: 500, state: "down" },
+        ];
+        const lines = runVerdict({ ...GOOD, announcedOutages }).split("\n");
+        assert.deepEqual(lines.slice(1, 3), [
+            "Announced outage: StatefulSet a/slow is still down after 500 ms (evicted from w2)",
+            "Announced outage: StatefulSet a/db11 was down for 12 s (evicted from w1)",
+        ]);
+        assert.equal(lines[11], "Announced outages: 3 more in report.json");
+        assert.match(lines.at(-1), /within budget, apart from the announced downtime$/);
     });
 
     it("has details in standard terms", () => {
         const table = availabilityTable({ ...GOOD, targets: [GET, DIRECT] }, noColours);
         assert.match(table, /inconclusive +status codes\n[^]*backend\/w1 \*[^]*\n\* .*error budget/);
-    });
-});
-
-describe("the application that is suggested for a measurement", () => {
-    const inventory = sampleInventory();
-    const routes = ["/api(/|$)(.*)", "/cart"].map((path) => ({ hostHeader: "shop.example.org", path }));
-
-    it("is tried only at the endpoint, and otherwise named by its route", async () => {
-        const tried = new Set();
-        const found = await chooseApplication(inventory, routes, async ({ url }) => !tried.add(new URL(url).hostname));
-        assert.deepEqual([...tried], [inventory.endpoint.address]);
-        assert.deepEqual(found, { url: "https://shop.example.org/cart", verified: false });
-    });
-
-    it("is the endpoint itself in a cluster without routes, if that responds", async () => {
-        assert.equal((await chooseApplication(inventory, [], async () => true)).url, "http://10.89.0.10/");
-        assert.equal(await chooseApplication(inventory, [], async () => false), undefined);
     });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { followPhases } from "../../../../maintenance/probe/maintenanceEvents";
+import { followEvents } from "../../../../maintenance/probe/maintenanceEvents";
 import { requestCounter } from "../../../../maintenance/probe/requestCounts";
 import { noColours } from "../../../../maintenance/report/paint";
 import { countLines } from "../../../../maintenance/report/runCounts";
@@ -12,7 +12,7 @@ describe("the counts of a run in progress", () => {
     it("cover every target of the error budget, and no inconclusive request", () => {
         const other = { ...INGRESS, name: "other", kind: "a new kind" };
         const samples = [sample({ planned: 0 }), sample({ planned: 0, ok: false, target: BACKEND.name })];
-        const count = requestCounter({ targets: [INGRESS, BACKEND, other], samples }, 3, () => []);
+        const count = requestCounter({ targets: [INGRESS, BACKEND, other], samples }, 3, () => ({ phases: [] }));
         assert.deepEqual(count(), { requests: 1, failed: 0, accepted: 0, allowed: 3 });
         samples.push(
             sample({ planned: 1, ok: false, target: "other" }),
@@ -25,8 +25,8 @@ describe("the counts of a run in progress", () => {
         const line = (phase) => `${JSON.stringify({ time: 1, host: "w1", phase, state: "started" })}\n`;
         const whole = line("cordon") + line("reboot");
         let text = whole.slice(0, -10);
-        const read = followPhases(() => text);
-        const names = () => read().map(({ phase }) => phase);
+        const read = followEvents(() => text);
+        const names = () => read().phases.map(({ phase }) => phase);
         assert.deepEqual(names(), ["cordon"]);
         text = whole;
         assert.deepEqual(names(), ["cordon", "reboot"]);

@@ -1,0 +1,41 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { errorLine } from "../base/errorLine";
+import { replaceFile } from "../base/replaceFile";
+import { printable } from "../base/textWidth";
+import type { MaintenanceCluster } from "../engine/session";
+import { applicationsOf } from "../probe/applications";
+import { choiceLines, NO_ROUTES, type RouteChoice, routeChoiceSchema } from "../probe/routes/routeChoice";
+import type { RunOptions } from "./options/runOptions";
+
+/**
+ * Chooses and prints what a run measures. A resumed run keeps the routes of its first attempt.
+ * @param folder the run's directory; undefined for a dry run
+ */
+export async function routesOfRun(
+    cluster: MaintenanceCluster,
+    { probeIngress, probeIngressHost }: Pick<RunOptions, "probeIngress" | "probeIngressHost">,
+    write: (text: string) => unknown,
+    folder?: string,
+): Promise<RouteChoice> {
+    const named = applicationsOf(probeIngress, probeIngressHost);
+    const path = folder === undefined ? undefined : join(folder, "routes.json");
+    const choice = (await cluster.chooseRoutes?.({ named, earlier: storedChoice(path) })) ?? NO_ROUTES;
+    if (named.length > 0) return choice;
+    for (const line of choiceLines(choice)) write(`quorate: the run ${printable(line)}\n`);
+    try {
+        if (path !== undefined && choice.routes.length > 0) replaceFile(path, JSON.stringify(choice));
+    } catch (error) {
+        write(`quorate: warning: a resumed run would choose its routes again: ${errorLine(error)}\n`);
+    }
+    return choice;
+}
+
+/** Undefined for a new run, and for one that an earlier release has started. */
+function storedChoice(path: string | undefined): RouteChoice | undefined {
+    try {
+        return path === undefined ? undefined : routeChoiceSchema.parse(JSON.parse(readFileSync(path, "utf8")));
+    } catch {
+        return undefined;
+    }
+}

@@ -1,0 +1,119 @@
+import type { V1Service } from "@kubernetes/client-node";
+import { Duration } from "../../../model/duration";
+import { groupBy } from "../../../model/groupBy";
+import type { ClusterInventory } from "../../../model/inventory";
+import { type ApiCaller, openApiCaller } from "../../adapters/kubernetes/apiCaller";
+import { apiServers } from "../../adapters/kubernetes/apiUrls";
+import type { ClusterAccess } from "../../adapters/kubernetes/kubeconfig";
+import { freshReads } from "../../adapters/kubernetes/clusterReads";
+import { selectorText } from "../../adapters/kubernetes/labelSelector";
+import { listPages } from "../../adapters/kubernetes/listPages";
+import type { Pod } from "../../adapters/kubernetes/pod";
+import { ownerNames } from "../../adapters/kubernetes/podOwners";
+import { serves } from "../../adapters/kubernetes/podView";
+import { declaredHttpRoutes } from "../../adapters/proofs/httpRoutes";
+import { type DeclaredRoute, declaredIngressRoutes, matchingName } from "../../adapters/proofs/ingressRoutes";
+import { errorLine } from "../../base/errorLine";
+import { ownerLabel } from "../../cluster/awaitedOwners";
+import type { Application } from "../applications";
+import type { EntryPoints } from "./entryPoints";
+import type { Candidate } from "./tryRoute";
+
+/** What a cluster declares about reaching its applications. */
+export interface ClusterRoutes {
+    readonly routes: readonly DeclaredRoute[];
+    readonly services: readonly V1Service[];
+    /** The lists that could not be read, each with the reason. */
+    readonly unread: readonly string[];
+}
+
+/** How many routes of one Service are tried. */
+const ROUTES_PER_SERVICE = 3;
+
+/** The API for choosing routes. Its timeout is short, because a run waits for the choice. */
+export function openRouteReader(access: ClusterAccess, inventory: ClusterInventory): ApiCaller {
+    return openApiCaller(access, apiServers(access, inventory), Duration.seconds(5));
+}
+
+/** Lists the Ingresses, HTTPRoutes and Services. Never throws. */
+export async function readClusterRoutes(api: ApiCaller): Promise<ClusterRoutes> {
+    const unread: string[] = [];
+    const orNone = <T>(what: string, list: Promise<readonly T[]>): Promise<readonly T[]> =>
+        list.catch((error: unknown) => (unread.push(`${what}, which cannot be listed (${errorLine(error)})`), []));
+    const [ofIngresses, ofGateways, services] = await Promise.all([
+        orNone("Ingresses", declaredIngressRoutes(api)),
+        orNone("HTTPRoutes", declaredHttpRoutes(api)),
+        orNone("Services", freshReads(api).list("v1/services")),
+    ]);
+    return { routes: [...ofIngresses, ...ofGateways].flat(), services, unread: unread.sort() };
+}
+
+/** As `namespace/name`. */
+export function serviceName({ metadata }: V1Service): string {
+    return `${metadata?.namespace}/${metadata?.name}`;
+}
+
+/** The namespace of a Service with such a name. */
+export function namespaceOf(service: string): string {
+    return service.slice(0, service.indexOf("/"));
+}
+
+/**
+ * The routes to Services that have pods, in the order in which to try them: each Service's first route before further
+ * ones, and one namespace after the other, so that no tenant fills the choice.
+ */
+export function candidatesOf({ routes, services }: ClusterRoutes, entryPoints: EntryPoints): Candidate[] {
+    const byService = groupBy(routes, ({ service }) => service);
+    const lists = services
+        .filter(({ spec }) => spec?.type !== "ExternalName" && Object.keys(spec?.selector ?? {}).length > 0)
+        .map((object): Candidate[] => {
+            const service = serviceName(object);
+            const declared = (byService.get(service) ?? []).flatMap((route) => {
+                const path = literalPath(route.path);
+                return path === undefined ? [] : [{ route, hostHeader: matchingName(route.hostHeader), path }];
+            });
+            const entries = entryPoints.ofService(object);
+            return [
+                ...declared
+                    .slice(0, ROUTES_PER_SERVICE)
+                    .map(({ route, ...request }) => ({ ...request, service, entries: entryPoints.ofRoute(route) })),
+                ...(entries.length === 0 ? [] : [{ path: "/", service, entries }]),
+            ];
+        })
+        .filter((list) => list.length > 0);
+    return interleave(interleave([...groupBy(lists, ([first]) => namespaceOf(first?.service ?? "")).values()]));
+}
+
+/** A path that the route matches; undefined for a regular expression, unless that is the usual one for a prefix. */
+function literalPath(path: string): string | undefined {
+    return /^(\/[\w./~%-]*?)(?:\(\/\|\$\))?(?:\??\(\.\*\)|\.?\*)?$/.exec(path)?.[1];
+}
+
+/** The first item of each list, then the second of each, and so on. */
+function interleave<T>(lists: readonly (readonly T[])[]): T[] {
+    const ranked = lists.flatMap((list) => list.map((item, rank) => ({ item, rank })));
+    return ranked.sort((left, right) => left.rank - right.rank).map(({ item }) => item);
+}
+
+/** The workload of a Service's ready pods, as in `Deployment shop/web`; undefined if it has none. */
+export async function workloadBehind(api: ApiCaller, { metadata, spec }: V1Service): Promise<string | undefined> {
+    const namespace = metadata?.namespace ?? "";
+    const query = { labelSelector: selectorText({ matchLabels: spec?.selector ?? {} }) };
+    const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods`;
+    const pod = (await listPages<Pod>(api, { path, query })).find(serves);
+    if (pod === undefined) return undefined;
+    const [owner] = await ownerNames(freshReads(api), [pod]);
+    return ownerLabel({ namespace, owner: owner || `Pod/${pod.metadata?.name}` });
+}
+
+/** The namespace of the route that serves an application's URL, if any does. */
+export function namespacesOfUrl({ routes }: ClusterRoutes, { url, host }: Application): string[] {
+    if (!URL.canParse(url)) return [];
+    const { hostname, pathname } = new URL(url);
+    const name = host?.replace(/:\d+$/, "") ?? hostname;
+    return routes
+        .filter(({ hostHeader, path }) => hostHeader === name && pathname.startsWith(literalPath(path) ?? path))
+        .sort((left, right) => right.path.length - left.path.length)
+        .slice(0, 1)
+        .flatMap(({ service }) => (service === undefined ? [] : namespaceOf(service)));
+}

@@ -1,0 +1,143 @@
+import { isIP } from "node:net";
+import type { V1Service, V1ServicePort } from "@kubernetes/client-node";
+import { groupBy } from "../../../model/groupBy";
+import { type ClusterInventory, inventoryNodes } from "../../../model/inventory";
+import type { DeclaredRoute } from "../../adapters/proofs/ingressRoutes";
+import type { RouteAddress } from "./routeChoice";
+
+/** A port at which requests enter the cluster. */
+export interface EntryPoint extends Pick<RouteAddress, "secure" | "addresses" | "port"> {
+    /** That of the Service behind it, if one is known. */
+    readonly namespace?: string | undefined;
+}
+
+/** When a node does not respond, a request is repeated at up to this many. */
+const MAX_NODES = 12;
+/** The names under which the common ingress controllers install their Services. */
+const CONTROLLER = /ingress|gateway|traefik|envoy|contour|kong|haproxy|skipper/;
+/** Addresses of the operator's own machine or link, such as a cloud's metadata service, and multicast. */
+const FOREIGN = /^(0\.|127\.|169\.254\.|2(2[4-9]|[3-5]\d)\.|::|0+:|fe[89ab].:|ff..:|fd00:ec2:)/i;
+const WEB_PORTS = [80, 443];
+
+/**
+ * The cluster's own entry points: its load balancers, the addresses of its Services, and its nodes. A route's host name
+ * is never resolved, because it may lead anywhere.
+ */
+export class EntryPoints {
+    /** Control planes first, because they are never down together. */
+    private readonly nodes: readonly string[];
+    private readonly byAddress: ReadonlyMap<string, readonly { readonly service: V1Service }[]>;
+    private readonly controllers: readonly V1Service[];
+    private readonly frontends: readonly (EntryPoint & { readonly nodePorts: readonly number[] })[];
+
+    constructor(
+        private readonly inventory: ClusterInventory,
+        services: readonly V1Service[],
+    ) {
+        this.nodes = inventoryNodes(inventory)
+            .toSorted((left, right) => Number(left.role === "worker") - Number(right.role === "worker"))
+            .map(({ address }) => address);
+        const exposed = services.flatMap((service) => this.addressesOf(service).map((ip) => ({ ip, service })));
+        this.byAddress = groupBy(exposed, ({ ip }) => ip);
+        this.controllers = services.filter((each) => isController(each) && nodePortsOf(each).length > 0).slice(0, 3);
+        this.frontends = this.readFrontends().map((frontend) => {
+            const service = services.find((each) =>
+                nodePortsOf(each).some((port) => frontend.nodePorts.includes(port)),
+            );
+            return { ...frontend, namespace: service?.metadata?.namespace };
+        });
+    }
+
+    /** Where a route of an Ingress or HTTPRoute may be served, the best first. */
+    ofRoute({ addresses, isSecure }: DeclaredRoute): EntryPoint[] {
+        const published = addresses.flatMap((ip) => this.byAddress.get(ip) ?? []).map(({ service }) => service);
+        const isOnNodes = addresses.some((ip) => this.nodes.includes(ip)) && this.nodes.length <= MAX_NODES;
+        const groups = [
+            this.frontends,
+            ...[...new Set([...published.slice(0, 2), ...this.controllers])].map((each) => this.atAddress(each)),
+            isOnNodes ? WEB_PORTS.map((port) => ({ secure: port === 443, addresses: [...this.nodes], port })) : [],
+            ...this.controllers.map((each) => this.atNodes(each)),
+        ];
+        const rank = ({ secure }: EntryPoint): number => Number(secure !== isSecure);
+        return groups.flatMap((group: readonly EntryPoint[]) => group.toSorted((a, b) => rank(a) - rank(b)));
+    }
+
+    /** Where a Service of type LoadBalancer or NodePort serves HTTP by itself, the best first. */
+    ofService(service: V1Service): EntryPoint[] {
+        if (isController(service)) return [];
+        const own = nodePortsOf(service);
+        // A frontend with several backends chooses by rules that are unknown here.
+        const frontends = this.frontends.filter(
+            ({ nodePorts }) => nodePorts.length > 0 && nodePorts.every((port) => own.includes(port)),
+        );
+        return [...frontends, ...this.atAddress(service), ...this.atNodes(service)];
+    }
+
+    private atAddress(service: V1Service): EntryPoint[] {
+        const { namespace } = service.metadata ?? {};
+        return this.addressesOf(service)
+            .slice(0, 1)
+            .flatMap((ip) =>
+                this.webPorts(service).map(({ secure, port }) => ({ secure, addresses: [ip], port, namespace })),
+            );
+    }
+
+    private atNodes(service: V1Service): EntryPoint[] {
+        // With this policy, only a node that has a pod responds, and pods move during a run.
+        if (service.spec?.externalTrafficPolicy === "Local" && this.nodes.length > MAX_NODES) return [];
+        const shared = { addresses: this.nodes.slice(0, MAX_NODES), namespace: service.metadata?.namespace };
+        return this.webPorts(service).flatMap(({ secure, nodePort: port }) =>
+            port ? { ...shared, secure, port } : [],
+        );
+    }
+
+    /** A host's own address is left out, because it goes down with that host. */
+    private addressesOf({ spec, status }: V1Service): string[] {
+        return (spec?.type === "LoadBalancer" ? (status?.loadBalancer?.ingress ?? []) : [])
+            .map(({ ip = "" }) => ip)
+            .filter((ip) => isIP(ip) !== 0 && !FOREIGN.test(ip) && !this.nodes.includes(ip));
+    }
+
+    /** Only ports that are declared to speak HTTP: any other may lead to anything, such as a database. */
+    private webPorts({ spec }: V1Service): (V1ServicePort & { readonly secure: boolean })[] {
+        const isBalanced = ({ nodePort }: V1ServicePort): boolean =>
+            this.backends().some(({ protocol, servers }) => protocol === "http" && servers[0]?.port === nodePort);
+        return (spec?.ports ?? [])
+            .filter(({ protocol = "TCP" }) => protocol === "TCP")
+            .flatMap((port) => {
+                const name = port.appProtocol ?? port.name ?? "";
+                const secure = /^(https|websecure)($|-)/.test(name) || port.port === 443;
+                const isPlain = /^(http|web)($|-)/.test(name) || port.port === 80 || isBalanced(port);
+                return secure || isPlain ? [{ ...port, secure }] : [];
+            })
+            .slice(0, 2);
+    }
+
+    private backends() {
+        const [balancer] = this.inventory.loadBalancers;
+        return (balancer?.backends ?? []).filter(({ purpose, servers }) => purpose === "ingress" && servers.length > 0);
+    }
+
+    private readFrontends(): (EntryPoint & { readonly nodePorts: readonly number[] })[] {
+        const { endpoint, loadBalancers } = this.inventory;
+        const addresses = [endpoint.address];
+        // The configuration of an external load balancer is unknown.
+        if (loadBalancers.length === 0 && endpoint.kind === "external" && !this.nodes.includes(endpoint.address))
+            return WEB_PORTS.map((port) => ({ secure: port === 443, addresses, port, nodePorts: [] }));
+        return [...groupBy(loadBalancers[0]?.frontends ?? [], ({ port }) => port)].flatMap(([port, frontends]) => {
+            const backends = this.backends().filter(({ name }) => frontends.some(({ backend }) => backend === name));
+            const [first] = backends.filter(({ unprobed }) => !unprobed || WEB_PORTS.includes(port));
+            if (first === undefined) return [];
+            const secure = port === 443 || (port !== 80 && first.protocol === "tcp");
+            return [{ secure, addresses, port, nodePorts: backends.flatMap(({ servers }) => servers[0]?.port ?? []) }];
+        });
+    }
+}
+
+function isController({ metadata }: V1Service): boolean {
+    return CONTROLLER.test(metadata?.name ?? "");
+}
+
+function nodePortsOf({ spec }: V1Service): number[] {
+    return (spec?.ports ?? []).flatMap(({ nodePort }) => nodePort ?? []);
+}

@@ -1,0 +1,78 @@
+import { z } from "zod";
+import { QUORATE_VERSION } from "../../../model/quorateVersion";
+import { servedStatuses } from "../servedStatuses";
+import { hostHeader, type HttpEndpoint, type HttpTarget } from "../target";
+
+const chosenRoute = z.object({
+    /** As in `Deployment shop/web`. */
+    workload: z.string(),
+    /** As `namespace/name`. */
+    service: z.string(),
+    /** Those of its Service and of its ingress controller. */
+    namespaces: z.array(z.string()),
+    secure: z.boolean(),
+    /** One address of a load balancer, or several of nodes. */
+    addresses: z.array(z.union([z.ipv4(), z.ipv6()])).min(1),
+    port: z.int(),
+    hostHeader: z.string().optional(),
+    path: z.string(),
+    /** Its status before the run. */
+    status: z.int().min(200).max(499),
+});
+
+/** What a run measures. Stored as `routes.json` in its directory, so that a resumed run measures the same. */
+export const routeChoiceSchema = z.object({
+    routes: z.array(chosenRoute),
+    /** What is not measured, each with its reason. */
+    unmeasured: z.array(z.string()),
+    /** For each application that the operator has named, the namespaces of the Services behind its URL. */
+    namespacesOfUrls: z.array(z.array(z.string())).optional(),
+});
+
+export type ChosenRoute = z.output<typeof chosenRoute>;
+export type RouteChoice = z.output<typeof routeChoiceSchema>;
+/** Where a request goes. */
+export type RouteAddress = Pick<ChosenRoute, "secure" | "addresses" | "port" | "hostHeader" | "path">;
+
+/** The choice of a measurement that chooses nothing. */
+export const NO_ROUTES: RouteChoice = { routes: [], unmeasured: [] };
+
+/** The request for a route. It carries no secret, and many clusters have a private CA, so any certificate is accepted. */
+export function routeEndpoint({ secure, addresses: [host = ""], port, hostHeader, path }: RouteAddress): HttpEndpoint {
+    const headers = { "user-agent": `quorate/${QUORATE_VERSION}`, ...(hostHeader && { host: hostHeader }) };
+    return {
+        secure,
+        host,
+        port,
+        path,
+        headers,
+        rejectUnauthorized: false,
+        ...(hostHeader && { servername: hostHeader }),
+    };
+}
+
+/** A route's URL, as its clients know it. */
+export function routeUrl(route: RouteAddress): string {
+    return `${route.secure ? "https" : "http"}://${route.hostHeader ?? hostHeader(routeEndpoint(route))}${route.path}`;
+}
+
+/** One GET a second, each on a new connection. Nothing of a response is kept but its status. */
+export function routeTarget(route: ChosenRoute, index: number): HttpTarget {
+    const { workload, namespaces, addresses, status } = route;
+    return {
+        ...{ name: `route-${index + 1}/new`, kind: "ingress", url: routeUrl(route), workload, namespaces },
+        ...{ connection: "new", channels: 1, rate: 1, counted: true, confidential: true },
+        ...(addresses.length > 1 && { alternatives: addresses }),
+        served: servedStatuses(`2xx,${status}`),
+        endpoint: routeEndpoint(route),
+    };
+}
+
+/** What is measured and what is not, a line each. */
+export function choiceLines({ routes, unmeasured }: RouteChoice): string[] {
+    return [
+        ...routes.map((route) => `measures ${route.workload} at ${routeUrl(route)} (HTTP ${route.status})`),
+        ...(routes.length === 0 ? ["measures no application; name one with --probe-ingress URL"] : []),
+        ...unmeasured.map((text) => `does not measure ${text}`),
+    ];
+}

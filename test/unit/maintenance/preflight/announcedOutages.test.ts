@@ -1,0 +1,100 @@
+import assert from "node:assert/strict";
+import { mock } from "node:test";
+import { Operator } from "./operator";
+import { SimProber } from "./simProber";
+
+const APPLICATION = "--probe-ingress http://shop.example.org/";
+const REBOOT = `reboot --role worker ${APPLICATION}`;
+
+describe("an outage that the plan has announced @slow", () => {
+    let operator, prober, world;
+
+    beforeEach(() => {
+        operator = new Operator(undefined, {}, { probe: true });
+        ({ world } = operator);
+        prober = new SimProber(world);
+        world.pods.set("db", { uid: "db", owner: "db", storage: true, pinnedTo: "w1", node: "w1", readyAt: 0 });
+        // The simulated clock drives no timer.
+        mock.timers.enable({ apis: ["setInterval"] });
+        before("hosts", "reboot", () => mock.timers.tick(1000));
+        operator.inject(({ pods }) => {
+            pods.risks = async () => ({ db: { readyReplicas: 1, localVolumes: [], unprobed: [] } });
+        });
+    });
+    afterEach(() => {
+        mock.timers.reset();
+        prober.close();
+        operator.close();
+    });
+
+    function before(port, method, happen) {
+        return operator.inject((ports) => {
+            const original = ports[port][method].bind(ports[port]);
+            ports[port][method] = async (...args) => (happen(...args), original(...args));
+        });
+    }
+    const failDuring = (host) => before("nodes", "uncordon", (name) => name === host && prober.send(30, { ok: false }));
+    const rebooted = () => [...world.hosts].filter(([, { boots }]) => boots > 0).map(([name]) => name);
+    const neverReady = () =>
+        operator.inject(({ pods }) => {
+            const evicted = world.pods.get("db");
+            for (const method of ["lacking", "unsettled"]) {
+                const original = pods[method];
+                pods[method] = (...args) => {
+                    if (evicted.evictedFrom) evicted.readyAt = Infinity;
+                    return original(...args);
+                };
+            }
+        });
+
+    async function exits(expected, line) {
+        const { code, text } = await operator.quorate(line);
+        assert.equal(code, expected, text);
+        return text;
+    }
+
+    it("does not stop the run, and has its length in the verdict", async () => {
+        failDuring("w1");
+        const text = await exits(0, REBOOT);
+        assert.deepEqual(rebooted(), ["w1", "w2", "w3"]);
+        assert.match(text, /^Application: 30 of 50 requests failed .*30 of them during the announced downtime/);
+        assert.match(text, /\nAnnounced outage: Deployment default\/db was down for [1-9].* s \(evicted from w1\)\n/);
+        assert.match(text, /: within budget, apart from the announced downtime\n/);
+    });
+
+    it("is in the verdict although no application is measured", async () => {
+        assert.match(await exits(0, "reboot --role worker"), /\nAnnounced outage: Deployment default\/db was down/);
+    });
+
+    it("excuses no failure once it is over", async () => {
+        before("nodes", "cordon", (name) => name === "w2" && prober.send(1));
+        before("hosts", "reboot", (name) => name === "w2" && (world.now += 6000));
+        failDuring("w2");
+        await exits(4, REBOOT);
+        assert.deepEqual(rebooted(), ["w1", "w2"]);
+    });
+
+    it("is a failure if it does not end, also after a resume", async () => {
+        neverReady();
+        for (const line of [REBOOT, `resume ${APPLICATION}`]) {
+            const text = await exits(4, line);
+            assert.match(
+                text,
+                /Deployment default\/db is still down after .*\n.*\n.*over budget \(the outage of Deployment default\/db did not end/,
+            );
+            assert.deepEqual(rebooted(), ["w1"]);
+        }
+    });
+
+    it("is still announced in a resumed run", async () => {
+        const remove = before("nodes", "cordon", () => operator.interrupt());
+        await exits(130, REBOOT);
+        remove();
+        failDuring("w1");
+        assert.match(await exits(0, `resume ${APPLICATION}`), /Deployment default\/db was down for/);
+    });
+
+    it("lasts beyond a drain, whose verdict says so", async () => {
+        assert.match(await exits(0, "drain w1 --accept-downtime"), /Deployment default\/db is still down after/);
+    });
+});
