@@ -11,6 +11,7 @@ import { containerdSchema } from "./cluster/containerd";
 import { dnsSchema } from "./cluster/dns";
 import { endpointSchema } from "./cluster/endpoint";
 import { failureDetectionSchema, leaderElectionSchema } from "./cluster/failureDetection";
+import { DISPOSABLE_DESCRIPTION, disposableEntry } from "./disposable";
 import { healthChecksSchema } from "./cluster/healthChecks";
 import { hostSchema, sshSchema } from "./cluster/hosts";
 import { clusterKeyAdvice } from "./cluster/keyAdvice";
@@ -113,6 +114,7 @@ const fields = z.strictObject({
             "Longhorn and CloudNativePG are built in, and apply if their CRD exists.",
         later: "yes",
     }),
+    disposable: z.array(disposableEntry).optional().meta({ description: DISPOSABLE_DESCRIPTION, later: "yes" }),
     power: powerSchema.optional().meta({
         description: "The fence agent of the hosts that have `hosts[].power`.",
         later: "yes",

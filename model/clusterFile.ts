@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { addressSchema, Cidr } from "./address";
+import { DISPOSABLE_DESCRIPTION, disposableEntry } from "./disposable";
 import { healthChecksSchema, storedCheck } from "./cluster/healthChecks";
 import { ROLES } from "./cluster/hosts";
 import { hostPowerSchema, powerOf, powerProblems, powerSchema } from "./cluster/power";
@@ -155,6 +156,7 @@ export const clusterFileSchema = z.strictObject({
         .describe("Needed by `quorate snapshot create`."),
     power: powerSchema.optional().describe("The fence agent of the hosts that have `hosts[].power`."),
     healthChecks: healthChecksSchema.optional().describe("Conditions that must hold before a node is drained."),
+    disposable: z.array(disposableEntry).optional().describe(DISPOSABLE_DESCRIPTION),
     allowDrills: z.boolean().optional().describe("Lets `quorate drill` inject faults into this cluster's hosts."),
 });
 
@@ -203,6 +205,7 @@ export function clusterFileInventory(file: ClusterFile, subject: string): Cluste
         // A placeholder: such a cluster declares no containerd version, and observedVersions does not compare it.
         versions: { ...file.versions, containerd: "0.0.0" },
         healthChecks: file.healthChecks?.map(storedCheck),
+        ...(file.disposable && { disposable: file.disposable }),
         ...(file.allowDrills === true && { allowDrills: true }),
         endpoint: { ...file.endpoint, ...endpoint },
         hosts: file.hosts.map((each) => ({

@@ -139,6 +139,8 @@ const schema = z.object({
     serviceAccountIssuers: z.array(storedText("an issuer", (text) => /^[!-~]+$/.test(text))).optional(),
     /** Whether `quorate drill` may inject faults. */
     allowDrills: z.boolean().optional(),
+    /** As declared: what a drain or a host's removal may destroy, each as `namespace/name` with `*`. */
+    disposable: z.array(z.string()).optional(),
     /** As declared, without the built-in checks. */
     healthChecks: z.array(storedResourceCheck).optional(),
     endpoint: z.object({

@@ -82,6 +82,8 @@ const replaceSchema = z.object({
     controlPlanes: z.array(hostSchema).min(1),
     /** `host` as it was recorded, `successor` as it is configured. They share the name, the address, or both. */
     replacements: z.array(z.object({ host: hostSchema, successor: hostSchema })),
+    /** As configured, because the cluster's inventory is updated only after a replacement. */
+    disposable: z.array(z.string()).optional(),
 });
 
 const drainApiSchema = z.object({
@@ -114,7 +116,11 @@ export interface Successor {
 
 /** What `quorate leave` reads on standard input, written by the stack. May hold a private key. */
 export type LeaveRequest = z.output<typeof schema>;
-export type HostLeaveRequest = z.output<typeof leaveSchema> & { readonly successor?: Successor | undefined };
+export type HostLeaveRequest = z.output<typeof leaveSchema> & {
+    readonly successor?: Successor | undefined;
+    /** Replaces that of the cluster's inventory. */
+    readonly disposable?: string[] | undefined;
+};
 export type ReplaceRequest = z.output<typeof replaceSchema>;
 export type DestroyRequest = z.output<typeof destroySchema>;
 export type ChangeRequest = z.output<typeof changeSchema>;

@@ -8,6 +8,9 @@ const reinstallHosts = (_survivor: string, ...lost: string[]) =>
 export const QUORATE_REMEDIES = {
     /** @param edit a change to a key that both a stack and a cluster file have */
     editKey: (edit: string) => `${edit} and run \`pulumi up\``,
+    /** It ends with the lines, indented so that they can be pasted. @param lines a key of a stack and a cluster file, as YAML */
+    setKey: (lines: readonly string[]) =>
+        ["set this under `quorate:cluster` in the stack's file, and run `pulumi up`:", ...lines].join("\n    "),
     removeHook: "remove endpoint.balancerHook and run `pulumi up`",
     addBalancer: "add a second one",
     removeHost: "remove it from the configuration with `pulumi up`",
@@ -72,6 +75,7 @@ const commands = (...lines: readonly string[]) => lines.map((line) => `\n       
 /** For clusters that kubeadm has created. */
 export const KUBEADM_REMEDIES: Remedies = {
     editKey: (edit) => `${edit} in the cluster file`,
+    setKey: (lines) => ["set this in the cluster file:", ...lines].join("\n"),
     removeHook: "remove balancers.balancerHook in the cluster file",
     addBalancer: "add a second one, and pass it to `quorate discover` with --balancer",
     removeHost: "remove it from the cluster and from the cluster file",

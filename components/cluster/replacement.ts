@@ -48,6 +48,7 @@ export function replacement(
             host: { name: before.name, address: before.address, role: before.role, ssh: before.ssh },
             successor: reachable(successor, access),
         })),
+        ...(isNeeded && config.disposable && { disposable: config.disposable }),
         // Never read. A new value reruns the step in each attempt.
         ...(isNeeded && { attempt: randomUUID() }),
     });

@@ -38,7 +38,7 @@ import { batchFitsBudgets, capacity } from "./disruption/capacity";
 import { drainedPeers } from "./disruption/drainedPeers";
 import { evictionsAfterCordon, evictionsPermitted, podCaveats, podsCanMove } from "./disruption/evictions";
 import { degradedData, knownFaults, waitsCanEnd } from "./disruption/faults";
-import { replacementsAdmitted } from "./disruption/impact";
+import { fitTogether } from "./disruption/fitTogether";
 import { ingressCheck, oneIngress } from "./disruption/ingress";
 import { oneMember } from "./disruption/oneMember";
 import { otherRebooters, toleratedRebooters } from "./disruption/rebooters";
@@ -118,13 +118,7 @@ export const MOVES: readonly Check<PodFacts>[] = [podsCanMove, capacity];
  * The checks on a host's pods. The policy decides what a finding means: `skip` leaves the host out, and `force` only
  * warns.
  */
-export const PODS: readonly Check<DisruptionFacts>[] = [
-    podsCanMove,
-    replacementsAdmitted,
-    waitsCanEnd,
-    degradedData,
-    capacity,
-];
+export const PODS: readonly Check<DisruptionFacts>[] = [podsCanMove, waitsCanEnd, degradedData, capacity];
 
 /** What must hold before a run starts. The PDB checks are not repeated later, because PDBs change during a drain. */
 export const DISRUPTION: readonly Check<DisruptionFacts>[] = [
@@ -145,6 +139,7 @@ export const BATCH_CHECKS: readonly Check<DisruptionFacts>[] = [
     oneStatefulHost,
     batchFitsBudgets,
     capacity,
+    fitTogether,
 ];
 
 /** Findings that do not stop a run, but that the operator should see first. */

@@ -74,6 +74,8 @@ export interface HostReadings {
     hasEtcdData(host: string): Promise<boolean>;
     /** Undefined before a control plane's first scheduled snapshot. */
     snapshotStatus(host: string): Promise<SnapshotCheck | undefined>;
+    /** Those of these directories that exist and have no file. */
+    emptyDirectories(host: string, directories: readonly string[]): Promise<readonly string[]>;
     /** IPv4 addresses of the bridge cni0; empty until the node's first pod has started. */
     podBridge(host: string): Promise<readonly string[]>;
     /** Why the cluster's DNS Service resolves no name for this node; empty if it does. */

@@ -1,9 +1,29 @@
+/** A volume that may hold data, which the pod's replacement does not get. */
+export interface LocalVolume {
+    /** For example `emptyDir data at /data`. */
+    readonly text: string;
+    readonly staysOnNode: boolean;
+    /** Its path on the host, if that is known. */
+    readonly directory?: string;
+}
+
+/** What a pod's object says about the state that its eviction destroys. */
+export interface LocalState {
+    /** Without scratch volumes; missing if there is none. */
+    readonly localVolumes?: readonly LocalVolume[];
+    /** An annotation that asks not to evict it, with its value. */
+    readonly doNotEvict?: string;
+    /** An annotation gives up its state, or it is one of quorate's probes. */
+    readonly isSafeToEvict?: true;
+}
+
 /** What the eviction of a pod puts at risk. */
 export interface PodRisks {
     /** The ready pods of its workload, on all nodes. */
     readonly readyReplicas: number;
-    /** Volumes whose data its replacement does not get, such as `emptyDir data`. */
-    readonly localVolumes: readonly { readonly text: string; readonly staysOnNode: boolean }[];
+    readonly localVolumes: readonly LocalVolume[];
+    /** The nodes that its selector, its affinity and its tolerations allow. */
+    readonly eligibleNodes?: ReadonlySet<string>;
     /** Containers that serve clients without a readiness probe. */
     readonly unprobed: readonly string[];
     /** It exits when its work is done, like a Job's pod. */
@@ -14,7 +34,7 @@ export interface PodRisks {
     readonly doNotEvict?: string | undefined;
 }
 
-/** A dry run of a replacement pod that did not succeed. */
+/** A replacement pod that failed its dry run, or lacks a Secret or a ConfigMap. */
 export interface ReplacementResult {
     /** `namespace/Kind/name`. */
     readonly workload: string;

@@ -1,10 +1,10 @@
 import type { Duration } from "../../model/duration";
 import { shortList } from "../base/shortList";
-import type { PodRisks, ReplacementResult } from "./impact";
+import type { LocalState, PodRisks, ReplacementResult } from "./impact";
 import type { Resources } from "./nodes";
 
 /** A pod that a drain must evict: not a DaemonSet pod, a static pod or a finished pod. */
-export interface EvictablePod {
+export interface EvictablePod extends LocalState {
     readonly namespace: string;
     readonly name: string;
     readonly uid: string;
@@ -36,6 +36,8 @@ export interface EvictablePod {
      */
     readonly isTimedByKubelet?: true;
     readonly requests: Resources;
+    /** Its priority lets the scheduler delete ordinary pods to make room for its replacement. */
+    readonly mayPreempt?: true;
 }
 
 /** Whether the pod is certain to keep running for that long after its eviction. Any other hook can fail or return at once. */
@@ -190,6 +192,8 @@ export interface PodReadings {
     evictionsAreWatched(): Promise<boolean>;
     /** Why pods on these nodes cannot be evicted, or what their eviction would lose. */
     obstacles(nodes: readonly string[]): Promise<readonly PodObstacle[]>;
+    /** The PVCs, as `namespace/name`, whose bound volume is on this node's disks. */
+    localClaims(node: string): Promise<readonly string[]>;
     /** What evicting these pods puts at risk, by UID. Lists all pods of the cluster. */
     risks(pods: readonly EvictablePod[]): Promise<Readonly<Record<string, PodRisks>>>;
     /** The workloads of these pods whose new pod did not pass a server-side dry run. */

@@ -2,6 +2,7 @@ import { groupBy } from "../../model/groupBy";
 import { shortList } from "../base/shortList";
 import { capacity } from "../checks/disruption/capacity";
 import { budgetRemedy, decisiveObstacles, mayBeOperated } from "../checks/disruption/evictions";
+import { fitTogether } from "../checks/disruption/fitTogether";
 import { impactOf } from "../checks/disruption/impact";
 import { IMPACT_RULES } from "../checks/disruption/impactRules";
 import type { Impact } from "../cluster/impact";
@@ -96,8 +97,13 @@ function immovablePods(facts: WorkloadFacts, goingDown: readonly string[]): Work
 /** Needs the requests of all pods. A single node has nowhere to drain to, which the other findings say. */
 function lackOfCapacity(facts: WorkloadFacts): WorkloadFinding[] {
     if (facts.namespace !== undefined || facts.nodes.length < 2) return [];
+    const shortage = (name: string) => {
+        const view = { ...facts, goingDown: [name], runId: "" };
+        const inTotal = capacity.findings(view);
+        return inTotal.length > 0 ? inTotal : fitTogether.findings(view);
+    };
     return facts.nodes.flatMap(({ name }) =>
-        capacity.findings({ ...facts, goingDown: [name], runId: "" }).map(({ found, next }) => ({
+        shortage(name).map(({ found, next }) => ({
             check: capacity.name,
             effect: "blocks-drain" as const,
             namespace: "",

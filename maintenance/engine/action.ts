@@ -80,10 +80,10 @@ export interface OutageWatch {
 
 /** Decides when the next hosts may start. No host is in progress while it waits. */
 export interface Scheduler<C extends Context = RollingContext> {
-    /** Returns the hosts that are not deferred. */
-    withoutDeferred(run: PlanRun<C>, hosts: readonly string[]): Promise<string[]>;
+    /** Returns the hosts that are not deferred. @param isLast whether they start next, so that costly checks are due */
+    withoutDeferred(run: PlanRun<C>, hosts: readonly string[], isLast: boolean): Promise<string[]>;
     /** Whether a step may run before earlier steps that are deferred. */
-    mayOvertake(run: PlanRun<C>, step: Step, deferred: readonly Step[]): boolean;
+    mayOvertake(run: PlanRun<C>, step: Step, deferred: readonly Step[]): Promise<boolean>;
     /** Waits until any of these deferred hosts may start. Returns why none may; empty if one may. */
     awaitDeferred(run: PlanRun<C>, hosts: readonly string[]): Promise<string>;
     /** Pauses after a host. Returns early with a reason to stop the run. */

@@ -101,7 +101,7 @@ async function runSteps<C extends Context>(run: PlanRun<C>): Promise<Stopped | u
     for (;;) {
         const deferred: Step[] = [];
         for (const step of [...open]) {
-            if (scheduler?.mayOvertake(run, step, deferred) === false) break;
+            if ((await scheduler?.mayOvertake(run, step, deferred)) === false) break;
             const result = await (step.mode === "undo" ? undoStep(run, step) : runStep(run, step));
             if (result === "deferred") deferred.push(step);
             else if (result !== undefined) return result;
@@ -140,11 +140,15 @@ async function runStep<C extends Context>(run: PlanRun<C>, step: Step): Promise<
 /** Waits until the cluster is ready, and returns the hosts that are not deferred. A Job may start during the wait. */
 async function startable<C extends Context>(run: PlanRun<C>, left: readonly string[]): Promise<string[] | Stopped> {
     const next = await withoutDeferred(run, left);
-    return next.length === 0 ? next : ((await awaitNext(run, next)) ?? withoutDeferred(run, next));
+    return next.length === 0 ? next : ((await awaitNext(run, next)) ?? withoutDeferred(run, next, true));
 }
 
-async function withoutDeferred<C extends Context>(run: PlanRun<C>, hosts: readonly string[]): Promise<string[]> {
-    return run.action.scheduler?.withoutDeferred(run, hosts) ?? [...hosts];
+async function withoutDeferred<C extends Context>(
+    run: PlanRun<C>,
+    hosts: readonly string[],
+    isLast = false,
+): Promise<string[]> {
+    return run.action.scheduler?.withoutDeferred(run, hosts, isLast) ?? [...hosts];
 }
 
 async function startOver<C extends Context>(run: PlanRun<C>, step: Step): Promise<void> {

@@ -46,6 +46,10 @@ export interface DisruptionSettings extends SurgeSettings {
     readonly acceptDowntime?: boolean | undefined;
     /** Whether a host is refused if one of its checks would be inconclusive. */
     readonly strict?: boolean | undefined;
+    /** `--disposable` */
+    readonly disposable?: readonly string[] | undefined;
+    /** The losses that the operator has confirmed at the prompt. */
+    readonly confirmedLosses?: readonly string[] | undefined;
     readonly deadlines: DisruptionDeadlines;
     readonly baseline?: RunBaseline | undefined;
     /** With the operator's CNI plugin, what each node reached when the run was planned. A strict run has it, too. */

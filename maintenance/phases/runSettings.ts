@@ -14,6 +14,8 @@ const storedSettings = z.object({
     sigtermDelay: storedDuration.optional(),
     strict: z.boolean().optional(),
     acceptDowntime: z.boolean().optional(),
+    disposable: z.array(z.string()).optional(),
+    confirmedLosses: z.array(z.string()).optional(),
     deadlines: z.object({
         sessions: storedDuration,
         drain: storedDuration,

@@ -90,7 +90,7 @@ export async function podFindings(run: GatedRun, hosts: readonly string[]): Prom
 }
 
 /** The hosts that nothing defers. */
-export function undeferred(hosts: readonly string[], findings: readonly GateFinding[]): string[] {
+export function undeferred(hosts: readonly string[], findings: readonly Finding[]): string[] {
     return hosts.filter((name) => !findings.some(({ host }) => host === name));
 }
 

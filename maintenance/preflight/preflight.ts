@@ -12,6 +12,7 @@ import { drainedHosts } from "./drainedHosts";
 import { earlierFaults } from "./earlierFaults";
 import { etcdZones } from "./etcdZones";
 import { gates } from "./gates";
+import { losses } from "./losses";
 import { nodeRemediation } from "./nodeRemediation";
 
 /** Every safeguard, in the order in which findings are printed. */
@@ -25,6 +26,7 @@ export const PREFLIGHT: readonly PreflightCheck[] = [
     earlierFaults,
     etcdZones,
     gates,
+    losses,
 ];
 
 /**

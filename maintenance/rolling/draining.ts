@@ -40,6 +40,7 @@ export interface DrainRequest
             | "surgeShared"
             | "sigtermDelay"
             | "acceptDowntime"
+            | "disposable"
             | "window"
             | "hookBefore"
             | "hookAfter"
@@ -94,8 +95,9 @@ export const DRAIN: Steps = [
 /** The engine hooks of every action that drains nodes. A step drains if its sequence is named after its hosts' role. */
 export const DRAINING: Pick<
     ScheduledAction,
-    "markPending" | "cleanUp" | "nextBatch" | "awaitNext" | "startsOver" | "verify"
+    "evictsPods" | "markPending" | "cleanUp" | "nextBatch" | "awaitNext" | "startsOver" | "verify"
 > = {
+    evictsPods: true,
     async awaitNext(run, next) {
         const why = await awaitWorkloads(run, next);
         if (why === "") await recordDisruption(run, next);
@@ -180,6 +182,7 @@ export function drainSettings(request: DrainRequest): RunSettings {
         ...(request.surge && request.surgeShared && { surgeShared: true }),
         ...(request.strict && { strict: true }),
         acceptDowntime: request.acceptDowntime,
+        ...(request.disposable && { disposable: request.disposable }),
         sigtermDelay: request.sigtermDelay,
         window,
         hookBefore,

@@ -17,6 +17,7 @@ import type { Planned, PlannedRun } from "../preflight/check";
 import { announcedOutages } from "../preflight/downtime";
 import { runsToSettle } from "../preflight/earlierFaults";
 import { refuseUnknownGates } from "../preflight/gates";
+import { type OfferedLosses, offeredLosses } from "../preflight/losses";
 import { preflight, refuseProblems } from "../preflight/preflight";
 import { tryVerification, type Verification } from "../preflight/verification";
 import { selectionAdvice } from "./affordableHosts";
@@ -72,6 +73,8 @@ interface NewRun {
         Pick<RunSettings, "hostDelay"> & {
             readonly host: readonly string[];
             readonly role?: readonly string[];
+            readonly yes?: boolean;
+            readonly dryRun?: boolean;
             readonly acceptFaults?: readonly string[];
             readonly ignoreGate?: readonly string[];
         };
@@ -132,6 +135,9 @@ export function leaseJob(
     const { clock } = opened.context.ports;
     const report = (line: string) => void io.stderr.write(`quorate: waiting: ${line}\n`);
     let drained: DrainRecord | undefined;
+    const isAsked = io.ask !== undefined && !request.yes && !request.dryRun && !request.unattended;
+    // Only the first plan offers losses: a later one may start without another prompt.
+    let offered: OfferedLosses | undefined;
     return {
         clusterName: configured.inventory.clusterName,
         clock,
@@ -168,7 +174,9 @@ export function leaseJob(
                     Duration.milliseconds(Math.max(0, Math.round(milliseconds - (clock.monotonic() - start)))),
             };
             const settledRuns = run && (await runsToSettle(run));
-            const found = run ? await preflight(run) : findings;
+            if (run && isAsked) offered ??= await offeredLosses(run);
+            const confirmed = offered?.ids.length ? { confirmedLosses: offered.ids } : {};
+            const found = run ? await preflight({ ...run, settings: { ...settings, ...confirmed } }) : findings;
             const selection = run ? selectionAdvice(run, request.role !== undefined && request.host.length === 0) : "";
             refuseProblems(action.noun, found, skipAdvice(needed) + selection);
             const trial = await tryVerification(planned, verification);
@@ -178,6 +186,7 @@ export function leaseJob(
             const stored: RunSettings = {
                 ...settings,
                 ...trial.stored,
+                ...confirmed,
                 ...(settledRuns && { settledRuns }),
                 announced: drainFacts && announcedWorkloads(drainFacts, plan, settings),
                 healthWarnings: drainFacts?.health && healthWarnings(drainFacts.health),
@@ -187,7 +196,7 @@ export function leaseJob(
                 context: { ...context, settings: stored },
                 action,
                 plan,
-                text,
+                text: [text, ...(offered?.lines ?? [])].join("\n"),
                 heading: planHeading(action),
                 ...planNotice({ ...context, plan }, run ? announcedOutages(run) : [], drainFacts, servingPods),
             };

@@ -56,7 +56,9 @@ export function rollingAction(
                 const hosts = shortList([...new Set(outcome.left.map(subjectOf))]);
                 const advice = (hosts && retry?.(hosts)) || `\`${RESUME}\` continues`;
                 const next = outcome.isForBudget ? "" : `; ${advice}`;
-                return `${outcome.why}; nothing is left half done${hosts && `; ${left}: ${hosts}`}${next}`;
+                const state = `nothing is left half done${hosts && `; ${left}: ${hosts}`}${next}`;
+                // Lines to paste must stay as they are.
+                return `${outcome.why}${outcome.why.includes("\n") ? "\n" : "; "}${state}`;
             }
             const skipped = outcome.skipped.length === 0 ? "" : `; skipped: ${outcome.skipped.join(", ")}`;
             const unhealthy = `; the cluster is not healthy afterwards: ${outcome.unhealthy}; see \`quorate status\``;

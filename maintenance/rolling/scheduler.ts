@@ -1,24 +1,21 @@
 import { isOpen } from "../base/window";
 import { findingLines } from "../checks/check";
 import type { PlanRun, Scheduler, Stopped } from "../engine/action";
-import { type Step, subjectOf } from "../engine/plan";
+import { hostsIn } from "../engine/journal/runState";
+import { plannedHosts, type Step, subjectOf } from "../engine/plan";
 import { reasonToStop } from "../engine/runPlan";
 import { summary } from "../phases/awaitNonePending";
 import type { RunSettings } from "../phases/runSettings";
-import {
-    alertFindings,
-    gateAdvice,
-    type GatedAction,
-    type GateFinding,
-    podFindings,
-    undeferred,
-} from "../preflight/gates";
+import { alertFindings, type GatedAction, undeferred } from "../preflight/gates";
+import { type Deferral, deferralAdvice, deferrals, isRefusal, timeoutOf } from "./deferrals";
 
 const INTERVAL_MILLISECONDS = 5000;
 const SECONDS_BETWEEN_STOP_CHECKS = 60;
 
 /** An action that waits for the cluster and the operator's gates between hosts. */
 export interface ScheduledAction extends GatedAction {
+    /** Whether the sequences that are named after a role drain their nodes. */
+    readonly evictsPods?: true;
     /** Waits until the cluster is ready for the next of these hosts, or a signal arrives. Returns why it is not; empty when it is. */
     awaitNext?(run: PlanRun, next: readonly string[]): Promise<string>;
     /** Whether the steps depend on their order, so that only workers may overtake a worker that a gate defers. */
@@ -30,25 +27,41 @@ type ScheduledRun = PlanRun & { readonly action: ScheduledAction };
 /** When a rolling run starts its next hosts. */
 export const SCHEDULER: Scheduler = { withoutDeferred, mayOvertake, awaitDeferred, delay, awaitCluster };
 
-async function withoutDeferred(run: PlanRun, hosts: readonly string[]): Promise<string[]> {
-    const findings = await podFindings(run, hosts);
+async function withoutDeferred(run: PlanRun, hosts: readonly string[], isLast: boolean): Promise<string[]> {
+    const findings = await deferrals(run, hosts, isLast);
     for (const text of findingLines(findings)) run.reporter.line(text);
     return undeferred(hosts, findings);
 }
 
-function mayOvertake(run: ScheduledRun, step: Step, deferred: readonly Step[]): boolean {
-    // Hosts of one role finish one zone before they start the next.
-    if (deferred.some(({ role, zone }) => role === step.role && zone !== step.zone)) return false;
+async function mayOvertake(run: ScheduledRun, step: Step, deferred: readonly Step[]): Promise<boolean> {
+    // Hosts of one role finish one zone before they start the next, apart from those that need the operator.
+    const ofOtherZones = deferred.filter(({ role, zone }) => role === step.role && zone !== step.zone);
+    const done = hostsIn(run.journal.entries, ["done", "skipped"]);
+    const waiting = plannedHosts({ steps: ofOtherZones }).filter((host) => !done.includes(host));
+    if (undeferred(waiting, (await deferrals(run, waiting, true)).filter(isRefusal)).length > 0) return false;
     if (deferred.length === 0 || run.action.isOrdered?.(run) !== true) return true;
     return [step, ...deferred].every(({ role }) => role === "worker");
 }
 
 async function awaitDeferred(run: PlanRun, hosts: readonly string[]): Promise<string> {
-    const observe = async (): Promise<GateFinding[]> => {
-        const findings = await podFindings(run, hosts);
+    const observe = async (): Promise<Deferral[]> => {
+        const findings = await deferrals(run, hosts, true);
         return undeferred(hosts, findings).length > 0 ? [] : findings;
     };
-    return awaitPassing(run, await observe(), observe, "every");
+    const found = await awaitPassing(run, await observe(), observe, "every");
+    if (found.length === 0) return "";
+    // The other hosts are finished, and get the same verification as at the end of a run.
+    const done = hostsIn(run.journal.entries, ["done"]);
+    const unhealthy = done.length > 0 && found.some(isRefusal) ? await run.action.verify?.(run, done) : "";
+    return `${unhealthy ? `the cluster is not healthy: ${unhealthy}; ` : ""}${whyBlocked(run, found)}`;
+}
+
+/** Names every loss, because the advice gives all of them up. */
+function whyBlocked(run: PlanRun, found: readonly Deferral[]): string {
+    const lines = findingLines(found);
+    return [found.some(isRefusal) ? lines.join("; ") : summary(lines), deferralAdvice(run, found)]
+        .filter(Boolean)
+        .join("; ");
 }
 
 /** `--host-delay`: lets a slow fault show before the gates of the next host. */
@@ -78,27 +91,38 @@ async function awaitCluster(run: ScheduledRun, next: readonly string[]): Promise
         const found = await alertFindings(run);
         if (found.length === 0) return "";
         const blocked = await awaitPassing(run, found, () => alertFindings(run), "some");
-        if (blocked !== "") return blocked;
+        if (blocked.length > 0) return whyBlocked(run, blocked);
     }
 }
 
-/** A signal and the end of the window also end the wait. @param timedOut how many gates must time out to end it */
+/**
+ * Returns what still blocks; nothing once all have passed. A signal and the end of the window also end the wait.
+ * @param timedOut how many findings must time out to end it
+ */
 async function awaitPassing(
-    { ports: { clock }, stop, window, reporter }: PlanRun,
-    first: readonly GateFinding[],
-    observe: () => Promise<GateFinding[]>,
+    run: PlanRun,
+    first: readonly Deferral[],
+    observe: () => Promise<Deferral[]>,
     timedOut: "some" | "every",
-): Promise<string> {
+): Promise<readonly Deferral[]> {
+    const {
+        ports: { clock },
+        stop,
+        window,
+        reporter,
+    } = run;
     const start = clock.monotonic();
     let reported = "";
     for (let found = first; found.length > 0; found = await observe()) {
         const line = summary(findingLines(found));
-        const isOverdue = found[timedOut](({ gate }) => clock.monotonic() - start >= gate.timeout.milliseconds);
+        const isOverdue = found[timedOut](
+            (each) => clock.monotonic() - start >= timeoutOf(run, each, found).milliseconds,
+        );
         if (isOverdue || stop.reason !== undefined || (window !== undefined && !isOpen(window, clock.now())))
-            return `${line}; ${gateAdvice(found)}`;
+            return found;
         if (line !== reported) for (const text of findingLines(found)) reporter.line(`waiting: ${text}`);
         reported = line;
         await clock.pause(INTERVAL_MILLISECONDS);
     }
-    return "";
+    return [];
 }

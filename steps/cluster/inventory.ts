@@ -40,6 +40,7 @@ export function clusterInventory(config: ClusterConfig, caHash: string, founding
         securityPreset: securityPreset(config),
         ...(issuersOf(config).length > 1 && { serviceAccountIssuers: [...issuersOf(config)] }),
         ...(config.allowDrills === true && { allowDrills: true }),
+        ...(config.disposable && { disposable: config.disposable }),
         ...(config.healthChecks && { healthChecks: config.healthChecks.map(storedCheck) }),
         endpoint: {
             kind: endpoint.kind,

@@ -39,6 +39,11 @@ export function rebootScript(
     );
 }
 
+/** Prints the index of each of these directories that has no file. */
+export function emptyDirectoriesScript(directories: readonly string[]): string {
+    return maintenanceScript("empty-directories", { directories }, loadScript(__dirname, "emptyDirectories.sh"));
+}
+
 /**
  * Prints the boot ID. A node's is compared with the one that its kubelet reports. Any other host must have its address, or the script
  * fails.

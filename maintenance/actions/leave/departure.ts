@@ -5,6 +5,7 @@ import { withFenceAndMirror } from "../../rolling/rolling";
 import { handOverAddress } from "../../phases/address/handOverAddress";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { forgetBalancer } from "../../phases/departure/forgetBalancer";
+import { gateLosses } from "../../phases/departure/gateLosses";
 import { gateMembership } from "../../phases/departure/gateMembership";
 import { gatePods } from "../../phases/departure/gatePods";
 import { moveLeasesAway } from "../../phases/departure/moveLeasesAway";
@@ -70,10 +71,11 @@ function sequenceOf(remains: Remains): Sequence | undefined {
 }
 
 /** The API server stops before its etcd member is removed, so that no request fails (TRAPS 27, 66). */
-function away({ role, onHost, nodeReady, member, balances, inRotation = false }: Remains): Steps {
+function away({ role, onHost, node, nodeReady, member, balances, inRotation = false }: Remains): Steps {
     if (role === "load-balancer") return [[handOverAddress]];
     return [
         ...(member ? [[gateMembership("gate")]] : []),
+        ...(onHost && node ? [[gateLosses(nodeReady)]] : []),
         ...(onHost && nodeReady ? [[gatePods]] : []),
         ...(onHost && balances ? [[handOverAddress]] : []),
         ...(onHost && inRotation ? [[withdrawIngress]] : []),

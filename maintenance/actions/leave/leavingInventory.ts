@@ -9,7 +9,7 @@ import { memberOn } from "../../../steps/cluster/inventory";
  */
 export function leavingInventory(
     stored: ClusterInventory,
-    { host, cluster, successor }: HostLeaveRequest,
+    { host, cluster, successor, disposable }: HostLeaveRequest,
 ): ClusterInventory {
     const recorded = inService(stored);
     const [balancer] = recorded.loadBalancers;
@@ -19,6 +19,7 @@ export function leavingInventory(
     return {
         ...recorded,
         ...(recorded.outOfService && { outOfService: recorded.outOfService.filter((name) => name !== host.name) }),
+        ...(successor && { disposable }),
         // Taken from the request: the ownership markers of earlier versions have no cluster ID.
         foundingId: cluster?.foundingId,
         hosts: [...recorded.hosts.filter(({ name }) => name !== host.name), { ...host, ingress }],

@@ -31,7 +31,7 @@ export async function replaceHosts(
 
 async function departuresFor(
     { host, successor }: ReplaceRequest["replacements"][number],
-    { cluster, controlPlanes }: ReplaceRequest,
+    { cluster, controlPlanes, disposable }: ReplaceRequest,
     storedState: ReadStoredState,
 ): Promise<HostLeaveRequest[]> {
     const state = await storedState(successor);
@@ -48,6 +48,7 @@ async function departuresFor(
         cluster,
         controlPlanes,
         host: withoutSuccessorAddress(successor, host),
+        ...(disposable && { disposable }),
     } as const;
     if (address !== host.address) return [{ ...departure, gone: false, successor: { address, hasJoined } }];
     return hasJoined ? [] : [{ ...departure, gone: true }];

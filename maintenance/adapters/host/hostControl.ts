@@ -12,6 +12,7 @@ import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
 import { SHOW_AUTOMATIC_REBOOTS } from "../../../steps/packages/automaticReboots";
 import {
     bootIdScript,
+    emptyDirectoriesScript,
     REBOOT_REQUIRED,
     rebootObstaclesScript,
     rebootScript,
@@ -78,6 +79,10 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
         snapshotStatus: (host) => readSnapshotStatus(remote, at(host)),
         releaseState: async (host) => parseReleases(await run(host, SHOW_ACTIVE, "reading its active release"), host),
         dnsFailure: async (host) => (await run(host, dnsScript(inventory), "querying DNS")).trim(),
+        async emptyDirectories(host, directories) {
+            const lines = (await run(host, emptyDirectoriesScript(directories), "checking pods' volumes")).split("\n");
+            return directories.filter((_, index) => lines.includes(String(index)));
+        },
         async podBridge(host) {
             const { code, stdout } = await remote.exec(at(host), "ip -j -4 addr show dev cni0");
             return code === 0 ? parseAddresses(stdout).reachable : [];

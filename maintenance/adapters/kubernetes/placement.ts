@@ -74,6 +74,18 @@ export function schedulingProblem(
     };
 }
 
+/** Returns the names of the nodes that a pod's selector, affinity and tolerations allow. Pods that are alike share a set. */
+export function eligibleNodes(nodes: readonly Node[]): (pod: Pod) => ReadonlySet<string> {
+    const known = new Map<string, ReadonlySet<string>>();
+    return (pod) => {
+        const key = JSON.stringify([pod.spec?.nodeSelector, pod.spec?.affinity?.nodeAffinity, pod.spec?.tolerations]);
+        const isEligible = (node: Node) => matchesNodeAffinity(pod, node) && untoleratedTaints(pod, node).length === 0;
+        const names = known.get(key) ?? new Set(nodes.filter(isEligible).map(({ metadata }) => metadata?.name ?? ""));
+        known.set(key, names);
+        return names;
+    };
+}
+
 function matchesNodeAffinity({ spec }: Pod, node: Node): boolean {
     const labels = node.metadata?.labels ?? {};
     return (
@@ -83,7 +95,7 @@ function matchesNodeAffinity({ spec }: Pod, node: Node): boolean {
 }
 
 /** Terms are ORed, and a term without requirements matches nothing (core/v1, NodeSelectorTerm). */
-function selectsNode(selector: V1NodeSelector | undefined, { metadata }: Node): boolean {
+export function selectsNode(selector: V1NodeSelector | undefined, { metadata }: Node): boolean {
     if (selector === undefined) return true;
     const fields = { "metadata.name": metadata?.name ?? "" };
     return selector.nodeSelectorTerms.some(

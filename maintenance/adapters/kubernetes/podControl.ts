@@ -1,4 +1,4 @@
-import type { V1Eviction } from "@kubernetes/client-node";
+import type { V1Eviction, V1Pod } from "@kubernetes/client-node";
 import { isSidecarPolicy } from "../../../model/containers";
 import { DRAIN_LABEL, STORAGE_FIRST } from "../../../model/drainLabel";
 import { groupBy } from "../../../model/groupBy";
@@ -15,6 +15,8 @@ import { ApiError, NoAnswerError, type ApiCaller } from "./apiCaller";
 import { createBody } from "./apiRead";
 import { freshReads, type ClusterReads } from "./clusterReads";
 import { evictionsAreWatched } from "./evictionWatchers";
+import { localClaims } from "./localClaims";
+import { localState } from "./localState";
 import { endpointSlices } from "./nodeWork";
 import type { Pod } from "./pod";
 import { deletePod, isGone } from "./podDeletion";
@@ -52,6 +54,7 @@ export function openPodControl(api: ApiCaller, reads: ClusterReads = freshReads(
         delete: (pod) => deletePod(api, pod),
         evictionsAreWatched: () => evictionsAreWatched(api),
         obstacles: (nodes) => podObstacles(reads, nodes),
+        localClaims: (node) => localClaims(reads, node),
         risks: (pods) => podRisks(reads, pods),
         tryReplacements: (pods) => tryReplacements(api, reads, pods),
         faults: (nodes) => podFaults(reads, nodes),
@@ -75,6 +78,7 @@ export function openPodControl(api: ApiCaller, reads: ClusterReads = freshReads(
 function evictablePod(pod: Pod, owner: string): EvictablePod {
     const labels = pod.metadata?.labels ?? {};
     const claims = claimsOf(pod);
+    const { priority = 0, preemptionPolicy } = (pod as V1Pod).spec ?? {};
     return {
         namespace: pod.metadata?.namespace ?? "",
         name: pod.metadata?.name ?? "",
@@ -90,6 +94,8 @@ function evictablePod(pod: Pod, owner: string): EvictablePod {
         serves: serves(pod),
         ...terminationOf(pod),
         requests: requestsOf(pod),
+        ...(priority > 0 && preemptionPolicy !== "Never" && { mayPreempt: true }),
+        ...localState(pod as V1Pod, owner),
     };
 }
 

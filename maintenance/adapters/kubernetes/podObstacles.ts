@@ -1,4 +1,5 @@
 import type { V1Job, V1Namespace, V1PersistentVolume, V1ResourceQuota } from "@kubernetes/client-node";
+import { groupBy } from "../../../model/groupBy";
 import { isServingOwner, kindToAwait } from "../../cluster/awaitedOwners";
 import type { PodObstacle } from "../../cluster/pods";
 import { type ClusterReads, readEach } from "./clusterReads";
@@ -35,6 +36,8 @@ interface ClusterState {
     readonly replicas: Replicas;
     /** By UID. */
     readonly jobs: ReadonlyMap<string | undefined, V1Job>;
+    /** The running pods of each Job on each node, by {@link jobOnNode}. */
+    readonly jobPods: ReadonlyMap<string, readonly Pod[]>;
     /** Read only if a pod is held by a finalizer. */
     readonly namespaces: readonly V1Namespace[];
 }
@@ -72,6 +75,10 @@ async function evictionObstacles(reads: ClusterReads, pods: readonly Pod[]): Pro
         exceeded: quotas.filter((quota) => exceededBy(quota).length > 0),
         replicas: replicasOf(neighbors.flat()),
         jobs: new Map(jobs.map((job) => [job.metadata?.uid, job])),
+        jobPods: groupBy(
+            pods.filter((pod) => isOfJob(pod) && !isFinished(pod)),
+            jobOnNode,
+        ),
         namespaces,
     };
     return pods.flatMap((pod, index) =>
@@ -158,6 +165,10 @@ function isOfJob(pod: Pod): boolean {
     return controllerOf(pod)?.kind === "Job";
 }
 
+function jobOnNode(pod: Pod): string {
+    return `${controllerOf(pod)?.uid} ${pod.spec?.nodeName}`;
+}
+
 const FAILS_JOB = {
     isPermanent: false,
     failsJob: true,
@@ -168,7 +179,7 @@ const FAILS_JOB = {
  * An eviction counts as a failure of a Job's pod, unless its podFailurePolicy ignores disruptions
  * (kubernetes.io/docs/concepts/workloads/controllers/job).
  */
-function jobFindings(pod: Pod, { jobs }: ClusterState): PartialObstacle[] {
+function jobFindings(pod: Pod, { jobs, jobPods }: ClusterState): PartialObstacle[] {
     const job = jobs.get(controllerOf(pod)?.uid);
     if (job === undefined) return [];
     const name = `Job ${job.metadata?.name}`;
@@ -182,8 +193,10 @@ function jobFindings(pod: Pod, { jobs }: ClusterState): PartialObstacle[] {
     }
     const { backoffLimit = 6, backoffLimitPerIndex = Infinity } = job.spec ?? {};
     const failedOfIndex = Number(pod.metadata?.annotations?.[INDEX_FAILURES] ?? 0);
+    // The drain also evicts the Job's other pods on this node.
+    const siblings = (jobPods.get(jobOnNode(pod))?.length ?? 1) - 1;
     const attempts = [
-        [name, job.status?.failed ?? 0, "backoffLimit", backoffLimit],
+        [name, (job.status?.failed ?? 0) + siblings, "backoffLimit", backoffLimit],
         [`its index of ${name}`, failedOfIndex, "backoffLimitPerIndex", backoffLimitPerIndex],
     ] as const;
     return attempts

@@ -1,28 +1,23 @@
-import type { V1Container, V1Pod, V1Service, V1Volume } from "@kubernetes/client-node";
-import { isServingPort, isSidecarPolicy } from "../../../model/containers";
+import type { V1Container, V1Pod, V1Service } from "@kubernetes/client-node";
+import { isServingPort } from "../../../model/containers";
 import { groupBy } from "../../../model/groupBy";
 import type { PodRisks } from "../../cluster/impact";
 import type { EvictablePod } from "../../cluster/pods";
 import type { ClusterReads } from "./clusterReads";
+import { localState, runningContainers } from "./localState";
 import { orEmpty } from "./optionalList";
+import { eligibleNodes } from "./placement";
 import { ownerNames } from "./podOwners";
 import { serves } from "./podView";
 
-const SAFE_TO_EVICT = "cluster-autoscaler.kubernetes.io/safe-to-evict";
-const DO_NOT_EVICT = [
-    [SAFE_TO_EVICT, "false"],
-    ["karpenter.sh/do-not-disrupt", "true"],
-    ["karpenter.sh/do-not-evict", "true"],
-] as const;
-
-/** Mount paths of scratch files. A volume below /tmp was mounted for a purpose, such as /tmp/kafka-logs. */
-const SCRATCH = /^(\/var)?\/tmp\/?$|^\/(run|var\/run|var\/cache|dev\/shm)(\/|$)/;
-/** Host paths that belong to the node, not to the application. */
-const OF_NODE = /^\/($|(dev|etc|lib|proc|run|sys|usr|var\/(run|log|lib\/kubelet))(\/|$))/;
-
 /** The risks of evicting these pods, by UID. A pod that is gone has no entry. */
 export async function podRisks(reads: ClusterReads, pods: readonly EvictablePod[]): Promise<Record<string, PodRisks>> {
-    const [all, services] = await Promise.all([reads.list("v1/pods"), orEmpty(reads.list("v1/services"))]);
+    const [all, services, nodes] = await Promise.all([
+        reads.list("v1/pods"),
+        orEmpty(reads.list("v1/services")),
+        reads.list("v1/nodes"),
+    ]);
+    const eligible = eligibleNodes(nodes);
     const ready = all.filter(serves);
     const owners = (await ownerNames(reads, ready)).map((owner, i) => `${ready[i]?.metadata?.namespace}/${owner}`);
     const replicas = groupBy(owners, (key) => key);
@@ -33,16 +28,17 @@ export async function podRisks(reads: ClusterReads, pods: readonly EvictablePod[
     for (const { uid, namespace, owner } of pods) {
         const pod = byUid.get(uid);
         if (pod === undefined) continue;
-        const annotation = DO_NOT_EVICT.find(([key, value]) => pod.metadata?.annotations?.[key] === value);
+        const { localVolumes = [], doNotEvict } = localState(pod, owner);
         risks[uid] = {
             readyReplicas: replicas.get(`${namespace}/${owner}`)?.length ?? 0,
-            localVolumes: (pod.spec?.volumes ?? []).flatMap((volume) => localVolume(pod, volume)),
+            localVolumes,
+            ...(nodes.length > 0 && { eligibleNodes: eligible(pod) }),
             unprobed: unprobed(pod, servicesIn.get(namespace) ?? []).map(({ name }) => name),
             runsToCompletion: owner.startsWith("Job/") || (pod.spec?.restartPolicy ?? "Always") !== "Always",
             pauseBlockers: fragile
                 .get(pod.spec?.nodeName)
                 ?.map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`),
-            doNotEvict: annotation && `${annotation[0].split("/")[1]}: "${annotation[1]}"`,
+            doNotEvict,
         };
     }
     return risks;
@@ -53,24 +49,6 @@ export function restartsAfterOneTimeout({ metadata, spec, status }: V1Pod): bool
     if (status?.phase !== "Running" || metadata?.deletionTimestamp !== undefined) return false;
     const containers = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
     return containers.some(({ livenessProbe }) => livenessProbe?.failureThreshold === 1);
-}
-
-function runningContainers({ spec }: V1Pod): V1Container[] {
-    const sidecars = (spec?.initContainers ?? []).filter(({ restartPolicy }) => isSidecarPolicy(restartPolicy));
-    return [...sidecars, ...(spec?.containers ?? [])];
-}
-
-function localVolume(pod: V1Pod, { name, emptyDir, ephemeral, hostPath }: V1Volume): PodRisks["localVolumes"] {
-    const staysOnNode = hostPath !== undefined && !OF_NODE.test(hostPath.path) && hostPath.type !== "Socket";
-    if (!emptyDir && !ephemeral && !staysOnNode) return [];
-    const { [SAFE_TO_EVICT]: safe, [`${SAFE_TO_EVICT}-local-volumes`]: listed = "" } = pod.metadata?.annotations ?? {};
-    if (safe === "true" || listed.split(/\s*,\s*/).includes(name)) return [];
-    const mounts = runningContainers(pod).flatMap(({ volumeMounts = [] }) =>
-        volumeMounts.filter((m) => m.name === name),
-    );
-    if (mounts.length > 0 && mounts.every(({ readOnly, mountPath }) => readOnly || SCRATCH.test(mountPath))) return [];
-    const text = hostPath ? `hostPath ${hostPath.path}` : `${emptyDir ? "emptyDir" : "ephemeral volume"} ${name}`;
-    return [{ text, staysOnNode }];
 }
 
 /**

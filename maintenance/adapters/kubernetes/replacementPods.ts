@@ -8,6 +8,7 @@ import { listPages } from "./listPages";
 import type { Pod } from "./pod";
 import { ownerNames, readOwner } from "./podOwners";
 import { controllerOf, isFinished } from "./podView";
+import { preemptions } from "./preemptions";
 import { warningEvents } from "./warningEvents";
 
 /** Replacement pods over the Kubernetes API. */
@@ -17,6 +18,7 @@ export function openReplacementPods(api: ApiCaller): ReplacementPodReadings {
     return {
         unscheduled: async () => (await unscheduled()).flatMap(({ metadata }) => metadata?.uid ?? []),
         unschedulable: async () => unschedulable(freshReads(api), await unscheduled()),
+        preemptions: () => preemptions(api),
         evidence: (workload) => evidence(api, workload),
     };
 }

@@ -9,6 +9,7 @@ import type { EvictablePod } from "../../cluster/pods";
 import { type ApiCaller, ApiError, NoAnswerError } from "./apiCaller";
 import { createBody } from "./apiRead";
 import { type ClusterReads, readEach } from "./clusterReads";
+import { missingReferences } from "./missingReferences";
 import { readOwner } from "./podOwners";
 
 /**
@@ -20,7 +21,7 @@ const FORBIDDEN = 403;
 
 type Verdict = Omit<ReplacementResult, "workload">;
 
-/** Creates one replacement pod for each workload in a server-side dry run, and returns those that did not succeed. */
+/** Creates one replacement pod for each workload in a server-side dry run, and returns those that could not start. */
 export async function tryReplacements(
     api: ApiCaller,
     reads: ClusterReads,
@@ -32,16 +33,19 @@ export async function tryReplacements(
     const deadline = performance.now() + limits.time.milliseconds;
     const reason = `dry runs are limited to ${limits.workloads} workloads and ${limits.time}`;
     const limit = pLimit(PARALLEL);
+    const missing = missingReferences(api);
     const tryOne = async (pod: EvictablePod, index: number): Promise<ReplacementResult[]> => {
         const workload = ownerKey(pod);
         if (index >= objects.length || performance.now() > deadline) return [{ workload, kind: "unchecked", reason }];
         const object = objects[index];
         if (object === undefined) return [];
         const path = `/api/v1/namespaces/${encodeURIComponent(pod.namespace)}/pods`;
-        const verdict = await createBody(api, { path, query: { dryRun: "All" }, object }).then(
+        const admission = await createBody(api, { path, query: { dryRun: "All" }, object }).then(
             () => undefined,
             verdictOf,
         );
+        const lacking = admission?.kind === "rejected" ? undefined : await missing(pod.namespace, object.spec);
+        const verdict = lacking?.kind === "rejected" ? lacking : (admission ?? lacking);
         return verdict ? [{ workload, ...verdict }] : [];
     };
     return (await Promise.all(samples.map((pod, index) => limit(tryOne, pod, index)))).flat();
@@ -58,7 +62,10 @@ function oneOfEachWorkload(pods: readonly EvictablePod[]): EvictablePod[] {
 }
 
 /** From the owner's template, which no webhook has mutated yet; without one, from the pod. Undefined if the pod is gone. */
-async function replacementOf(reads: ClusterReads, evicted: EvictablePod): Promise<object | undefined> {
+async function replacementOf(
+    reads: ClusterReads,
+    evicted: EvictablePod,
+): Promise<{ spec: Partial<V1PodSpec> } | undefined> {
     const { namespace, name, owner } = evicted;
     const pod = (await reads.read("v1/pods", name, namespace)) as V1Pod | undefined;
     if (pod === undefined) return undefined;
@@ -79,7 +86,8 @@ async function replacementOf(reads: ClusterReads, evicted: EvictablePod): Promis
         annotations: (template ?? pod).metadata?.annotations ?? {},
         ownerReferences: pod.metadata?.ownerReferences ?? [],
     };
-    return { apiVersion: "v1", kind: "Pod", metadata, spec: { ...spec, volumes } };
+    const object = { apiVersion: "v1", kind: "Pod", metadata, spec: { ...spec, volumes } };
+    return object;
 }
 
 /** Fields of a pod that the scheduler, admission or `kubectl debug` sets, and that a new pod must not have. */

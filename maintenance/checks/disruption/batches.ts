@@ -3,6 +3,7 @@ import { byZone, hostZones } from "../../cluster/zones";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import { BATCH_CHECKS } from "../checks";
 import { capacity } from "./capacity";
+import { fitTogether } from "./fitTogether";
 
 /**
  * A worker may be added to any of this many most recent batches of its zone, so that a conflict between two hosts
@@ -27,7 +28,7 @@ export function batches(
     facts: DisruptionFacts,
     { maxParallelWorkers, runId, isInPlace = false }: BatchOptions,
 ): string[][] {
-    const checks = BATCH_CHECKS.filter((check) => !isInPlace || check !== capacity);
+    const checks = BATCH_CHECKS.filter((check) => !isInPlace || (check !== capacity && check !== fitTogether));
     // No other host could be drained or verified during an outage.
     const alone = new Set(workers.filter((host) => outagesOf(facts.inventory, host).length > 0));
     const fits = (goingDown: readonly string[]) =>

@@ -39,19 +39,12 @@ export const batchFitsBudgets: Check<DisruptionFacts> = {
  * The evicted pods' requests fit on the remaining nodes: in total, by pod count, and for each pod on its own (TRAPS
  * 34).
  */
-export const capacity: Check<PodFacts> = {
+export const capacity: Check<CapacityFacts> = {
     name: "capacity",
     title: "the nodes that stay have room for the pods that move",
 
     findings(view) {
-        const obstacles = obstaclesByPod(view.obstacles);
-        const pods = leavingPods(view)
-            .filter(
-                (pod) =>
-                    needsCapacity(pod) &&
-                    !obstacles.get(`${pod.namespace}/${pod.name}`)?.some(({ isBound }) => isBound),
-            )
-            .map(withoutQueued);
+        const pods = movingPods(view);
         if (pods.length === 0) return [];
         const others = remainingNodes(view);
         const fitsOnSample =
@@ -60,8 +53,30 @@ export const capacity: Check<PodFacts> = {
     },
 };
 
+/** What decides where pods fit. */
+export type CapacityFacts = Pick<PodFacts, "nodes" | "pods" | "obstacles">;
+
+/** The pods of the hosts that go down whose replacements need room on other nodes. */
+export function movingPods(view: CapacityFacts & PlannedDisruption): EvictablePod[] {
+    const obstacles = obstaclesByPod(view.obstacles);
+    const isBound = (pod: EvictablePod) => obstacles.get(`${pod.namespace}/${pod.name}`)?.some((each) => each.isBound);
+    return leavingPods(view)
+        .filter((pod) => needsCapacity(pod) && !isBound(pod))
+        .map(withoutQueued);
+}
+
+/** The resources that limit these pods. An extended one that no node advertises is handled by a scheduler extender. */
+export function resourceKinds({ nodes }: CapacityFacts, pods: readonly EvictablePod[]): string[] {
+    const extended = [...new Set(pods.flatMap(({ requests }) => Object.keys(requests.extended ?? {})))];
+    return [
+        "cpu",
+        "memory",
+        ...extended.filter((kind) => nodes.some(({ allocatable }) => amount(allocatable, kind) > 0)),
+    ];
+}
+
 function capacityFindings(
-    view: PodFacts & PlannedDisruption,
+    view: CapacityFacts & PlannedDisruption,
     pods: readonly EvictablePod[],
     others: readonly NodeView[],
 ): Finding[] {
@@ -70,13 +85,7 @@ function capacityFindings(
         const found = `the pods on ${view.goingDown.join(" and ")} are ${pods.length}, and the other nodes take ${freePodSlots} more (kubelet's maxPods)`;
         return [blocker(found, "add a worker")];
     }
-    // An extended resource that no node advertises is handled by a scheduler extender.
-    const extended = [...new Set(pods.flatMap(({ requests }) => Object.keys(requests.extended ?? {})))];
-    const kinds = [
-        "cpu",
-        "memory",
-        ...extended.filter((kind) => view.nodes.some(({ allocatable }) => amount(allocatable, kind) > 0)),
-    ];
+    const kinds = resourceKinds(view, pods);
     const needed = (kind: string): number => pods.reduce((sum, { requests }) => sum + amount(requests, kind), 0);
     const total = (kind: string): number => others.reduce((sum, node) => sum + freeOn(node, kind), 0);
     const short = kinds.filter((kind) => needed(kind) > total(kind));
@@ -110,7 +119,7 @@ function withoutQueued(pod: EvictablePod): EvictablePod {
     return extended === undefined || kindToAwait(pod.owner) !== undefined ? pod : { ...pod, requests };
 }
 
-function leavingPods(view: PodFacts & PlannedDisruption): EvictablePod[] {
+function leavingPods(view: CapacityFacts & PlannedDisruption): EvictablePod[] {
     const podsOf = podsByNode(view.pods);
     return view.goingDown.flatMap((host) => podsOf.get(host) ?? []);
 }
@@ -120,17 +129,19 @@ function leavingPods(view: PodFacts & PlannedDisruption): EvictablePod[] {
  * node remains, for the few pods that tolerate the taint, such as CoreDNS. So all workers never go in one batch. Other
  * taints are ignored: pods that fit in total may still be unschedulable, which the drain then reports.
  */
-function remainingNodes(view: PodFacts & PlannedDisruption): readonly NodeView[] {
+export function remainingNodes(view: CapacityFacts & PlannedDisruption): readonly NodeView[] {
     const open = view.nodes.filter(({ name, ready, cordoned }) => ready && !cordoned && staysUp(view, name));
     const preferred = open.filter(({ reserved }) => !reserved);
     return preferred.length > 0 || view.goingDown.length > 1 ? preferred : open;
 }
 
-function freeOn({ allocatable, requested }: NodeView, kind: string): number {
+/** How much of a resource no pod of the node has requested. */
+export function freeOn({ allocatable, requested }: NodeView, kind: string): number {
     return Math.max(0, amount(allocatable, kind) - amount(requested, kind));
 }
 
-function amount(resources: Resources, kind: string): number {
+/** CPU in millicores, memory in bytes, or an extended resource. */
+export function amount(resources: Resources, kind: string): number {
     return kind === "cpu" || kind === "memory" ? resources[kind] : (resources.extended?.[kind] ?? 0);
 }
 

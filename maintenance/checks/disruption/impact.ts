@@ -55,23 +55,20 @@ function affectedPods(facts: ImpactFacts, drained: ReadonlySet<string>, surge: b
     });
 }
 
-/**
- * Reports replacement pods that fail a server-side dry run. This refuses only a strict run, because the dry run uses
- * the user's credentials, and admission may treat a controller differently.
- */
-export const replacementsAdmitted: Check<DisruptionFacts> = {
+/** Reports the workloads that would stay down after an eviction. A pod that is not ready has nothing to lose. */
+export const replacementsAdmitted: Check<Pick<DisruptionFacts, "pods" | "replacements">> = {
     name: "replacements-admitted",
-    title: "the API server would admit the replacement of every evicted pod",
+    title: "the replacement of every evicted pod would be admitted, and has its Secrets and ConfigMaps",
 
     findings(view) {
-        if (view.baseline !== undefined) return [];
         const rejected = (view.replacements ?? []).filter(({ kind }) => kind === "rejected");
-        const goingDown = view.pods.filter(({ node }) => !staysUp(view, node));
+        if (rejected.length === 0) return [];
+        const goingDown = view.pods.filter(({ node, serves }) => serves && !staysUp(view, node));
         const labels = new Map(goingDown.map((pod) => [ownerKey(pod), ownerLabel(pod)]));
         return [...groupBy(rejected, ({ reason }) => reason)].flatMap(([reason, same]) => {
             const names = shortList(same.flatMap(({ workload }) => labels.get(workload) ?? []));
-            const next = "fix that, or run without --strict";
-            return names === "" ? [] : [blocker(`new pods of ${names} would be rejected (${reason})`, next)];
+            const found = `new pods of ${names} could not start after a drain of ${view.goingDown.join(" and ")} (${reason})`;
+            return names === "" ? [] : [blocker(found, "fix that, or scale the workload to 0")];
         });
     },
 };

@@ -30,7 +30,7 @@ export const IMPACT_RULES: readonly ImpactRule[] = [
         name: "rejected-replacements",
         effect: "not-replaced",
         heading: "Replacement pods would be rejected",
-        fix: "repair the webhook, or meet the requirement, before the run",
+        fix: "repair the webhook, or provide what is missing",
         findings: ({ replacement }) => (replacement?.kind === "rejected" ? [replacement.reason] : []),
     },
     {
@@ -48,9 +48,9 @@ export const IMPACT_RULES: readonly ImpactRule[] = [
         fix: "wait for it to finish, leave its node out, or start it again afterwards",
         findings({ pod, risks, obstacles }) {
             const details = [
-                ...(risks.doNotEvict ? [`is evicted despite ${risks.doNotEvict}`] : []),
+                ...(risks.doNotEvict ? [`is marked ${risks.doNotEvict}`] : []),
                 ...obstacles.filter(({ failsJob }) => failsJob).map(({ why }) => why),
-                ...(pod.owner === "" ? ["has no controller, so it will not be recreated"] : []),
+                ...(pod.owner === "" && !pod.isSafeToEvict ? ["has no controller, so it will not be recreated"] : []),
             ];
             return details.length === 0 && risks.runsToCompletion && pod.started ? ["is interrupted"] : details;
         },

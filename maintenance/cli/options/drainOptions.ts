@@ -1,9 +1,10 @@
 import { InvalidArgumentError, Option } from "commander";
 import { ROLES } from "../../../model/cluster/hosts";
+import { disposableEntry } from "../../../model/disposable";
 import { Duration } from "../../../model/duration";
 import { LONGEST_SIGTERM_DELAY, SIGTERM_DELAY } from "../../cluster/kubelets";
 import { inGroup } from "./commonOptions";
-import { durationOption, limitOption, listOption, orUsageError } from "./optionValues";
+import { addNames, durationOption, limitOption, listOption, orUsageError } from "./optionValues";
 import { hostOption } from "./runOptions";
 
 const PROOFS: readonly Option[] = [
@@ -72,6 +73,10 @@ export function drainOptions(policy: Option): readonly Option[] {
         strictOption(),
         acceptDowntimeOption(),
         new Option(
+            "--disposable <namespace/name>",
+            "let this run destroy the local state of these workloads and pods, separated by commas; * matches any characters",
+        ).argParser(disposable),
+        new Option(
             "--accept-faults <run>",
             "continue although what this earlier run broke has not recovered",
         ).argParser((runs: string, earlier: readonly string[] = []) => [...earlier, ...runs.split(",")]),
@@ -95,6 +100,12 @@ function sigtermDelay(text: string): Duration {
     throw new InvalidArgumentError(
         `expected at most ${LONGEST_SIGTERM_DELAY}, because kubelet is paused for that time; use a preStop sleep for longer delays`,
     );
+}
+
+function disposable(text: string, before: readonly string[] = []): string[] {
+    const entries = addNames(text, before);
+    if (entries.every((entry) => disposableEntry.safeParse(entry).success)) return entries;
+    throw new InvalidArgumentError("expected namespace/name, such as shop/cache or 'ci/*'");
 }
 
 function wholeNumber(text: string): number {

@@ -1,5 +1,6 @@
 import { InterruptedError } from "../../base/interruptedError";
 import type { Context } from "../../phases/hostScope";
+import { PREEMPTED_NOTE } from "../../phases/pods/preemptions";
 import { allPhases, type PlanRun } from "../action";
 import { hostsIn } from "../journal/runState";
 
@@ -7,9 +8,12 @@ const INTERRUPTED = new InterruptedError("").message;
 
 /**
  * Describes a host that was changed and then rolled back, which must stop unattended runs. That host keeps its new
- * packages, so it is no longer due, and the next invocation would install them on another host.
+ * packages, so it is no longer due, and the next invocation would install them on another host. A drain that
+ * has caused a preemption stops them too, because the next invocation would repeat it.
  */
 export function failedChange<C extends Context>({ sequences, journal: { entries } }: PlanRun<C>): string | undefined {
+    const preempted = entries.filter((entry) => entry.kind === "note").find(({ key }) => key === PREEMPTED_NOTE);
+    if (preempted) return `during the drain of ${preempted.host}, ${preempted.value}`;
     const changes = Object.values(sequences)
         .flatMap((sequence) => allPhases(sequence))
         .filter(({ purpose }) => purpose === "change")

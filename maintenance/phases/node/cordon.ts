@@ -2,6 +2,7 @@ import { BlockedError } from "../../base/blockedError";
 import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
 import type { HostScope } from "../hostScope";
+import { refuseLosses } from "../pods/losses";
 import { recordWorkloads } from "../workloadRecord";
 import { withdrawOrDefer } from "../traffic/entryPoint";
 import { serviceAddresses } from "../traffic/serviceAddresses";
@@ -38,6 +39,8 @@ export const cordonForDrain: Phase<HostScope> = {
             recordWorkloads(scope, scope.settings.baseline),
         );
         await cordonNode(scope);
+        // The scheduler adds no pod from here on.
+        await blockAtTimeout(scope, "check the API, then run again", () => refuseLosses(scope));
         await blockAtTimeout(scope, NEXT, () => withdrawOrDefer(scope, serviceAddresses));
     },
 };

@@ -3,6 +3,7 @@ import type { PodControl } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
 import { awaitProxies } from "./awaitProxies";
 import { evictedBefore } from "./evictedPods";
+import { refusePreemptions } from "./preemptions";
 import { namedIn, replacementCauses } from "./replacementCauses";
 import { WaitingPods } from "./waitingPods";
 import { parseWorkloads, WORKLOADS_NOTE } from "../workloadRecord";
@@ -19,10 +20,12 @@ export function drainStep(run: (scope: HostScope) => Promise<void>): (scope: Hos
             await run({ ...scope, ports: { ...scope.ports, pods: drainingPods(scope, waiting) } });
         } catch (error) {
             if (!(error instanceof BlockedError)) throw error;
+            await refusePreemptions(scope);
             const known = [...parseWorkloads(scope.notes.read(WORKLOADS_NOTE)), ...evictedBefore(scope)];
             const causes = await replacementCauses(scope, namedIn(error.message, known));
             throw new BlockedError(error.subject, [...error.seen, ...causes], error.next);
         }
+        await refusePreemptions(scope);
         await waiting.record();
     };
 }

@@ -6,6 +6,7 @@ import { awaitNonePending } from "../awaitNonePending";
 import { workloadOf } from "../workloadRecord";
 import { evictedBefore, remember, type EvictionNote } from "./evictedPods";
 import { evictOneAtATime } from "./evictOneAtATime";
+import { refuseLosses } from "./losses";
 import { terminationTimeout } from "./terminationTimeout";
 
 /** How often to check for pods that arrive on the host during the drain. */
@@ -41,6 +42,7 @@ export async function evictPods(
             }
             await ports.clock.pause(POLL_MILLISECONDS);
         }
+        await refuseLosses(scope, leaving);
         await remember(scope, note, leaving, previous);
         previous.push(...leaving);
         await evictAll(scope, leaving);

@@ -39,6 +39,17 @@ describe("the step that removes replaced machines", () => {
         ]);
     });
 
+    it("gets the key `disposable` of the same update, as does the inventory that a removal reads", async () => {
+        const edit = (input: ClusterConfigInput) => {
+            Object.assign(input, { disposable: ["shop/*"] }).hosts.at(-1)!.address = "10.89.0.99";
+        };
+        const stdin = (program: RecordedProgram, name: string) => plain<string>(program.get(name).inputs["stdin"]);
+        const { program } = await record(edit, { joining: ["w3"], recorded: RECORDED });
+        assert.deepEqual(parseLeaveRequest(stdin(program, REPLACE)).disposable, ["shop/*"]);
+        assert.match(stdin(program, "sample-inventory"), /disposable.*shop\/\*/s);
+        assert.doesNotMatch(stdin((await joinedCluster()).program, "sample-inventory"), /disposable/);
+    });
+
     it("shows no change in the preview after a replacement", async () => {
         const { program } = await joinedCluster();
         assert.deepEqual(program.get(REPLACE).options.ignoreChanges, ["stdin"]);

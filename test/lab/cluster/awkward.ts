@@ -12,7 +12,7 @@ import { bootIds, lockHolder, assertNoLeftovers, captureState } from "./traces";
 
 const WORKERS = ["w1", "w2", "w3"];
 /** Without --strict, the run would cordon these hosts and try: see storageOperators.ts. */
-const REBOOT = ["reboot", "--role", "worker", "--strict"];
+const REBOOT = ["reboot", "--role", "worker", "--strict", "--disposable", "default/errand"];
 /** The prober's options: load on the reference application and the API. */
 const PROBE = [...probeOptions(40), ...PATIENT_RUN];
 /** The drain timeout, which a pod that cannot run elsewhere uses up. */

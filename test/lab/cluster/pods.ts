@@ -80,6 +80,7 @@ function manifest({ name, node, namespace = "default", finalizer, slow }: IdlePo
             name,
             namespace,
             labels: LABEL,
+            annotations: { "cluster-autoscaler.kubernetes.io/safe-to-evict": "true" },
             ...(finalizer === undefined ? {} : { finalizers: [finalizer] }),
         },
         spec: {

@@ -126,10 +126,10 @@ describe("quorate discover --save", function () {
         assert.match(await save(), /is up to date$/);
     });
 
-    it("keeps the power settings, and the permission for drills", async () => {
+    it("keeps the power settings, the permission for drills, and the consent to losses", async () => {
         await save();
         change("192.0.2.31", "192.0.2.31, power: { options: { ip: bmc-1 } }");
-        change("hosts:\n", "allowDrills: true\npower: { agent: /usr/sbin/fence_redfish }\n$&");
+        change("hosts:\n", "allowDrills: true\ndisposable: [shop/*]\npower: { agent: /usr/sbin/fence_redfish }\n$&");
         assert.match(await save(), /is up to date$/);
     });
 

@@ -87,6 +87,7 @@ export class RebootingHost {
                 policy: this.policy,
                 takeAddressBack: this.takeAddressBack,
                 surge: true,
+                disposable: ["*/*"],
                 deadlines: { sessions: limit, drain: limit, volumes: limit, boot: limit, ready: limit },
             },
             ports: this.ports(),

@@ -5,9 +5,10 @@ import { LeaveCluster } from "../../../../fakes/leaveCluster";
 import { planRemoval } from "../../../../fakes/leaving";
 
 const DRAIN = ["cordon", "surge", "evict-storage", "evict-rest", "volumes-detached"];
-const WORKER = ["gate-pods", ...DRAIN, "stop-kubelet", "delete-node", "reset"];
+const WORKER = ["gate-losses", "gate-pods", ...DRAIN, "stop-kubelet", "delete-node", "reset"];
 const CONTROL_PLANE = [
     "gate",
+    "gate-losses",
     "gate-pods",
     ...DRAIN,
     "move-leader",
@@ -142,7 +143,7 @@ describe("the phases of a host removal", () => {
     it("wait for no pod on a node whose kubelet is dead, since it would never terminate", async () => {
         const cluster = new LeaveCluster();
         cluster.notReady.add("w3");
-        assert.deepEqual(await planRemoval(cluster, "w3"), ["stop-kubelet", "delete-node", "reset"]);
+        assert.deepEqual(await planRemoval(cluster, "w3"), ["gate-losses", "stop-kubelet", "delete-node", "reset"]);
     });
 
     it("resume from the state that an earlier attempt or a join left", async () => {

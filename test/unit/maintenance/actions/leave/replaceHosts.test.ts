@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
+import { leavingInventory } from "../../../../../maintenance/actions/leave/leavingInventory";
 import { replaceHosts } from "../../../../../maintenance/actions/leave/replaceHosts";
 import type { StoredHostState } from "../../../../../maintenance/adapters/host/storedHostState";
 import type { HostLeaveRequest, LeavingHost } from "../../../../../model/leaveRequest";
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
+import { sampleInventory } from "../../../../fakes/sampleCluster";
 
 describe("the removal of replaced machines", () => {
     let cluster: LeaveCluster;
@@ -30,7 +32,7 @@ describe("the removal of replaced machines", () => {
             return { mark, caHash: "", servers: [], joinedAs: [], isFormed: false, found: [], ...state };
         };
         const request = { purpose: "replace" as const, cluster: cluster.identity, controlPlanes: [], replacements };
-        return replaceHosts(request, storedState, async (departure) => {
+        return replaceHosts({ ...request, disposable: ["shop/*"] }, storedState, async (departure) => {
             removed.push(departure);
             return status;
         });
@@ -45,6 +47,12 @@ describe("the removal of replaced machines", () => {
                 ["10.89.0.23", false, { address: "10.89.0.99", hasJoined: false }],
             ],
         );
+    });
+
+    it("has the consent of the configuration, which the cluster's inventory lacks until afterwards", async () => {
+        await replace([movedReplacement("w3")]);
+        const recorded = { ...sampleInventory(), disposable: ["old/*"] };
+        assert.deepEqual(leavingInventory(recorded, removed[0]).disposable, ["shop/*"]);
     });
 
     it("does not use an SSH address that has moved to the successor", async () => {

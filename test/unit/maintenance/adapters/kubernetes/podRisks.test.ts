@@ -79,58 +79,6 @@ describe("the risks of evicting a pod", () => {
         it(`${expected ? "include" : "omit"} the annotation ${key}: ${value}`, async () =>
             assert.equal((await risksOf({}, { annotations: { [key]: value } })).doNotEvict, expected));
 
-    describe("name a volume whose data is lost", () => {
-        const containerMounting = (...mounts: object[]) => ({
-            name: "app",
-            volumeMounts: mounts.map((mount) => ({ name: "data", mountPath: "/data", ...mount })),
-        });
-        const volumes = async (
-            volume: object,
-            spec: object = { containers: [containerMounting({})] },
-            annotations = {},
-        ) => (await risksOf({ volumes: [{ name: "data", ...volume }], ...spec }, { annotations })).localVolumes;
-        const EMPTY_DIR = [{ text: "emptyDir data", staysOnNode: false }];
-
-        for (const [volume, expected] of [
-            [{ emptyDir: {} }, EMPTY_DIR],
-            [{ ephemeral: {} }, [{ text: "ephemeral volume data", staysOnNode: false }]],
-            [{ hostPath: { path: "/srv/db" } }, [{ text: "hostPath /srv/db", staysOnNode: true }]],
-            [{ hostPath: { path: "/var/log/pods" } }, []],
-            [{ hostPath: { path: "/srv/db.sock", type: "Socket" } }, []],
-            [{ configMap: {} }, []],
-        ])
-            it(`for ${JSON.stringify(volume)}`, async () => assert.deepEqual(await volumes(volume), expected));
-
-        for (const [how, spec, expected] of [
-            ["read-only", { containers: [containerMounting({ readOnly: true })] }, []],
-            ["at /tmp", { containers: [containerMounting({ mountPath: "/tmp" })] }, []],
-            ["below /tmp", { containers: [containerMounting({ mountPath: "/tmp/kafka-logs" })] }, EMPTY_DIR],
-            ["by no running container", { initContainers: [containerMounting({})] }, EMPTY_DIR],
-            [
-                "writable by an init container only",
-                { initContainers: [containerMounting({})], containers: [containerMounting({ readOnly: true })] },
-                [],
-            ],
-            [
-                "writable by a native sidecar only",
-                {
-                    initContainers: [sidecar(containerMounting({}))],
-                    containers: [containerMounting({ readOnly: true })],
-                },
-                EMPTY_DIR,
-            ],
-        ] as const)
-            it(`${expected.length > 0 ? "if" : "unless"} it is mounted ${how}`, async () =>
-                assert.deepEqual(await volumes({ emptyDir: {} }, spec), expected));
-
-        it("unless an annotation calls it safe to evict", async () => {
-            const annotated = (annotations) => volumes({ emptyDir: {} }, undefined, annotations);
-            assert.deepEqual(await annotated({ [SAFE_TO_EVICT]: "true" }), []);
-            assert.deepEqual(await annotated({ [`${SAFE_TO_EVICT}-local-volumes`]: "cache, data" }), []);
-            assert.deepEqual(await annotated({ [`${SAFE_TO_EVICT}-local-volumes`]: "database" }), EMPTY_DIR);
-        });
-    });
-
     describe("name the containers that serve without a readiness probe", () => {
         const http = { name: "app", ports: [{ name: "http" }] };
         const service = (spec = {}, namespace = "shop") => ({

@@ -102,6 +102,7 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
             return { kind: "evicted" } as const;
         }),
         delete: request(({ uid }: EvictablePod) => schedule(world, world.pods.get(uid)!)),
+        localClaims: request(() => []),
         risks: request(() => ({})),
         tryReplacements: request(() => []),
         evictionsAreWatched: request(() => false),

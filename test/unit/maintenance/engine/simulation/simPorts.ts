@@ -97,6 +97,7 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
         replacementPods: {
             unscheduled: () => Promise.resolve([]),
             unschedulable: () => Promise.resolve([]),
+            preemptions: () => Promise.resolve([]),
             evidence: () => Promise.resolve({ pods: [], events: [], refusals: [] }),
         },
         proxies: { list: () => Promise.resolve([]) },
@@ -319,6 +320,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
             if (!isUp(world, host(name))) throw new Error(`${name}: no answer`);
             return String(host(name).boots);
         }),
+        emptyDirectories: request(() => []),
         rebootRequired: request(() => true),
         packageState: () => Promise.resolve(CLEAN_PACKAGES),
         automaticReboots: () => Promise.resolve([]),

@@ -1,0 +1,105 @@
+import { disposableLines, isDisposable } from "../../../model/disposable";
+import type { ClusterInventory } from "../../../model/inventory";
+import { printable } from "../../base/textWidth";
+import { ownerLabel } from "../../cluster/awaitedOwners";
+import type { EvictablePod, PodObstacle } from "../../cluster/pods";
+import { remediesFor } from "../../distributions/distribution";
+import { blocker, type Finding } from "../check";
+
+/** Why a host must not be drained now. */
+export interface LossFinding extends Finding {
+    readonly host: string;
+    /** The entry of `disposable` that accepts the loss; missing if none does. */
+    readonly entry?: string;
+    /** Identifies the loss, whichever pod of the workload has it. A "yes" at the prompt accepts these. */
+    readonly id?: string;
+    /** It ends when a Job does, so the host is deferred and not refused. */
+    readonly isRunningJob?: true;
+}
+
+/** The losses that the operator has accepted. */
+export interface Consent {
+    /** Entries as in the key `disposable`. */
+    readonly disposable?: readonly string[] | undefined;
+    /** As {@link LossFinding.id}. */
+    readonly confirmedLosses?: readonly string[] | undefined;
+}
+
+/** Whether the operator has accepted a loss. */
+export function isAccepted({ entry, id }: LossFinding, { disposable = [], confirmedLosses = [] }: Consent): boolean {
+    return (entry !== undefined && isDisposable(disposable, entry)) || confirmedLosses.some((each) => each === id);
+}
+
+/**
+ * What the eviction of a pod destroys. Pure.
+ * @param obstacles those of this pod
+ * @param empty the directories of its host that have no files
+ */
+export function lossesOf(
+    pod: EvictablePod,
+    obstacles: readonly Pick<PodObstacle, "isBound" | "failsJob" | "why">[],
+    empty: readonly string[],
+): LossFinding[] {
+    if (pod.ending) return [];
+    const { namespace, node: host, doNotEvict, localVolumes = [] } = pod;
+    const owner = pod.owner || `Pod/${pod.name}`;
+    const isJob = owner.startsWith("Job/");
+    const loss = (what: string): LossFinding => ({
+        ...blocker(oneLine(`${ownerLabel({ namespace, owner })} on ${host} ${what}`), ""),
+        host,
+        // A CronJob's Jobs have its name and their time in minutes.
+        entry: `${namespace}/${owner.slice(owner.indexOf("/") + 1).replace(/-\d{8}$/, isJob ? "-*" : "$&")}`,
+        id: `${namespace}/${owner} ${what}`,
+    });
+    const isBound = obstacles.some((each) => each.isBound);
+    const data = localVolumes
+        .filter(
+            ({ staysOnNode, directory = "" }) => pod.started && !(staysOnNode && isBound) && !empty.includes(directory),
+        )
+        .map(({ text }) => loss(`would lose its data in ${text}`));
+    const failures = obstacles.filter(({ failsJob }) => failsJob).map(({ why }) => loss(`has a pod that ${why}`));
+    const untilFinished = ({ id, ...rest }: LossFinding): LossFinding => ({ ...rest, isRunningJob: true });
+    return [
+        ...(pod.owner === "" && !pod.isSafeToEvict ? [loss("has no controller, so it would not be recreated")] : []),
+        ...(doNotEvict ? [loss(`is marked ${doNotEvict}`)] : []),
+        ...(isJob ? [...failures, ...data].map(untilFinished) : data),
+    ];
+}
+
+/** The loss of a PVC, as `namespace/name`, whose volume is on a host that is being removed. */
+export function lostClaim(host: string, claim: string): LossFinding {
+    const found = `PersistentVolumeClaim ${claim} would lose its data, because its volume is on ${host}`;
+    return { ...blocker(found, ""), host, entry: claim };
+}
+
+/**
+ * How to accept these losses; empty if no entry can. It may end with lines of YAML, after which a message must
+ * continue on a new line. They repeat the entries that the key has, so that they can replace it.
+ * @param hasOption whether the command has `--disposable`
+ */
+export function consentAdvice(
+    findings: readonly LossFinding[],
+    inventory: Pick<ClusterInventory, "installer" | "disposable">,
+    hasOption = true,
+): string {
+    const entriesOf = (isJob: boolean): string[] => [
+        ...new Set(
+            findings.flatMap(({ entry, isRunningJob = false }) => (entry && isRunningJob === isJob ? entry : [])),
+        ),
+    ];
+    const [jobs, others] = [entriesOf(true), entriesOf(false)];
+    const option = (entries: readonly string[]) => `\`--disposable '${entries.join()}'\``;
+    const giveUp = hasOption ? `with ${option(jobs)}` : `by adding ${jobs.join(", ")} to the key \`disposable\``;
+    const set = remediesFor(inventory).setKey(disposableLines([...(inventory.disposable ?? []), ...others]));
+    return [
+        jobs.length > 0 && `wait until the Job has finished, or give it up ${giveUp}`,
+        others.length > 0 && `to accept the loss, ${hasOption ? `start a run with ${option(others)}, or ` : ""}${set}`,
+    ]
+        .filter(Boolean)
+        .join("; ");
+}
+
+/** A mount path or an API server's message must not move the cursor, or add to the lines that the operator pastes. */
+export function oneLine(text: string): string {
+    return printable(text).replace(/\s+/g, " ");
+}

@@ -1,0 +1,62 @@
+import { Duration } from "../../../model/duration";
+import { errorLine } from "../../base/errorLine";
+import type { Phase } from "../../base/phase";
+import { RefusedError } from "../../base/refusedError";
+import { untilOrLast } from "../../base/until";
+import { blocker, findingLines } from "../../checks/check";
+import { consentAdvice, isAccepted, type LossFinding, lostClaim } from "../../checks/disruption/losses";
+import { summary } from "../awaitNonePending";
+import type { HostScope } from "../hostScope";
+import { consentOf, currentReplacementLosses, localLosses } from "../pods/losses";
+
+const INTERVAL = Duration.seconds(5);
+
+/**
+ * Refuses to remove a host whose pods or local volumes hold something that the operator has not given up. It waits
+ * for running Jobs, for as long as a drain may take.
+ * @param drains whether the node is Ready, so that its pods are evicted
+ */
+export function gateLosses(drains: boolean): Phase<HostScope> {
+    return {
+        name: "gate-losses",
+        purpose: "check",
+        title: ({ host }) => `check that nothing is lost with ${host.name}`,
+        async run(scope) {
+            const { host, action, inventory, ports, settings, progress } = scope;
+            const unknown = (error: unknown): LossFinding[] => [
+                { ...blocker(`its pods and volumes could not be checked (${errorLine(error)})`, ""), host: host.name },
+            ];
+            let failures = 0;
+            const found = await untilOrLast({
+                deadline: settings.deadlines.drain,
+                interval: INTERVAL,
+                clock: ports.clock,
+                observe: () => losses(scope, drains).catch(unknown),
+                satisfied(all) {
+                    const refusals = all.filter(({ isRunningJob }) => !isRunningJob);
+                    // An API server or a webhook may be restarting, so those findings get a minute.
+                    failures = refusals.length === 0 ? 0 : failures + 1;
+                    return all.length === 0 || refusals.some(({ entry }) => entry !== undefined) || failures > 12;
+                },
+                describe: (all) => summary(all.map((each) => each.found)),
+                report: (line) => progress.report(line),
+            });
+            if (found.length === 0) return;
+            const advice = consentAdvice(found, inventory, false);
+            const next = advice ? `${advice}\nthe removal has not started` : `then run \`${action.command}\` again`;
+            throw new RefusedError(`${action.noun} of ${host.name}`, findingLines(found), next, "list");
+        },
+    };
+}
+
+async function losses(scope: HostScope, drains: boolean): Promise<LossFinding[]> {
+    const { host, ports } = scope;
+    const [pods, claims] = await Promise.all([ports.pods.evictable([host.name]), ports.pods.localClaims(host.name)]);
+    // The drain of an interrupted attempt resumes, and rolls its cordon back if it cannot finish.
+    const isResumed = (await ports.nodes.node(host.name))?.cordonedByRun === scope.runId;
+    return [
+        ...claims.map((claim) => lostClaim(host.name, claim)).filter((each) => !isAccepted(each, consentOf(scope))),
+        ...(await localLosses(scope, pods)),
+        ...(drains && !isResumed ? await currentReplacementLosses(scope, pods) : []),
+    ];
+}

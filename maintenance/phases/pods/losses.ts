@@ -1,0 +1,107 @@
+import { groupBy } from "../../../model/groupBy";
+import { DeferredError } from "../../base/deferredError";
+import { RefusedError } from "../../base/refusedError";
+import { findingLines } from "../../checks/check";
+import { fitTogether, type FitFacts } from "../../checks/disruption/fitTogether";
+import { replacementsAdmitted } from "../../checks/disruption/impact";
+import { type Consent, isAccepted, type LossFinding, lossesOf, oneLine } from "../../checks/disruption/losses";
+import { isSingleNode } from "../../cluster/outages";
+import type { EvictablePod } from "../../cluster/pods";
+import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
+import { gatherRisks } from "../../facts/disruption/gatherImpactFacts";
+import type { HostScope, RollingContext } from "../hostScope";
+import { retryUntilAccepted } from "../retryUntilAccepted";
+import { notePreemptions } from "./preemptions";
+
+// What a drain would destroy, for the preflight, for the moment before each host, and for the drain itself.
+
+/** The consent of the cluster's configuration and of the run. */
+export function consentOf({ inventory, settings }: RollingContext): Consent {
+    return { ...settings, disposable: [...(inventory.disposable ?? []), ...(settings.disposable ?? [])] };
+}
+
+/**
+ * What evicting these pods destroys without consent. Sends no query for pods that have no local state.
+ * @throws if the API cannot be read
+ */
+export async function localLosses(context: RollingContext, all: readonly EvictablePod[]): Promise<LossFinding[]> {
+    const { ports } = context;
+    const consent = consentOf(context);
+    const isOpen = (loss: LossFinding): boolean => !isAccepted(loss, consent);
+    const isOfJob = ({ owner }: EvictablePod): boolean => owner.startsWith("Job/");
+    const atWorst = (pod: EvictablePod) => lossesOf(pod, isOfJob(pod) ? [{ failsJob: true, why: "" }] : [], []);
+    const pods = all.filter((pod) => !pod.ending && atWorst(pod).some(isOpen));
+    const uncertain = pods.filter((pod) => isOfJob(pod) || pod.localVolumes?.some(({ staysOnNode }) => staysOnNode));
+    const nodes = [...new Set(uncertain.map(({ node }) => node))];
+    const obstacles = groupBy(nodes.length === 0 ? [] : await ports.pods.obstacles(nodes), ({ pod }) => pod);
+    const directories = groupBy(
+        pods.flatMap(({ node, localVolumes = [] }) =>
+            localVolumes.flatMap(({ directory }) => (directory === undefined ? [] : [{ node, directory }])),
+        ),
+        ({ node }) => node,
+    );
+    // On a host that does not respond, no volume is known to be empty.
+    const { answers: empty } = await queryEach([...directories.keys()], (host) =>
+        ports.hosts.emptyDirectories(
+            host,
+            (directories.get(host) ?? []).map(({ directory }) => directory),
+        ),
+    );
+    return pods
+        .flatMap((pod) => lossesOf(pod, obstacles.get(`${pod.namespace}/${pod.name}`) ?? [], empty[pod.node] ?? []))
+        .filter(isOpen);
+}
+
+/** Why the pods of each of these hosts could not be replaced, or only by preempting others. No consent covers that. Pure. */
+export function replacementLosses(
+    facts: FitFacts & Pick<DisruptionFacts, "replacements">,
+    hosts: readonly string[],
+): LossFinding[] {
+    return hosts.flatMap((host) =>
+        [replacementsAdmitted, fitTogether]
+            .flatMap(({ findings }) => findings({ ...facts, goingDown: [host], runId: "" }))
+            .map((finding) => ({ ...finding, found: oneLine(finding.found), host })),
+    );
+}
+
+/** {@link replacementLosses} as the cluster is now. It lists all pods. @throws if the API cannot be read */
+export async function currentReplacementLosses(
+    { inventory, ports, settings }: RollingContext,
+    pods: readonly EvictablePod[],
+): Promise<LossFinding[]> {
+    if (pods.length === 0 || settings.policy === "force" || isSingleNode(inventory)) return [];
+    const hosts = [...new Set(pods.map(({ node }) => node))];
+    const surveyed = { ...ports, ...ports.survey?.() };
+    const [listed, obstacles, risks] = await Promise.all([
+        surveyed.nodes.list({ withRequests: true }),
+        surveyed.pods.obstacles(hosts),
+        gatherRisks(pods, surveyed),
+    ]);
+    const nodes = listed.filter(({ name }) => !inventory.outOfService?.includes(name));
+    return replacementLosses({ nodes, pods, obstacles, ...risks }, hosts);
+}
+
+/**
+ * The last safeguard, for pods that have arrived, or have got data, since the host was started.
+ * @param pods those that are about to be evicted. By default all, before the first eviction: the host is then deferred.
+ * @throws RefusedError, which rolls the host back; DeadlineError if the API cannot be read
+ */
+export async function refuseLosses(scope: HostScope, pods?: readonly EvictablePod[]): Promise<void> {
+    const { host, ports, action, settings } = scope;
+    let found: readonly LossFinding[] = [];
+    const wait = { what: `the pods on ${host.name} to be checked for local state`, deadline: settings.deadlines.drain };
+    await retryUntilAccepted(scope, wait, async () => {
+        const leaving = pods ?? (await ports.pods.evictable([host.name]));
+        found = await localLosses(scope, leaving);
+        if (pods === undefined) await notePreemptions(scope, leaving);
+    });
+    if (found.length === 0) return;
+    const subject = `${action.noun} of ${host.name}`;
+    if (pods === undefined) throw new DeferredError(subject, findingLines(found), "no pod was evicted");
+    throw new RefusedError(
+        subject,
+        findingLines(found),
+        `run \`${action.command}\` again, which says how to accept that`,
+    );
+}

@@ -1,0 +1,58 @@
+import { errorLine } from "../../base/errorLine";
+import { RefusedError } from "../../base/refusedError";
+import { ownerKey } from "../../cluster/evictionQueues";
+import type { EvictablePod } from "../../cluster/pods";
+import type { Preemption } from "../../cluster/replacementPods";
+import type { HostScope } from "../hostScope";
+import { parseWorkloads, WORKLOADS_NOTE } from "../workloadRecord";
+
+// quorate has no copy of the scheduler, so pods that seemed to fit may still preempt others. The scheduler's events
+// show that.
+
+/** The journal note that describes the preemptions that a host's drain has caused. */
+export const PREEMPTED_NOTE = "preempted";
+/** The journal note with a {@link Baseline}, only if one of the host's pods may preempt. */
+const BASELINE_NOTE = "preemptions-before";
+
+interface Baseline {
+    /** The workloads of those pods. */
+    readonly workloads: readonly string[];
+    /** The IDs of earlier preemptions. */
+    readonly known: readonly string[];
+}
+
+/** Before the first eviction, notes which preemptions are not the drain's. @throws if the API cannot be read */
+export async function notePreemptions({ notes, ports }: HostScope, pods: readonly EvictablePod[]): Promise<void> {
+    const workloads = [...new Set(pods.filter(({ mayPreempt }) => mayPreempt).map(ownerKey))];
+    if (workloads.length === 0 || notes.read(BASELINE_NOTE) !== undefined) return;
+    const known = (await ports.replacementPods.preemptions()).map(({ id }) => id);
+    await notes.write(BASELINE_NOTE, JSON.stringify({ workloads, known } satisfies Baseline));
+}
+
+/**
+ * Rolls the host back if a replacement has preempted a pod, which gives that pod room again. Its workload then counts
+ * as disrupted by the run. The policy `force` only warns.
+ * @throws RefusedError
+ */
+export async function refusePreemptions(scope: HostScope): Promise<void> {
+    const { host, notes, action, settings, progress } = scope;
+    const caused = await causedPreemptions(scope);
+    if (caused.length === 0) return;
+    const seen = caused.map(({ pod, by }) => `the scheduler has preempted pod ${pod} to make room for ${by.pod}`);
+    if (settings.policy === "force") return progress.warn(seen.join("; "));
+    const victims = caused.flatMap(({ workload }) => (workload ? [{ ...workload, bound: [] }] : []));
+    await notes.write(WORKLOADS_NOTE, JSON.stringify([...victims, ...parseWorkloads(notes.read(WORKLOADS_NOTE))]));
+    await notes.write(PREEMPTED_NOTE, seen.join("; "));
+    throw new RefusedError(`${action.noun} of ${host.name}`, seen, "add a worker, or lower requests");
+}
+
+async function causedPreemptions({ notes, ports, progress }: HostScope): Promise<readonly Preemption[]> {
+    const note = notes.read(BASELINE_NOTE);
+    if (note === undefined) return [];
+    const { workloads, known } = JSON.parse(note) as Baseline;
+    const all = await ports.replacementPods.preemptions().catch((error: unknown) => {
+        progress.warn(`could not check whether pods were preempted: ${errorLine(error)}`);
+        return [];
+    });
+    return all.filter(({ id, by }) => !known.includes(id) && workloads.includes(ownerKey(by)));
+}

@@ -1,0 +1,320 @@
+import assert from "node:assert/strict";
+import { parse } from "yaml";
+import { departureOf } from "../../../maintenance/actions/leave/departure";
+import { openReplacementPods } from "../../../maintenance/adapters/kubernetes/replacementPods";
+import { rebootCluster } from "../../../maintenance/cli/session";
+import { REBOOT_W1 } from "../../unit/maintenance/actions/reboot/sampleRebootOptions";
+import { SETTINGS } from "../../unit/maintenance/engine/simulation/simSession";
+import { RebootingHost } from "../../unit/maintenance/phases/rebootingHost";
+import { ClusterInUse, WORKERS } from "./clusterInUse";
+import { ManagementHost } from "./managementHost";
+import { list, refusal } from "./rebootApi";
+
+const SAFE = "cluster-autoscaler.kubernetes.io/safe-to-evict";
+const TIMER = ["reboot", "--role", "worker", "--unattended"];
+const REBOOT = ["reboot", "--role", "worker", "--yes"];
+const container = (more) => ({ containers: [{ name: "app", ...more }] });
+const DATA = {
+    spec: {
+        volumes: [{ name: "data", emptyDir: {} }],
+        ...container({ volumeMounts: [{ name: "data", mountPath: "/data" }] }),
+    },
+};
+const requesting = (cpu, more = {}) => ({ spec: { ...container({ resources: { requests: { cpu } } }), ...more } });
+
+/** Adds bare pods, Jobs without retries, Secrets and further volumes. A Job's pod finishes at its `endsAt`. */
+class Cluster extends ClusterInUse {
+    backoffLimit = 0;
+    extra = { secrets: [], persistentvolumes: [], events: [] };
+
+    podObject(pod) {
+        const object = super.podObject(pod);
+        if (pod.owner.startsWith("Pod/")) object.metadata.ownerReferences = [];
+        if (this.world.now >= pod.endsAt) object.status.phase = "Succeeded";
+        object.metadata.generateName = `${pod.owner.split("/")[1]}-`;
+        return object;
+    }
+
+    objects(resource) {
+        const all = [...super.objects(resource), ...(this.extra[resource] ?? [])];
+        for (const { metadata, spec } of ["jobs", "deployments"].includes(resource) ? all : []) {
+            spec.backoffLimit = this.backoffLimit;
+            spec.template.spec = this.pods.find(({ owner }) => owner === metadata.uid).spec ?? {};
+        }
+        return all;
+    }
+
+    recreate(pod) {
+        if (pod.owner.startsWith("Pod/")) this.pods.splice(this.pods.indexOf(pod), 1);
+        else super.recreate(pod);
+    }
+
+    answer(request) {
+        if (request.query.get("fieldSelector") === "reason=Preempted") return list(...this.extra.events);
+        return request.path.endsWith("shop/configmaps") ? list() : super.answer(request);
+    }
+}
+
+describe("a drain that would destroy something", () => {
+    let cluster, host;
+    beforeEach(async () => {
+        cluster = await new Cluster().start();
+        host = await new ManagementHost().start(cluster.world, cluster.ports);
+        cluster.ports.hosts.rebootRequired = async (name) => cluster.world.hosts.get(name).boots === 0;
+    });
+    afterEach(() => Promise.all([cluster.close(), host.close()]));
+
+    async function exits(code, ...args) {
+        const result = await host.quorate(...args);
+        assert.equal(result.code, code, result.text);
+        return result.text;
+    }
+    const removed = () => cluster.removed.map(({ name }) => name);
+    const linesIn = (text) => /^( *)disposable:(\n\1 {2}- .*)+$/m.exec(text)[0];
+    const paste = (text) => Object.assign(cluster.world.inventory, parse(linesIn(text)));
+    /** Runs a callback once, before the first such request for a host. */
+    function before(wanted, name, work) {
+        host.before = (request, subject) => {
+            if (request !== wanted || subject !== name) return;
+            host.before = () => undefined;
+            work();
+        };
+    }
+
+    it("is skipped by a timer, whose notification has the lines that let a later run do it", async () => {
+        cluster.add("StatefulSet/db", "db-0", "w1", DATA);
+        cluster.add("Pod/debug", "debug", "w1");
+        const job = cluster.add("Job/report", "report-x", "w1");
+        const start = cluster.world.now;
+        await exits(4, ...TIMER);
+        assert.deepEqual([cluster.boots(), removed()], [[0, 1, 1], []]);
+        assert.ok(cluster.world.now - start < 20 * 60_000, "it does not wait for the Job of a host that it skips");
+        const { text } = host.notices.at(-1);
+        assert.match(text, /shop\/db on w1 would lose its data in emptyDir data at \/data.*not rebooted: w1/s);
+        assert.match(text, /`pulumi up`:\n {4}disposable:\n {6}- shop\/db\n {6}- shop\/debug\n/);
+        assert.equal(linesIn(await exits(4, ...TIMER)), linesIn(text));
+
+        paste(text);
+        assert.match(await exits(4, ...TIMER), /Job shop\/report on w1 .*last attempt.*wait until the Job/s);
+        job.endsAt = 0;
+        await exits(0, ...TIMER);
+        assert.deepEqual(cluster.boots(), [1, 1, 1]);
+    });
+
+    it("does not hold up a timer's other zones", async () => {
+        WORKERS.forEach((name) => (cluster.nodes[name].labels["topology.kubernetes.io/zone"] = name));
+        cluster.add("Pod/debug", "debug", "w1");
+        await exits(4, ...TIMER);
+        assert.deepEqual(cluster.boots(), [0, 1, 1]);
+    });
+
+    for (const [title, owner, more, expected] of [
+        ["data in an emptyDir", "StatefulSet/app", DATA, /would lose its data/],
+        ["a pod without a controller", "Pod/app", {}, /has no controller/],
+        ["a do-not-evict pod", "StatefulSet/app", { annotations: { [SAFE]: "false" } }, /is marked safe-to-evict/],
+    ])
+        it(`is refused for ${title}, despite --yes and --policy force, until the printed option is passed`, async () => {
+            cluster.add(owner, "app", "w2", more);
+            await exits(4, "drain", "w2", "--yes");
+            await exits(4, ...REBOOT, "--disposable", "shop/ap,other/*");
+            const text = await exits(4, ...REBOOT, "--policy", "force");
+            assert.match(text, expected);
+            assert.deepEqual([cluster.boots(), removed()], [[0, 0, 0], []]);
+            await exits(0, ...REBOOT, "--disposable", /`--disposable '(.*?)'`/.exec(text)[1]);
+        });
+
+    it("prints a cluster file's whole key, and rejects an entry without a namespace", async () => {
+        Object.assign(cluster.world.inventory, { installer: "kubeadm", disposable: ["*/cache"] });
+        cluster.add("Pod/debug", "debug", "w1");
+        assert.match(await exits(4, ...REBOOT), /cluster file:\ndisposable:\n {2}- "\*\/cache"\n {2}- shop\/debug\n/);
+        assert.match(await exits(2, ...REBOOT, "--disposable", "debug"), /expected namespace\/name/);
+    });
+
+    it("needs no consent for an annotated pod, a probe pod, or a volume that the host shows to be empty", async () => {
+        cluster.add("Pod/debug", "debug", "w1", { annotations: { [SAFE]: "true" } });
+        cluster.add("Pod/probe", "probe", "w1");
+        cluster.budgets.push({ name: "quorate.dev/network-probe", selects: () => true, maxUnavailable: 9 });
+        cluster.ports.hosts.emptyDirectories = async (_host, directories) => directories;
+        await exits(0, "reboot", "w1", "--yes");
+        cluster.budgets = [];
+        cluster.add("StatefulSet/db", "db-0", "w2", DATA);
+        await exits(0, "reboot", "w2", "--yes");
+        cluster.ports.hosts.emptyDirectories = () => Promise.reject(new Error("no answer"));
+        await exits(4, ...REBOOT);
+    });
+
+    it("waits for a Job after the other hosts, also for one that starts just before the cordon", async () => {
+        before("nodes.cordon", "w1", () =>
+            cluster.add("Job/report", "report-x", "w1", { endsAt: cluster.world.now + 900_000 }),
+        );
+        const text = await exits(0, ...REBOOT);
+        assert.match(text, /waiting: Job shop\/report on w1/);
+        assert.deepEqual([cluster.boots(), removed()], [[1, 1, 1], []]);
+    });
+
+    it("counts all pods of a Job on the host against its backoffLimit", async () => {
+        cluster.backoffLimit = 1;
+        cluster.add("Job/report", "report-x", "w1");
+        await exits(0, "reboot", "w1", "--dry-run");
+        cluster.add("Job/report", "report-y", "w1");
+        assert.match(await exits(4, "reboot", "w1", "--dry-run"), /give it up with `--disposable 'shop\/report'`/);
+        await exits(0, "reboot", "w1", "--dry-run", "--disposable", "shop/report");
+    });
+
+    it("is found on a later host, before that host is touched", async () => {
+        before("hosts.reboot", "w1", () => cluster.add("StatefulSet/db", "db-0", "w2", DATA));
+        const text = await exits(4, ...REBOOT);
+        assert.deepEqual([cluster.boots(), removed()], [[1, 0, 1], []]);
+        assert.doesNotMatch(text, /cordon w2/);
+        paste(text);
+        await exits(0, "resume", "--yes");
+        assert.deepEqual(cluster.boots(), [1, 1, 1]);
+    });
+
+    it("stops at a pod that arrives during the drain", async () => {
+        cluster.add("StatefulSet/web", "web-0", "w1");
+        cluster.webhook = (_pod, isDryRun) => void (isDryRun || cluster.add("Pod/debug", "debug", "w1"));
+        assert.match(await exits(4, ...REBOOT), /shop\/debug on w1 has no controller/);
+        assert.deepEqual([cluster.boots(), removed(), cluster.isCordoned("w1")], [[0, 0, 0], ["web-0"], false]);
+    });
+
+    describe("at the prompt", () => {
+        const confirming = (meanwhile) => {
+            const questions = [];
+            const ask = async (question) => (questions.push(question), meanwhile(), "yes");
+            const options = { ...REBOOT_W1, host: [], role: ["worker"], yes: false };
+            return cluster
+                .command((opened, io) => rebootCluster(opened, options, { ...io, ask }))
+                .then((result) => ({ ...result, questions }));
+        };
+        beforeEach(() => cluster.add("StatefulSet/db", "db-0", "w1", DATA));
+
+        it("is accepted by a yes, also when the pod moves to a later host", async () => {
+            const { code, text, questions } = await confirming(() => undefined);
+            assert.equal(code, 0, text);
+            assert.match(questions[0], /"yes" accepts these losses:\n {2}StatefulSet shop\/db on w1 would lose/);
+            assert.ok(removed().length > 1);
+        });
+
+        for (const seconds of [1, 120])
+            it(`is not accepted if the plan of ${seconds} s ago did not show it`, async () => {
+                const { code, text } = await confirming(() => {
+                    cluster.add("Pod/debug", "debug", "w3");
+                    cluster.world.now += seconds * 1000;
+                });
+                assert.deepEqual([code, removed().includes("debug")], [4, false], text);
+            });
+    });
+
+    describe("because a new pod could not start", () => {
+        const SECRET = { spec: container({ envFrom: [{ secretRef: { name: "db" } }] }) };
+
+        it("is refused if admission rejects it, also if that begins during the run", async () => {
+            cluster.add("StatefulSet/web", "web-0", "w2");
+            before("hosts.reboot", "w1", () => (cluster.admission = () => refusal(403, "violates PodSecurity")));
+            assert.match(await exits(4, ...REBOOT), /new pods of StatefulSet shop\/web could not start.*PodSecurity/);
+            await exits(4, ...REBOOT, "--disposable", "*/*");
+            assert.deepEqual([cluster.boots(), removed()], [[1, 0, 1], []]);
+        });
+
+        it("is refused until its Secret exists, unless its pod is broken already", async () => {
+            const pod = cluster.add("Deployment/web", "web-0", "w1", { ...SECRET, isBroken: true });
+            await exits(0, ...REBOOT, "--dry-run");
+            pod.isBroken = false;
+            assert.match(await exits(4, ...REBOOT), /shop\/web could not start .*\(missing Secret db\)/);
+            cluster.extra.secrets.push({ metadata: { namespace: "shop", name: "db" } });
+            await exits(0, ...REBOOT, "--dry-run");
+        });
+
+        it("is refused if the pods fit one by one and in total, but not together", async () => {
+            for (const name of ["a", "b"])
+                cluster.add(`StatefulSet/${name}`, name, "w1", requesting("2", { priority: 9 }));
+            cluster.add("StatefulSet/small", "small", "w2", requesting("1"));
+            const large = cluster.add("StatefulSet/large", "large", "w3", requesting("2500m"));
+            assert.match(await exits(4, "reboot", "w1", "--yes"), /shop\/a, shop\/b could preempt other pods/);
+            Object.assign(large, requesting("2"));
+            await exits(0, "reboot", "w1", "--dry-run");
+        });
+
+        it("is refused if only a node that the pod does not select has room", async () => {
+            for (const name of ["w1", "w2"]) cluster.nodes[name].labels.pool = "a";
+            cluster.add("StatefulSet/a", "a", "w1", requesting("2", { priority: 9, nodeSelector: { pool: "a" } }));
+            cluster.add("StatefulSet/large", "large", "w2", requesting("3"));
+            assert.match(await exits(4, "reboot", "w1", "--yes"), /shop\/a could preempt other pods/);
+        });
+    });
+
+    it("is rolled back after a preemption, which stops timers and stays a fault until the victim is back", async () => {
+        const event = (uid, name) => ({
+            metadata: { uid },
+            involvedObject: { namespace: "shop", name },
+            related: { namespace: "shop", name: "urgent-0" },
+        });
+        cluster.ports.replacementPods = openReplacementPods(cluster.server.api);
+        cluster.add("StatefulSet/urgent", "urgent-0", "w1", { spec: { priority: 9 } });
+        cluster.add("Deployment/placeholder", "placeholder-b", "w3", { spec: { priority: -1 } });
+        const victim = cluster.add("Deployment/web", "web-b", "w3");
+        cluster.extra.events.push(event("earlier", "web-z"));
+        cluster.webhook = (_pod, isDryRun) => {
+            if (isDryRun) return;
+            cluster.extra.events.push(event("1", "web-a"), event("2", "placeholder-a"));
+            victim.isBroken = true;
+        };
+        const text = await exits(4, ...TIMER);
+        assert.match(text, /refused: the scheduler has preempted pod shop\/web-a to make room for shop\/urgent-0; add/);
+        assert.deepEqual([cluster.boots(), cluster.isCordoned("w1")], [[0, 0, 0], false]);
+        assert.match(await exits(4, ...REBOOT), /Deployment shop\/web.*--accept-faults/);
+        victim.isBroken = false;
+        await exits(0, ...REBOOT, "--dry-run");
+        assert.match(await exits(4, ...TIMER), /during the drain of w1.*quorate unpause/);
+    });
+
+    describe("in a host's removal", () => {
+        const volume = (name, key, value, phase = "Bound") => ({
+            metadata: { name },
+            spec: {
+                claimRef: { namespace: "shop", name },
+                nodeAffinity: {
+                    required: { nodeSelectorTerms: [{ matchExpressions: [{ key, operator: "In", values: [value] }] }] },
+                },
+            },
+            status: { phase },
+        });
+        function check(nodeReady = true) {
+            const action = departureOf({ role: "worker", onHost: true, node: true, nodeReady });
+            const { scope } = new RebootingHost("w1");
+            const { ports, world } = cluster;
+            const [[first]] = action.sequences.worker.away;
+            return first.run({ ...scope, settings: SETTINGS, inventory: world.inventory, ports, action });
+        }
+
+        for (const nodeReady of [true, false])
+            it(`is refused for an idle claim on a node that is ${nodeReady ? "Ready" : "NotReady"}`, async () => {
+                cluster.nodes.w1.labels["topology.kubernetes.io/zone"] = "a";
+                cluster.extra.persistentvolumes.push(
+                    volume("reports", "kubernetes.io/hostname", "w1"),
+                    volume("deleted", "kubernetes.io/hostname", "w1", "Released"),
+                    volume("elsewhere", "kubernetes.io/hostname", "w2"),
+                    volume("network", "topology.kubernetes.io/zone", "a"),
+                );
+                cluster.add("Pod/debug", "debug", "w1");
+                const { message } = await check(nodeReady).then(
+                    () => assert.fail("passed"),
+                    (error) => error,
+                );
+                assert.match(message, /PersistentVolumeClaim shop\/reports would lose its data/);
+                assert.doesNotMatch(message, /--disposable/);
+                assert.deepEqual(paste(message).disposable, ["shop/reports", "shop/debug"]);
+                await check(nodeReady);
+            });
+
+        it("waits for a Job, and is refused for a rejected replacement", async () => {
+            const { endsAt } = cluster.add("Job/report", "report-x", "w1", { endsAt: cluster.world.now + 10_000 });
+            await check();
+            assert.ok(cluster.world.now >= endsAt);
+            cluster.add("StatefulSet/web", "web-0", "w1");
+            cluster.admission = () => refusal(403, "violates PodSecurity");
+            await assert.rejects(check(), /shop\/web could not start/);
+        });
+    });
+});
