@@ -11,6 +11,7 @@ import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";
 import { refuseUnwritable, replaceFile } from "../../base/replaceFile";
 import { knownDrains, withoutDrained } from "../../rolling/drained";
+import type { ProberResult } from "../../engine/prober";
 import { run } from "../../engine/run";
 import type { Session } from "../../engine/session";
 import { parseProbeReport } from "../../probe/reportShape";
@@ -45,19 +46,23 @@ export async function runDrill(names: readonly string[], options: DrillOptions, 
                 [`${RELAYED}, so it cannot measure what a fault does to clients`],
                 "nothing was changed; run it on a machine with a direct route to the endpoint",
             );
-        let page: string | undefined;
+        let result: ProberResult | undefined;
         const session: Session = {
             ...sessionOf(options, io),
             async startProber(folder, write) {
                 const prober = await startProber(folder, { ...options, ...PROBER }, write);
-                return { stop: async () => ({ code: 0, summary: "", report: (page = (await prober.stop()).report) }) };
+                return {
+                    async stop() {
+                        const { report, unsaved } = await prober.stop();
+                        return (result = { code: 0, summary: "", report, unsaved });
+                    },
+                };
             },
         };
         const head = { schemaVersion: 1, cluster: cluster.inventory.clusterName, seed } as const;
         // A run that ends with an error has results, too.
         const [outcome] = await Promise.allSettled([run(job, session)]);
-        const report = page === undefined ? undefined : await conclude(head, job.trials, page);
-        if (report !== undefined) print(report, options, io);
+        const report = result && (await conclude(head, job.trials, result, (each) => print(each, options, io)));
         if (outcome.status === "rejected") throw outcome.reason;
         const hasFailed = report?.drills.some(({ verdict }) => verdict === "failed");
         if (outcome.value === EXIT.failed && hasFailed) return EXIT.overBudget;
@@ -65,16 +70,19 @@ export async function runDrill(names: readonly string[], options: DrillOptions, 
     });
 }
 
-/** Evaluates the trials, and adds the results to the prober's directory and page. */
+/** Evaluates the trials, shows the results, and then adds them to the prober's directory and page, which may fail. */
 async function conclude(
     head: Omit<DrillReport, "passed" | "drills">,
     trials: readonly Trial[],
-    page: string,
+    { report: page, unsaved }: ProberResult,
+    show: (report: DrillReport) => void,
 ): Promise<DrillReport> {
     const file = (name: string) => join(dirname(page), name);
-    const measured = existsSync(file("report.json"))
-        ? parseProbeReport(readFileSync(file("report.json"), "utf8"), file("report.json"))
-        : undefined;
+    // Samples that stop in the middle of an outage would make it look short.
+    const measured =
+        unsaved === undefined && existsSync(file("report.json"))
+            ? parseProbeReport(readFileSync(file("report.json"), "utf8"), file("report.json"))
+            : undefined;
     const counted = new Set(measured?.targets.filter((target) => target.counted).map(({ name }) => name));
     const samples: Sample[] = [];
     for await (const line of measured ? createInterface(createReadStream(file("samples.ndjson"))) : []) {
@@ -84,6 +92,7 @@ async function conclude(
     const nextFault = (index: number) => trials.slice(index + 1).find((next) => next.injectedAt)?.injectedAt;
     const drills = trials.map((trial, index) => evaluateTrial(trial, samples, nextFault(index)));
     const report = { ...head, passed: drills.every(({ verdict }) => ["passed", "skipped"].includes(verdict)), drills };
+    show(report);
     if (measured === undefined) return report;
     replaceFile(file("drills.json"), dataText(report, "json"));
     replaceFile(page, availabilityPage(measured, { title: drillSummary(report), header: drillHeader(report) }));

@@ -107,7 +107,7 @@ export class EntryPoints {
             .flatMap((port) => {
                 const name = port.appProtocol ?? port.name ?? "";
                 const secure = /^(https|websecure)($|-)/.test(name) || port.port === 443;
-                const isPlain = /^(http|web)($|-)/.test(name) || port.port === 80 || isBalanced(port);
+                const isPlain = /^(http|web)($|-)/.test(name) || [80, 8080].includes(port.port) || isBalanced(port);
                 return secure || isPlain ? [{ ...port, secure }] : [];
             })
             .slice(0, 2);

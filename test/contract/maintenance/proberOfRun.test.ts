@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import childProcess, { execFileSync, spawn } from "node:child_process";
-import { mkdirSync, rmSync } from "node:fs";
+import { appendFileSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { mock } from "node:test";
@@ -12,7 +12,7 @@ import type { Prober } from "../../../maintenance/engine/prober";
 import { Duration } from "../../../model/duration";
 import { type TestCa, testCa } from "../../fakes/testCertificates";
 import { TYPESCRIPT } from "../../runner/typescript";
-import { badGateway } from "./probeServer";
+import { badGateway, respondOk } from "./probeServer";
 import { startTlsServer, TOMORROW } from "./probeTlsServer";
 import { pause, ProbedCluster } from "./probedCluster";
 
@@ -67,6 +67,31 @@ describe("the prober of a run", function () {
 
     it("prints every target before the verdict with --verbose", async () => {
         assert.match(await verdictWith({ verbose: true }), /api-read\/new[^]*\nApplications: .*--probe-ingress URL\n/);
+    });
+
+    it("waits for a route to recover from an announced outage before it responds, and then excuses nothing", async () => {
+        const { folder, outputs, web } = cluster;
+        const given = { outputs, cwd: folder, json: false, timeout: Duration.seconds(10), probe: true };
+        const route = { workload: "Deployment shop/web", service: "shop/web", namespaces: ["shop"], status: 200 };
+        const routes = [{ ...route, secure: false, addresses: ["127.0.0.1"], port: web.port, path: "/" }];
+        const options = { ...given, maxStall: Duration.seconds(60), probeTimeout: Duration.seconds(60) };
+        const prober = await startProber(folder, options, () => undefined, { choice: { routes, unmeasured: [] } });
+        const database = { namespace: "shop", owner: "StatefulSet/db", host: "w1", pod: "a" };
+        const record = (outage) =>
+            appendFileSync(
+                join(folder, "events.ndjson"),
+                `${JSON.stringify({ ...database, outage, time: Date.now() })}\n`,
+            );
+        ["expected", "down"].forEach(record);
+        web.handler = badGateway;
+        assert.equal(await prober.exceededSoFar(), "");
+        record("over");
+        const recovered = web.requests + 2;
+        web.handler = (exchange) => (web.requests > recovered ? respondOk : badGateway)(exchange);
+        assert.equal(await prober.exceededSoFar(), "");
+        web.handler = badGateway;
+        assert.match(await prober.exceededSoFar(), /^\d+ failed requests \(\d+ to Deployment shop\/web at /);
+        assert.match((await prober.stop()).summary, /\nAnnounced outage: StatefulSet shop\/db was down for /);
     });
 
     it("has its verdict although it cannot save its report", async () => {

@@ -129,6 +129,12 @@ describe("notifications", () => {
         });
     }
 
+    it("say in the heading if a run has measured no application", async () => {
+        const notice = { ...NOTICE, state: "finished", exitCode: 0, verdict: "not measured" };
+        await send(urlOf("/services/T01/B01/s3cret"), {}, notice);
+        assert.match(received[0].body.text, /^my_prod: upgrade finished \(applications not measured\)\n/);
+    });
+
     it("keep their fields for a plain webhook and for workflows", async () => {
         for (const path of ["/hook", "/triggers/T01/1/s3cret", "/workflows/a1/triggers/manual/paths/invoke"]) {
             await send(urlOf(path));
