@@ -135,10 +135,10 @@ export async function probedSession(cluster: MaintenanceCluster, options: Sessio
     };
     let isIndirect = await checkRoute();
     let isUnreachable = false;
-    if (options.dryRun) await routesOfRun(cluster, options, (line) => io.stderr.write(line));
     return {
         ...session,
         ...(isIndirect && { whyUnmeasured: RELAYED }),
+        previewMeasurement: () => routesOfRun(cluster, options, (line) => io.stderr.write(line)),
         async startProber(folder, write) {
             if (isUnreachable) return undefined;
             // Check again: a run that resumes during its own API outage learns the route only when the API is back.

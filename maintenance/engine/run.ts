@@ -99,7 +99,12 @@ export async function run<C extends Context>(job: Job<C>, session: Session): Pro
     const found = await unlessStopped(() => lock.inspect(), session);
     const plan = () => job.plan(found, runId);
     const planForReview = () => lock.planUnlocked(plan);
-    if (session.dryRun) return preview(await unlessStopped(planForReview, session), session);
+    if (session.dryRun) {
+        const proposal = await unlessStopped(planForReview, session);
+        const code = preview(proposal, session);
+        if (proposal.plan.steps.length > 0) await unlessStopped(async () => session.previewMeasurement?.(), session);
+        return code;
+    }
     if (["lease", "transient"].includes(job.lock.kind)) makeRunsFolder(runsFolder(job.clusterName, io.environment));
 
     const isOnHosts = job.lock.kind === "hosts";

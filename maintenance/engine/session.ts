@@ -33,6 +33,8 @@ export interface Session {
     readonly supervisor?: Supervisor | undefined;
     /** The operator's options for the prober, each with its value and quoted for a shell: what `quorate resume` needs again. */
     readonly proberOptions?: readonly string[];
+    /** Prints what the prober would measure. */
+    readonly previewMeasurement?: () => Promise<unknown>;
     /** Why there is no prober, unless the operator has turned it off. */
     readonly whyUnmeasured?: string;
     /**
