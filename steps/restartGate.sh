@@ -159,8 +159,14 @@ restart_with() {
     timeout 60 systemctl reset-failed "$1" || true
     if bounded 180 systemctl restart "$1"; then holds_within 60 "$2" && return; else why="it did not start"; fi
     why+=$(timeout 20 journalctl --unit "$1" --since=-3min --no-pager --output cat 2>/dev/null |
-        grep -E '^([EF][0-9]|containerd: |\[ALERT)' | tail -n 1 | cut -c1-600 | sed 's/^/; its last error: /') || true
+        grep -E '^([EF][0-9]|containerd: |\[ALERT)' | tail -n 1 | without_secrets | cut -c1-600 | sed 's/^/; its last error: /') || true
     return 1
+}
+
+# Filters a quote from a journal. kubelet logs the whole spec of a container that it cannot start.
+without_secrets() {
+    sed -E -e 's/&Container\{.*/[redacted]/' -e 's|://[^/ ]+@|://[redacted]@|g' \
+        -e 's/(Bearer |(password|secret|token|signature|credential)=)[^ &]+/\1[redacted]/gI'
 }
 
 # restart_safely UNIT CHECK [SECONDS]: restarts it behind the gate, and rolls back to the files of keep_previous if CHECK or

@@ -4,7 +4,7 @@ pki=/var/lib/kubelet/pki
 
 roll_back() {
     local said
-    said=$(timeout 20 journalctl --unit kubelet.service --identifier kubelet --lines 200 --no-pager --output cat | grep -E '^(E|F)[0-9]' | tail -n 1 | cut -c1-600) || true
+    said=$(timeout 20 journalctl --unit kubelet.service --identifier kubelet --lines 200 --no-pager --output cat | grep -E '^(E|F)[0-9]' | tail -n 1 | without_secrets | cut -c1-600) || true
     [ ! -e "$working" ] || put_file 0600 "$current" <"$working"
     if [ -e "$rollback/paths" ]; then
         # The other files stay, because the restored fields may need them.

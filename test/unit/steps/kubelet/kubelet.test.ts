@@ -105,6 +105,17 @@ describe("the step that configures kubelet @slow", () => {
         assert.deepEqual(host().changes(withPool({ eventBurst: 2 })), []);
     });
 
+    it("quotes kubelet's last error without the secrets in it", () => {
+        joinCluster();
+        host().changes(withPool({ eventBurst: 2 }));
+        const line =
+            "E1227 https://ann:hunter2@registry Bearer hunter2 token=hunter2 &Container{Env:[{Value:hunter2}]}";
+        host().fake("journalctl", `echo '${line}'`);
+        const { stderr } = host().step(withPool({ eventBurst: -1 }));
+        assert.match(stderr, /E1227 https:\/\/\[redacted\]@registry/);
+        assert.doesNotMatch(stderr, /hunter2/);
+    });
+
     describe("with flags", () => {
         const FILE = "/etc/systemd/system/kubelet.service.d/30-quorate-flags.conf";
         const withFlags = (kubeletExtraArgs) => stepWith({ pools: [{ name: "default", kubeletExtraArgs }] });

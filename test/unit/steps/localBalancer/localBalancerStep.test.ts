@@ -88,10 +88,13 @@ describe("the step of a node-local load balancer @slow", () => {
         host().changes(right);
         const path = `/etc/systemd/system/${UNIT}`;
         const before = host().read(path);
-        host().fake("journalctl", "echo '[ALERT] no such option'");
+        host().fake("journalctl", "echo '[ALERT] no such option password=hunter2'");
         host().fake("systemctl", `[ "$1" != restart ] || ! grep -q wrong ${host().at(path)}`);
         const files = right.files.map((file) => (file.path === path ? { ...file, content: "wrong" } : file));
-        assert.match(host().step({ ...right, files }).stderr, /so it was rolled back.*no such option/);
+        assert.match(
+            host().step({ ...right, files }).stderr,
+            /so it was rolled back.*no such option password=\[redacted\]/,
+        );
         assert.equal(host().read(path), before);
     });
 
