@@ -39,6 +39,9 @@ const SECRETS: readonly (readonly [RegExp, string])[] = [
         ),
         `$1${HIDDEN}`,
     ],
+    // After only a space, a digit tells a value from a word.
+    [/((?:password|passwd|token|api[-_ ]?key) (?:is )?)(?=[^\s"']{0,200}\d)[^\s"']{6,}/gi, `$1${HIDDEN}`],
+    [/(Authorization: *(?:Bearer|Basic) +)\S+/gi, `$1${HIDDEN}`],
     [/(_KEY=)\S+/g, `$1${HIDDEN}`],
     // kubelet logs the whole spec of a container that it cannot start.
     [/&Container\{.*/g, HIDDEN],

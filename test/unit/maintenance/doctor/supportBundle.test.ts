@@ -34,6 +34,7 @@ describe("a support bundle", () => {
         "{password => 'hunter2'} ALTER USER shop PASSWORD 'hunter2'; curl -u shop:hunter2 db",
         "rejected ghp_hunter2hunter2hunter2 and sk-proj-hunter2hunter2hunter2",
         "POST https://hooks.slack.com/services/T0/B0/hunter2",
+        "DB_PASSWORD hunter2; the token is hunter2; Authorization: Basic hunter2",
         "Cookie: theme=dark; session=hunter2",
         "-----BEGIN EC PRIVATE KEY-----\nhunter2",
     ]) {
