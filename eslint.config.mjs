@@ -136,7 +136,12 @@ export default defineConfig(
     },
     {
         // Work is loaded when it runs, so that help and the other stacks' previews are fast.
-        files: ["maintenance/**/*Command.ts", "maintenance/**/*Commands.ts", "stacks/index.ts"],
+        files: [
+            "maintenance/**/*Command.ts",
+            "maintenance/**/*Commands.ts",
+            "maintenance/cli/naming/namedOutput.ts",
+            "stacks/index.ts",
+        ],
         rules: { "@typescript-eslint/no-require-imports": "off" },
     },
     { files: ["maintenance/cli/**/*.ts"], rules: restricted(noPulumi) },

@@ -1,5 +1,6 @@
-import { appendFileSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { appendWholeTo } from "../base/appendWhole";
 import { systemClock } from "../base/clock";
 import type { Io } from "../base/io";
 import { type RunReporter, combineReporters } from "../base/runReporter";
@@ -108,7 +109,7 @@ function openTable({ plan, sequences }: DisplayOptions, { stderr, environment }:
  */
 function record(folder: string | undefined, file: string, text: string): void {
     try {
-        if (folder !== undefined) appendFileSync(join(folder, file), text);
+        if (folder !== undefined) appendWholeTo(join(folder, file), text);
     } catch {
         return;
     }

@@ -102,7 +102,7 @@ export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">>
         await Promise.all(open.held.map((held) => held.finish()));
         if (api !== undefined && !(await api.canary.remove())) {
             run.warn(
-                `ConfigMaps are left behind; run: kubectl -n ${run.namespace} delete configmap -l ${api.canary.selector}`,
+                `ConfigMaps are left behind; run \`kubectl -n ${run.namespace} delete configmap -l ${api.canary.selector}\``,
             );
         }
     }

@@ -1,6 +1,7 @@
 import type { EvictedPod, PodIdentity } from "../../cluster/pods";
 import type { ClusterReads } from "./clusterReads";
 import type { Deployment, DeploymentStatus } from "./deployment";
+import { redact } from "../../base/redact";
 
 const DEPLOYMENT = "Deployment/";
 /** Enough to notice that a new pod is ready, and to pause kubelet. */
@@ -42,9 +43,8 @@ export function lacking({ metadata, spec, status }: Deployment): string[] {
 
 /** Why the controller cannot create a pod; empty if it can. */
 export function replicaFailure(status: DeploymentStatus | undefined): string {
-    return (
-        status?.conditions?.find(({ type, status }) => type === "ReplicaFailure" && status === "True")?.message ?? ""
-    );
+    const failure = status?.conditions?.find(({ type, status }) => type === "ReplicaFailure" && status === "True");
+    return redact(failure?.message ?? "");
 }
 
 /** Whether a rollout waits for its new pod, and will keep the old one for some seconds after the new one is ready. */
