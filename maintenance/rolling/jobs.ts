@@ -188,7 +188,7 @@ export function leaseJob(
                 ...trial.stored,
                 ...confirmed,
                 ...(settledRuns && { settledRuns }),
-                announced: drainFacts && announcedWorkloads(drainFacts, plan, settings),
+                announced: drainFacts && announcedWorkloads(drainFacts, plan),
                 healthWarnings: drainFacts?.health && healthWarnings(drainFacts.health),
             };
             return {

@@ -27,9 +27,12 @@ interface OpenOutage {
     isInherited?: boolean;
 }
 
-/** The workloads that a plan announces to be down, as `namespace/Kind/name`; undefined if there are none. */
-export function announcedWorkloads(facts: ImpactFacts, plan: Plan, settings: RunSettings): string[] | undefined {
-    const down = impactOf(facts, drainedHosts(plan), settings).filter(({ effect }) => effect === "down");
+/**
+ * The workloads that a plan announces to be down if their pod is evicted, as `namespace/Kind/name`; undefined if there
+ * are none. A surged pod is evicted only if its surge fails.
+ */
+export function announcedWorkloads(facts: ImpactFacts, plan: Plan): string[] | undefined {
+    const down = impactOf(facts, drainedHosts(plan)).filter(({ effect }) => effect === "down");
     const keys = down.map(({ namespace, workload }) => ownerKey({ namespace, owner: workload }));
     return keys.length === 0 ? undefined : [...new Set(keys)];
 }

@@ -1,4 +1,5 @@
 import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
+import { shortList } from "../base/shortList";
 import { isSingleNode, needsEveryMember } from "../cluster/outages";
 import type { RunPlan } from "../engine/plan";
 import { hostLines, hostsText, skippedLines, stepLines } from "../engine/planLines";
@@ -51,9 +52,15 @@ export function planText(
     return [
         ...stepLines(steps, (step) => hostsText(step, step.role ?? "")),
         ...hostLines(steps, possibleSteps(words.sequences, inventory)),
-        ...surged.map((deployment) => `New pod first: ${deployment}`),
+        ...surgeLines(surged),
         ...skippedLines(skipped),
     ].join("\n");
+}
+
+/** Names the surged Deployments, and announces their outage in case a surge fails. */
+export function surgeLines(surged: readonly string[]): string[] {
+    if (surged.length === 0) return [];
+    return [`New pod first: ${shortList(surged)}`, "  If that fails, the pod is evicted, and is down while it moves."];
 }
 
 /** The description of each sequence, without the moves for which the cluster has no other host. */

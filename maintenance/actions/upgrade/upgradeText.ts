@@ -3,7 +3,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { shortList } from "../../base/shortList";
 import type { Step } from "../../engine/plan";
 import { stepLines, hostLines, hostsText } from "../../engine/planLines";
-import { type ActionWords, MOVE, possibleSteps } from "../../rolling/planText";
+import { type ActionWords, MOVE, possibleSteps, surgeLines } from "../../rolling/planText";
 import type { UpgradePlan, VersionChange } from "./planUpgrade";
 
 /** The text of an upgrade's plan and summary. */
@@ -59,7 +59,7 @@ export function upgradeText(
         ...(manifestDiff.length === 0 ? [] : ["Static pod manifests:", indented(manifestDiff)]),
         ...(irreversible ? [irreversibleText(irreversible, edits !== undefined)] : []),
         ...(edits ? editLines(edits) : []),
-        ...surged.map((deployment) => `New pod first: ${deployment}`),
+        ...surgeLines(surged),
     ].join("\n");
 }
 

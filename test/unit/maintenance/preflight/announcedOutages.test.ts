@@ -66,6 +66,38 @@ describe("an outage that the plan has announced @slow", () => {
         assert.match(await exits(0, "reboot --role worker"), /\nAnnounced outage: Deployment default\/db was down/);
     });
 
+    describe("in case a surge fails", () => {
+        beforeEach(() => {
+            world.pods.delete("db");
+            world.singles = new Set(["web"]);
+            world.pods.set("web-0", { uid: "web-0", owner: "web", storage: false, node: "w1", readyAt: 0 });
+        });
+
+        it("does not stop the run if the pod is evicted", async () => {
+            operator.inject(({ rollouts }) => (rollouts.restart = async () => "denied by a webhook"));
+            operator.inject(({ pods }) => {
+                const { evict } = pods;
+                pods.evict = async (pod, options) => {
+                    const result = await evict(pod, options);
+                    if (options.dryRun || pod.node !== "w1") return result;
+                    mock.timers.tick(1000);
+                    await new Promise(setImmediate);
+                    prober.send(30, { ok: false });
+                    return result;
+                };
+            });
+            const text = await exits(0, REBOOT);
+            assert.match(text, /If that fails, the pod is evicted/);
+            assert.match(text, /\nAnnounced outage: Deployment default\/web was down for /);
+            assert.deepEqual(rebooted(), ["w1", "w2", "w3"]);
+        });
+
+        it("excuses no failure if the surge succeeds", async () => {
+            before("rollouts", "restart", () => (mock.timers.tick(1000), prober.send(30, { ok: false })));
+            assert.doesNotMatch(await exits(4, REBOOT), /Announced outage/);
+        });
+    });
+
     it("excuses no failure once it is over", async () => {
         before("nodes", "cordon", (name) => name === "w2" && prober.send(1));
         before("hosts", "reboot", (name) => name === "w2" && (world.now += 6000));

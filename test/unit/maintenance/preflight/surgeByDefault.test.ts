@@ -39,6 +39,15 @@ describe("a Deployment's only pod, through the commands", () => {
         });
     }
 
+    it("takes one line of the plan, however many there are", async () => {
+        for (let index = 1; index < 30; index++) {
+            world.singles.add(`app${index}`);
+            world.pods.set(`a${index}`, { uid: `a${index}`, owner: `app${index}`, node: "w2", readyAt: 0 });
+        }
+        const { text } = await operator.quorate("reboot --role worker --dry-run");
+        assert.equal(text.match(/New pod first/g).length, 1, text);
+    });
+
     it("moves like any other only pod if it cannot surge, and the plan says why", async () => {
         operator.inject(({ rollouts }) => {
             const { singles } = rollouts;
