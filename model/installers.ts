@@ -82,7 +82,7 @@ const DIFFERENCES: Readonly<Record<string, string>> = {
     status: "it also compares the cluster file with the cluster, and checks neither versions nor the age of snapshots",
     doctor: "it also lists the availability gaps, which make requests fail during maintenance",
     drill: "a failed drill names the availability gaps that can cause its failure",
-    reboot: "the plan lists the availability gaps, and the run is refused while kured or system-upgrade-controller may reboot a node",
+    reboot: "the plan lists the availability gaps",
     upgrade:
         "it needs --kubernetes, which works on kubeadm clusters, or --packages, which skips the packages of Kubernetes, etcd and the container runtime",
     "certs renew":

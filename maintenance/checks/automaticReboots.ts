@@ -1,3 +1,4 @@
+import { withoutName } from "../base/withoutName";
 import type { AutomaticReboot, UpdateProgram } from "../cluster/hosts";
 import { valueOf } from "../facts/queryResult";
 import type { Observation } from "../facts/clusterFacts";
@@ -28,6 +29,12 @@ export function automaticRebootWarning(subject: string, reboot: AutomaticReboot)
             return warning({ subject, found, expected, next: "fix the error that `apt-config dump` prints there" });
         }
     }
+}
+
+/** A warning about a host whose query for automatic reboots has failed. */
+export function uncheckedReboots(host: string, failure: string): Finding {
+    const found = `could not check for a scheduled reboot (${withoutName(failure, host)})`;
+    return warning({ subject: host, found, expected: "", next: "run again, or raise --timeout" });
 }
 
 /** Only a warning: the cluster is healthy until the host goes down (TRAPS 44). */

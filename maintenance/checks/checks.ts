@@ -41,10 +41,9 @@ import { degradedData, knownFaults, waitsCanEnd } from "./disruption/faults";
 import { fitTogether } from "./disruption/fitTogether";
 import { ingressCheck, oneIngress } from "./disruption/ingress";
 import { oneMember } from "./disruption/oneMember";
-import { otherRebooters, toleratedRebooters } from "./disruption/rebooters";
+import { otherRebooters } from "./disruption/rebooters";
 import { rebootNeeds } from "./disruption/rebootNeeds";
 import { oneStatefulHost } from "./disruption/statefulHosts";
-import { unawaitedPods } from "./disruption/unawaitedPods";
 import { uniqueBalancers } from "./disruption/uniqueBalancers";
 import { unattendedRuns } from "./unattended";
 import { undeclared } from "./undeclared";
@@ -144,12 +143,10 @@ export const BATCH_CHECKS: readonly Check<DisruptionFacts>[] = [
 
 /** Findings that do not stop a run, but that the operator should see first. */
 export const WARNINGS: readonly Check<DisruptionFacts>[] = [
-    toleratedRebooters,
     knownFaults,
     evictionsAfterCordon,
     podCaveats,
     ingressCheck,
-    unawaitedPods,
     uniqueBalancers,
     availabilityGaps,
 ];

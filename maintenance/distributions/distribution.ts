@@ -27,8 +27,6 @@ export interface Distribution {
      * requests.
      */
     readonly hasAvailabilityGaps: boolean;
-    /** Whether other reboot tools, such as kured, cause a warning instead of a refusal. */
-    readonly toleratesRebooters: boolean;
     /**
      * Whether keepalived is stopped to move the VIP, because its configuration has no priority that quorate can lower.
      */

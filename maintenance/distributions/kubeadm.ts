@@ -27,7 +27,6 @@ export const KUBEADM: Distribution = {
     pinsHosts: false,
     declaresVersions: false,
     hasAvailabilityGaps: true,
-    toleratesRebooters: false,
     stopsVipDaemon: true,
     writesManifests: false,
     defaultsToNodeProxies: false,

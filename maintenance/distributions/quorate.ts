@@ -13,7 +13,6 @@ export const QUORATE: Distribution = {
     pinsHosts: true,
     declaresVersions: true,
     hasAvailabilityGaps: false,
-    toleratesRebooters: true,
     stopsVipDaemon: false,
     writesManifests: true,
     defaultsToNodeProxies: false,

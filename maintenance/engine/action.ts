@@ -2,7 +2,7 @@ import type { Phase } from "../base/phase";
 import type { RunReporter } from "../base/runReporter";
 import type { StopRequest } from "../base/stopRequest";
 import type { Window } from "../base/window";
-import type { HostPart, Outage } from "../cluster/outages";
+import type { Outage } from "../cluster/outages";
 import type { Context, HostScope, RecoveryContext, RollingContext, Scope } from "../phases/hostScope";
 import type { OutageEvent } from "../probe/maintenanceEvents";
 import type { Journal } from "./journal/journal";
@@ -147,8 +147,6 @@ export interface Downtime<C extends Context = RollingContext> {
     outages(context: C, step: Step, host: string): readonly Outage[];
     /** Whether the operator has passed `--accept-downtime`. */
     isAccepted(context: C): boolean;
-    /** A part whose outage needs no `--accept-downtime`, because earlier versions of the command did not require it. */
-    readonly implied?: HostPart;
     /** Checks over SSH that no API server is ready. */
     isApiDown(context: C): Promise<boolean>;
 }

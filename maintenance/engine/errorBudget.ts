@@ -1,4 +1,5 @@
 import { errorLine } from "../base/errorLine";
+import { stopsApi } from "../cluster/outages";
 import type { Context } from "../phases/hostScope";
 import type { RequestCounts } from "../probe/requestCounts";
 import { type PlanRun, RESUME, type Stopped } from "./action";
@@ -34,13 +35,13 @@ export async function stopForBudget<C extends Context>(
 
 /**
  * Whether failed requests are expected, so that the error budget does not stop the run. A run for a single host may be
- * fixing the failures, as `quorate undrain` does. An outage that needs no `--accept-downtime` is announced by the plan,
- * but the prober still counts it.
+ * fixing the failures, as `quorate undrain` does. The journal of an earlier release may have a `certs renew` whose API
+ * outage was announced, but not accepted. The prober counts that outage.
  */
 function expectsFailures<C extends Context>(run: PlanRun<C>): boolean {
     const { downtime } = run.action;
     if (new Set(plannedHosts(run.plan)).size === 1) return true;
-    return downtime?.isAccepted(run) === false && plannedOutages(run).some(({ part }) => part === downtime.implied);
+    return downtime?.isAccepted(run) === false && plannedOutages(run).some(stopsApi);
 }
 
 /** Whether {@link stopForBudget} has ended the last attempt of a run. */

@@ -45,6 +45,9 @@ export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | 
         pods.some((pod) => ownerKey(pod) in before) ? ports.pods.faults([host.name]) : [],
         Promise.all(namespaces.map((namespace) => ports.pods.budgets(namespace))).then((all) => all.flat()),
     ]);
+    // A custom resource replaces the pods of a service, but maybe not those that run to completion.
+    const custom = pods.filter(({ owner }) => kindToAwait(owner) === undefined);
+    const risks = custom.length === 0 ? {} : await ports.pods.risks(custom);
     const now = baselineOf(faults).ready;
     const exhausted = new Set(budgets.flatMap((budget) => (settledDisruptions(budget) > 0 ? [] : budget.pods)));
     const records: WorkloadRecord[] = [];
@@ -63,12 +66,13 @@ export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | 
                 ...(hasBudget && bound.length > 0 && { hasBudget }),
                 readyBefore: stricter(before[key], now[key]),
             });
-        else if (hasBudget || bound.length > 0) {
+        else if (hasBudget || bound.length > 0 || own.some(({ uid }) => risks[uid]?.runsToCompletion === false)) {
             const { ready, unready } = await ports.pods.replicas(record);
             const isWorse = baseline !== undefined && unready > 0 && ready < (before[key] ?? Infinity);
             if (isWorse && bound.length > 0)
                 throw new Error(`${ownerLabel(record)} has ${ready} of ${ready + unready} pods ready`);
-            records.push({ ...record, hasBudget, readyBefore: ready });
+            // An only pod has no other replica that the wait would protect.
+            if (hasBudget || bound.length > 0 || ready > 1) records.push({ ...record, hasBudget, readyBefore: ready });
         }
     }
     const unscheduled = await ports.replacementPods.unscheduled();

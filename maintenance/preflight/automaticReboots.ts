@@ -1,7 +1,5 @@
-import { withoutName } from "../base/withoutName";
-import { automaticRebootWarning } from "../checks/automaticReboots";
+import { automaticRebootWarning, uncheckedReboots } from "../checks/automaticReboots";
 import { type Finding, mergeSubjects } from "../checks/check";
-import { distributionOf } from "../distributions/distribution";
 import { plannedHosts } from "../engine/plan";
 import { queryEach } from "../facts/disruption/gatherDisruptionFacts";
 import type { PreflightCheck } from "./check";
@@ -18,12 +16,9 @@ export const automaticReboots: PreflightCheck = {
         const planned = plannedHosts(plan);
         const findings = hosts.flatMap((host): Finding[] => {
             const canOverlap = planned.some((other) => other !== host);
-            const severity = canOverlap && !distributionOf(inventory).toleratesRebooters ? "problem" : "warning";
+            const severity = canOverlap ? "problem" : "warning";
             const reboots = answers[host];
-            if (reboots === undefined) {
-                const found = `could not check for a scheduled reboot (${withoutName(failed[host] ?? "", host)})`;
-                return [{ severity, subject: host, found, expected: "", next: "run again, or raise --timeout" }];
-            }
+            if (reboots === undefined) return [{ ...uncheckedReboots(host, failed[host] ?? ""), severity }];
             return reboots.map((reboot) => ({
                 ...automaticRebootWarning(host, reboot),
                 ...(reboot.kind === "scheduled" && { severity }),

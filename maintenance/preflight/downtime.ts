@@ -18,9 +18,7 @@ export const downtime: PreflightCheck = {
 /** The outages for which a plan is refused. */
 export function unacceptedOutages(run: PlannedRun): Outage[] {
     if (run.settings.acceptDowntime) return [];
-    return plannedOutages(run).filter(
-        (outage) => isServing(run, outage) === true && outage.part !== run.action.downtime?.implied,
-    );
+    return plannedOutages(run).filter((outage) => isServing(run, outage) === true);
 }
 
 /** The outages that a plan announces: all but those of ingress servers that are known to be down already. */

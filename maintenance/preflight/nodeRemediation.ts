@@ -2,7 +2,6 @@ import { groupBy } from "../../model/groupBy";
 import { shortList } from "../base/shortList";
 import { blocker, type Finding, withSeverity } from "../checks/check";
 import { type NodeHealthCheck, REMEDIATION_EXCLUSION, type Remediators } from "../cluster/nodes";
-import { distributionOf } from "../distributions/distribution";
 import { allPhases, sequenceFor } from "../engine/action";
 import { cordon } from "../phases/node/cordon";
 import type { PlannedRun, PreflightCheck } from "./check";
@@ -19,20 +18,16 @@ export const nodeRemediation: PreflightCheck = {
         const { healthChecks, machines } = await run.ports.nodes.remediators();
         const cordoned = cordonedNodes(run);
         const checks = healthChecks === "forbidden" ? [] : healthChecks;
-        const inProgress = checks.flatMap((check) => remediations(check, run));
         return [
-            ...withSeverity(distributionOf(run.inventory).toleratesRebooters ? "warning" : "problem", inProgress),
-            ...withSeverity("warning", [
-                ...(healthChecks === "forbidden" ? [FORBIDDEN] : []),
-                ...checks.flatMap((check) => exclusions(check, cordoned)),
-                ...machineFindings(machines.filter(({ node }) => cordoned.has(node))),
-            ]),
+            ...(healthChecks === "forbidden" ? [FORBIDDEN] : []),
+            ...checks.flatMap((check) => [...remediations(check, run), ...exclusions(check, cordoned)]),
+            ...withSeverity("warning", machineFindings(machines.filter(({ node }) => cordoned.has(node)))),
         ];
     },
 };
 
 const FORBIDDEN = blocker(
-    "could not check whether medik8s is remediating a node; cordoned nodes are still excluded from remediation",
+    "could not check whether medik8s is remediating a node",
     "allow these credentials to list nodehealthchecks.remediation.medik8s.io",
 );
 
@@ -64,10 +59,9 @@ function exclusions({ name, nodes }: NodeHealthCheck, cordoned: ReadonlySet<stri
                 `NodeHealthCheck ${name} may fence ${shortList(names)} during the run, because the label ${label} is set, but not to true`,
                 `remove it with \`kubectl label node ${names.join(" ")} ${label}-\``,
             );
-        return blocker(
-            `NodeHealthCheck ${name} watches ${shortList(names)}; the run excludes each node from remediation while it is cordoned`,
-            "if Node Health Check is older than 0.8, also add an entry to its spec.pauseRequests for the run",
-        );
+        const found = `NodeHealthCheck ${name} watches ${shortList(names)}; the run excludes each node from remediation while it is cordoned`;
+        const next = "if Node Health Check is older than 0.8, also add an entry to its spec.pauseRequests for the run";
+        return { ...blocker(found, next), severity: "warning" };
     });
 }
 

@@ -126,7 +126,6 @@ export const CERTS_IN_PLACE: RollingAction = {
     ...CERTS,
     name: "certs-in-place",
     where: "with a single control plane",
-    downtime: { ...downtime, implied: "api-server" },
     words: {
         ...CERTS.words,
         sequences: {

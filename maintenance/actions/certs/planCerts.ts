@@ -71,12 +71,6 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned<Run
                 ? "another tool manages its certificates"
                 : "none of its certificates expires so soon",
         }));
-    const warnings = plannedHosts({ steps })
-        .filter((name) => name === only)
-        .map(
-            (name) =>
-                `${name} is the only control plane: the API is down for about a minute while its servers restart, and the measurement counts that without --accept-downtime; pods keep running`,
-        );
     const known = reasons([knownFaults], { ...facts, runId: options.runId, goingDown: plannedHosts({ steps }) });
     return {
         plan: { steps, skipped },
@@ -86,7 +80,6 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned<Run
             ...findingsOf("problem", problems.length > 0 ? renewExpiredFirstAdvice(steps, facts, options) : []),
             ...findingsOf("warning", [
                 ...known,
-                ...warnings,
                 ...etcdWarnings(remediesFor(facts.inventory), selected, facts.certificates),
             ]),
         ],

@@ -340,9 +340,9 @@ async function isToReboot(scope: Scope): Promise<boolean> {
     const { reboot } = workOf(scope);
     if (reboot !== "required") return reboot === "always";
     const isRequired = await scope.ports.hosts.rebootRequired(scope.host.name);
-    if (isRequired === undefined)
-        scope.progress.warn("it cannot report whether it needs a reboot, and is not rebooted");
-    return isRequired === true;
+    // The host is already out of service, so a needless reboot costs less than a kernel update that stays inactive.
+    if (isRequired === undefined) scope.progress.report("it cannot report whether it needs a reboot, so it gets one");
+    return isRequired !== false;
 }
 
 /**

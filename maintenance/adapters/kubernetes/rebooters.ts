@@ -1,11 +1,12 @@
 import type { V1Container, V1DaemonSet } from "@kubernetes/client-node";
 import type { Rebooter } from "../../cluster/nodes";
-import { ApiError, type ApiCaller, NOT_FOUND } from "./apiCaller";
+import { ApiError, type ApiCaller, NOT_FOUND, orUndefined } from "./apiCaller";
 import { readJson } from "./apiRead";
 import type { ClusterReads } from "./clusterReads";
 import { listedIn } from "./listResponse";
 
-const PLANS = "/apis/upgrade.cattle.io/v1/plans";
+const UPGRADE_API = "/apis/upgrade.cattle.io/v1";
+const PLANS = `${UPGRADE_API}/plans`;
 /** Authorization comes first, so a restricted user also gets this where the resource does not exist. */
 const FORBIDDEN = 403;
 
@@ -29,8 +30,13 @@ async function readPlans(api: ApiCaller): Promise<readonly UpgradePlan[]> {
     try {
         return listedIn<UpgradePlan>(await readJson(api, PLANS), PLANS);
     } catch (error) {
-        if (error instanceof ApiError && [NOT_FOUND, FORBIDDEN].includes(error.code)) return [];
-        throw error;
+        if (!(error instanceof ApiError) || ![NOT_FOUND, FORBIDDEN].includes(error.code)) throw error;
+        // Discovery is open to every user.
+        if (error.code === NOT_FOUND || (await orUndefined(readJson(api, UPGRADE_API))) === undefined) return [];
+        throw new Error(
+            "could not check whether system-upgrade-controller is rebooting a node; allow these credentials to list plans.upgrade.cattle.io",
+            { cause: error },
+        );
     }
 }
 

@@ -1,22 +1,12 @@
 import type { Rebooter } from "../../cluster/nodes";
-import { distributionOf } from "../../distributions/distribution";
 import type { SharedFacts } from "../../facts/sharedFacts";
 import { blocker, type Check, type Finding } from "../check";
 
 /** Two tools with separate locks can take two control planes down at once. */
 export const otherRebooters: Check<SharedFacts> = {
     name: "other-rebooters",
-    title: "on another installer's cluster, neither kured nor system-upgrade-controller may reboot a node",
-    findings: ({ inventory, rebooters = [] }) =>
-        distributionOf(inventory).toleratesRebooters ? [] : rebooters.map(finding),
-};
-
-/** Only a warning on quorate's own clusters, because earlier versions ran alongside these tools. */
-export const toleratedRebooters: Check<SharedFacts> = {
-    name: "tolerated-rebooters",
     title: "neither kured nor system-upgrade-controller may reboot a node",
-    findings: ({ inventory, rebooters = [] }) =>
-        distributionOf(inventory).toleratesRebooters ? rebooters.map(finding) : [],
+    findings: ({ rebooters = [] }) => rebooters.map(finding),
 };
 
 function finding({ kind, namespace, name }: Rebooter): Finding {
@@ -29,6 +19,7 @@ function finding({ kind, namespace, name }: Rebooter): Finding {
     return blocker(
         `kured (DaemonSet ${namespace}/${name}) may reboot another node during the run`,
         `while it is rebooting no node, pause it with \`kubectl -n ${namespace} patch daemonset ${name} -p '${patch}'\`; ` +
-            `after the run, resume it with \`kubectl -n ${namespace} rollout undo daemonset ${name}\``,
+            `after the run, resume it with \`kubectl -n ${namespace} rollout undo daemonset ${name}\`. ` +
+            "If a timer runs quorate, leave kured paused, or uninstall it",
     );
 }

@@ -65,7 +65,7 @@ export async function gatherDisruptionFacts(
         ports.etcd.view().catch(errorLine),
         ports.balancers.observe(),
         ports.virtualAddress.owners(),
-        readRebooters(inventory, ports, beforePlan !== undefined),
+        ports.nodes.rebooters(),
     ]);
     const isInService = (name: string): boolean => !inventory.outOfService?.includes(name);
     const nodes = listed.filter(({ name }) => isInService(name));
@@ -120,12 +120,6 @@ export async function gatherDisruptionFacts(
         whyIngressInconclusive,
         ...(beforePlan && distributionOf(inventory).hasAvailabilityGaps && { gaps: await ports.balancers.gaps() }),
     };
-}
-
-/** Reads other reboot tools. Where they cause only a warning in the plan, a failed query must not stop the run. */
-async function readRebooters(inventory: ClusterInventory, { nodes }: ClusterPorts, isBeforePlan: boolean) {
-    if (!distributionOf(inventory).toleratesRebooters) return nodes.rebooters();
-    return isBeforePlan ? nodes.rebooters().catch(() => []) : [];
 }
 
 /**

@@ -1,8 +1,8 @@
 import { coalesced } from "../../base/coalesced";
-import { automaticRebootWarning } from "../../checks/automaticReboots";
+import { automaticRebootWarning, uncheckedReboots } from "../../checks/automaticReboots";
+import type { Finding } from "../../checks/check";
 import { hostLocks, lockableHosts } from "../../cluster/recoveryPorts";
 import { lockedCommand } from "../../cluster/restore";
-import { distributionOf } from "../../distributions/distribution";
 import { queryEach, gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
 import type { GateFacts } from "../../facts/disruption/disruptionFacts";
 import { sharedHosts, pulumiActivity } from "../../facts/pulumiActivity";
@@ -29,32 +29,34 @@ export async function gateFacts(scope: HostScope): Promise<GateFacts> {
 
 async function clusterFacts(scope: HostScope): Promise<GateFacts> {
     const { inventory, ports, batch } = scope;
-    const [facts, { step }, [lock], shutdown] = await Promise.all([
+    const [facts, { step }, [lock], shutdowns] = await Promise.all([
         gatherDisruptionFacts(inventory, ports, { drained: [], rebootRequiredOf: [], inProgress: batch }),
         pulumiActivity(ports.hosts, sharedHosts(inventory)),
         // Check the host locks too, because a recovery starts without the Lease if it cannot read it.
         hostLocks(lockableHosts(inventory), (name) => ports.hosts.hostLock(name)),
-        scheduledShutdown(scope),
+        scheduledShutdowns(scope),
     ]);
     const locked = lock && `\`${lockedCommand(lock)}\` of ${lock.holder} holds the host lock`;
-    return { facts, concurrent: locked ?? inProgress(step) ?? shutdown };
+    // Another check reports a host that does not respond at all.
+    const reasons = shutdowns
+        .filter(({ subject }) => !Object.hasOwn(facts.unreachable, subject))
+        .map(({ subject, found, next }) => `${subject}: ${found}: ${next}`);
+    return { facts, concurrent: locked ?? inProgress(step) ?? (reasons.join("; ") || undefined) };
 }
 
 /**
  * Reports a shutdown that is scheduled on another host, as the preflight does. It queries only hosts other than
- * workers, which are few in a cluster of any size. Other checks report a host that does not respond.
+ * workers, which are few in a cluster of any size.
  */
-async function scheduledShutdown({ inventory, ports, batch }: HostScope): Promise<string | undefined> {
-    if (distributionOf(inventory).toleratesRebooters) return undefined;
+async function scheduledShutdowns({ inventory, ports, batch }: HostScope): Promise<Finding[]> {
     const others = sharedHosts(inventory).filter((name) => !batch.includes(name));
-    const { answers } = await queryEach(others, (name) => ports.hosts.automaticReboots(name));
-    const reasons = others.flatMap((name) =>
-        (answers[name] ?? [])
-            .filter(({ kind }) => kind === "scheduled")
-            .map((reboot) => automaticRebootWarning(name, reboot))
-            .map(({ found, next }) => `${name}: ${found}: ${next}`),
+    const { answers, failed } = await queryEach(others, (name) => ports.hosts.automaticReboots(name));
+    return others.flatMap(
+        (name) =>
+            answers[name]
+                ?.filter(({ kind }) => kind === "scheduled")
+                .map((reboot) => automaticRebootWarning(name, reboot)) ?? uncheckedReboots(name, failed[name] ?? ""),
     );
-    return reasons.length === 0 ? undefined : reasons.join("; ");
 }
 
 function inProgress(step: string | undefined): string | undefined {

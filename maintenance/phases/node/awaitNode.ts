@@ -1,9 +1,8 @@
-import { Duration } from "../../../model/duration";
 import type { HostContext, HostScope } from "../hostScope";
 import type { Failures, Phase } from "../../base/phase";
 import { notUpText } from "../../cluster/downServers";
 import { memberFailures } from "../etcd/awaitMember";
-import { failuresOf, hasNewFailure, verify } from "../verify";
+import { failuresOf, hasNewFailure, notedKeys, TIMED_OUT_NOTE, verify } from "../verify";
 import { notedLocalPods } from "./localPodsNote";
 
 /**
@@ -24,7 +23,7 @@ export const awaitNode: Phase<HostScope> = {
             const present = failuresOf([...(await notReadyTaints(scope)), ...(await unreadyLocalPods(scope))]);
             if (hasNewFailure(scope, present)) return present;
             const absent = await missingLocalPods();
-            return { ...present, ...(absent.length > 0 ? failuresOf(absent) : await serverFailures(scope)) };
+            return { ...present, ...(hasNewFailure(scope, absent) ? absent : await serverFailures(scope)) };
         });
     },
     // Pods are not tried in advance: those that are not ready are already in the run's baseline.
@@ -32,27 +31,23 @@ export const awaitNode: Phase<HostScope> = {
 };
 
 /**
- * A DaemonSet creates its pod within moments, or after a new controller manager has become the leader. If it has not by
- * this time, it no longer selects the node, for example because the boot changed a label or the node was tainted.
+ * Returns a poll for pods that ran before the reboot and are missing, as when the boot has changed a label that their
+ * DaemonSet selects. The next host would lose them too, so only an operator who resumes the run accepts that.
  */
-const POD_CREATION_TIMEOUT = Duration.seconds(60);
-
-/**
- * Returns a poll for pods that ran before the reboot and are missing. After the timeout, it warns once and ignores
- * them.
- */
-function watchMissingPods(scope: HostScope): () => Promise<readonly string[]> {
-    const { host, ports, progress, settings } = scope;
+function watchMissingPods(scope: HostScope): () => Promise<Failures> {
+    const { host, ports, notes, progress } = scope;
     const before = notedLocalPods(scope);
-    const timeoutMs = Math.min(POD_CREATION_TIMEOUT.milliseconds, settings.deadlines.ready.milliseconds / 2);
-    const started = ports.clock.monotonic();
+    const accepted = notedKeys(notes.read(TIMED_OUT_NOTE));
     let hasWarned = false;
     return async () => {
         const absent = before === undefined ? [] : await ports.nodes.missingLocalPods(host.name, before);
-        if (absent.length === 0 || ports.clock.monotonic() - started < timeoutMs) return absent;
+        const advised = (text: string) =>
+            [text, `${text} (after a timeout, \`quorate resume\` continues without it)`] as const;
+        if (absent.length === 0 || absent.some((text) => !accepted.includes(text)))
+            return Object.fromEntries(absent.map(advised));
         if (!hasWarned) progress.warn(`continuing without pods that ran on ${host.name} before: ${absent.join("; ")}`);
         hasWarned = true;
-        return [];
+        return {};
     };
 }
 

@@ -1,3 +1,4 @@
+import { BlockedError } from "../../base/blockedError";
 import { DeadlineError } from "../../base/until";
 import type { EvictablePod } from "../../cluster/pods";
 import { awaitNonePending } from "../awaitNonePending";
@@ -9,10 +10,11 @@ import { workloadOf } from "../workloadRecord";
 /**
  * Waits while the PDB of a former primary selects no pod: CloudNativePG removes the primary's label when a switchover starts, and
  * labels the successor when it ends. In between, SIGTERM can make PostgreSQL wait minutes for its clients, and the eviction of the
- * operator leaves the primary's Service without an endpoint. A timeout is a warning.
+ * operator leaves the primary's Service without an endpoint.
+ * @throws BlockedError at the timeout, except with policy `force`
  */
 export async function awaitSwitchover(scope: HostScope, pod: EvictablePod): Promise<void> {
-    const { ports, settings, progress } = scope;
+    const { action, host, ports, settings, progress } = scope;
     const budget = workloadOf(scope, pod).primaries?.[pod.uid];
     if (budget === undefined) return;
     try {
@@ -28,6 +30,9 @@ export async function awaitSwitchover(scope: HostScope, pod: EvictablePod): Prom
         });
     } catch (error) {
         if (!(error instanceof DeadlineError)) throw error;
+        const next = "check why the operator promotes no replica, then run again";
+        if (settings.policy !== "force")
+            throw new BlockedError(`${action.noun} of ${host.name}`, [error.message], next);
         progress.warn(error.message);
     }
 }

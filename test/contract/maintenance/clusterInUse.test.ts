@@ -241,6 +241,25 @@ describe("maintenance of a cluster that is in use", () => {
             assert.deepEqual(cluster.removed, []);
         });
 
+        it("waits for the moved replica of a custom resource without a PDB", async () => {
+            for (const node of ["w1", "w2"]) cluster.add("Cache/cache", `cache-${node}`, node, { startSeconds: 200 });
+            expect(await cluster.reboot({ host: ["w1", "w2"], healthTimeout: Duration.seconds(600) }), 0, [1, 1, 0]);
+            assert.deepEqual(
+                cluster.removed.flatMap(({ down }) => down),
+                [],
+            );
+        });
+
+        it("does not wait for the pods of a custom resource that run to completion", async () => {
+            const step = {
+                startSeconds: 9999,
+                spec: { restartPolicy: "Never" },
+                annotations: { "cluster-autoscaler.kubernetes.io/safe-to-evict": "true" },
+            };
+            for (const node of ["w1", "w3"]) cluster.add("Workflow/build", `step-${node}`, node, step);
+            expect(await cluster.reboot({ host: ["w1", "w2"], healthTimeout: Duration.seconds(600) }), 0, [1, 1, 0]);
+        });
+
         it("continues without the replica of a database that was deleted during the run", async () => {
             onEach("Database/db", { pin: "volume" });
             budget("db", 1);

@@ -173,12 +173,18 @@ describe("the replacements of evicted pods", function () {
             assert.deepEqual(early, []);
         });
 
-        it("continue with a warning if no successor appears", async () => {
+        it("keep the former primary if no successor appears", async () => {
             database(Infinity);
             assert.match(
-                await reboot({ host: ["w1"] }, 0, [1, 0, 0]),
+                await reboot({ host: ["w1"] }, 4, [0, 0, 0]),
                 /timed out .* the switchover from pod shop\/db-w1/,
             );
+            assert.deepEqual(cluster.removed, []);
+        });
+
+        it("evict the former primary without a successor with --policy force", async () => {
+            database(Infinity);
+            await reboot({ host: ["w1"], policy: "force" }, 0, [1, 0, 0]);
         });
     });
 });

@@ -23,9 +23,9 @@ export function expiredCertificateCases(lab: ClusterLab): void {
     }
 
     it("renews the certificates of a single control plane before they expire, and keeps running", async () => {
-        const { status, stderr } = await lab.quorate("certs", "renew", "--no-probe");
+        const { status, stderr } = await lab.quorate("certs", "renew", "--no-probe", "--accept-downtime");
         assert.equal(status, 0, stderr);
-        assert.match(stderr, /cp1 is the only control plane/);
+        assert.match(stderr, /because it is the only control plane/);
         await healthy(lab);
     });
 

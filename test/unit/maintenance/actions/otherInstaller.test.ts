@@ -59,14 +59,22 @@ describe("another installer's cluster", () => {
         );
     });
 
-    it("refuses to run next to kured, which is only a warning on a cluster that quorate created", async () => {
+    it("reboots an updated host that cannot report whether it needs that", async () => {
+        const { world, hosts, ports, upgrade } = setUp();
+        hosts["w1"].updates = ["openssl"];
+        ports.hosts.rebootRequired = async () => undefined;
+        assert.equal(await upgrade(), EXIT.ok);
+        assert.equal(world.hosts.get("w1").boots, 1);
+    });
+
+    it("refuses to run next to kured, as on a cluster that quorate created", async () => {
         const [other, own] = [setUp(), setUp(sampleInventory())];
         for (const { ports } of [other, own]) ports.nodes.rebooters = async () => [KURED];
         other.hosts["w1"].updates = ["openssl"];
-        for (const run of [other.reboot, other.upgrade])
+        for (const run of [other.reboot, other.upgrade, own.reboot])
             await assert.rejects(run(), /kured .*`kubectl -n kube-system patch daemonset kured/);
+        own.ports.nodes.rebooters = async () => [];
         assert.equal(await own.reboot(), EXIT.ok);
-        assert.match(own.printed().err, /warning: kured/);
     });
 
     it("refuses a host that would not come back", async () => {
@@ -121,7 +129,9 @@ describe("another installer's cluster", () => {
     it("is healthy in any version", () => {
         const { inventory, facts } = observation(undefined, kubeadmInventory());
         const versions = { kubernetes: "1.30.0", etcd: "3.5.0", containerd: "1.7.0" };
-        assert.deepEqual(statusReport({ inventory: { ...inventory, versions }, facts }).findings, []);
+        const report = statusReport({ inventory: { ...inventory, versions }, facts });
+        assert.deepEqual(report.findings, statusReport({ inventory, facts }).findings);
+        assert.ok(report.findings.every(({ check }) => check === "snapshots"));
     });
 
     it("has the units of its layout", () => {
@@ -153,5 +163,12 @@ describe("another installer's cluster", () => {
             (await readRebooters({ call } as ApiCaller, { list: async () => sets })).map(({ name }) => name);
         assert.deepEqual(await names(async () => Buffer.from(JSON.stringify({ items }))), ["a", "os"]);
         assert.deepEqual(await names(() => Promise.reject(new ApiError(404, "not found", []))), ["a"]);
+        // The list is forbidden even where its resource does not exist. Discovery then tells the two apart.
+        const forbidden = (discovery) => {
+            let calls = 0;
+            return () => (calls++ === 0 ? Promise.reject(new ApiError(403, "forbidden", [])) : discovery());
+        };
+        assert.deepEqual(await names(forbidden(() => Promise.reject(new ApiError(404, "not found", [])))), ["a"]);
+        await assert.rejects(names(forbidden(async () => Buffer.from("{}"))), /allow .* plans\.upgrade\.cattle\.io/);
     });
 });

@@ -10,7 +10,10 @@ const KUBEADM = { installer: "kubeadm" };
 describe("automatic reboots in the preflight", function () {
     this.timeout(60_000);
     let operator: Operator | undefined;
-    afterEach(() => operator?.close());
+    afterEach(() => {
+        operator?.close();
+        operator = undefined;
+    });
 
     /** Adds automatic reboots to hosts. Returns a function that removes them. */
     function plant(inventory, reboots: (host: string) => unknown[]) {
@@ -31,16 +34,16 @@ describe("automatic reboots in the preflight", function () {
         "drain cp1",
         "certs renew --host cp1",
     ])
-        it(`refuse \`${line}\` on another installer's cluster until the reboot of another host is canceled`, async () => {
-            const cancel = plant(KUBEADM, onCp2(SCHEDULED));
+        it(`refuse \`${line}\` until the reboot of another host is canceled`, async () => {
+            const cancel = plant({}, onCp2(SCHEDULED));
             for (const each of [`${line} --dry-run`, line]) assert.ok((await exits(4, each)).includes(CANCEL));
             cancel();
             await exits(0, `${line} --dry-run`);
         });
 
-    it("are a warning on quorate's own cluster", async () => {
-        plant({}, onCp2(SCHEDULED));
-        assert.ok((await exits(0, "reboot --host cp1")).includes(`warning: ${CANCEL}`));
+    it("refuse a run on another installer's cluster, too", async () => {
+        plant(KUBEADM, onCp2(SCHEDULED));
+        assert.ok((await exits(4, "reboot --host cp1")).includes(CANCEL));
     });
 
     it("do not refuse a run on that host alone", async () => {
@@ -55,12 +58,12 @@ describe("automatic reboots in the preflight", function () {
     });
 
     it("do not count as absent if a host cannot be checked", async () => {
-        plant(KUBEADM, (host) => (host === "w3" ? assert.fail("w3: timed out") : []));
+        plant({}, (host) => (host === "w3" ? assert.fail("w3: timed out") : []));
         assert.match(await exits(4, "reboot --host cp1"), /w3: could not check for a scheduled reboot \(timed out\)/);
     });
 
     it("stop a run before its next host if one is scheduled during the run", async () => {
-        const cancel = plant(KUBEADM, (host) => (boots("w1") > 0 ? onCp2(SCHEDULED)(host) : []));
+        const cancel = plant({}, (host) => (boots("w1") > 0 ? onCp2(SCHEDULED)(host) : []));
         const { code, text } = await operator.quorate("reboot --host w1 --host cp1");
         assert.ok(code !== 0 && text.includes(CANCEL), text);
         assert.deepEqual([boots("w1"), boots("cp1")], [1, 0]);
@@ -68,8 +71,26 @@ describe("automatic reboots in the preflight", function () {
         await exits(0, "reboot --host cp1");
     });
 
+    it("stop a run before its next host if a control plane cannot be checked during the run", async () => {
+        plant({}, (host) => (boots("w1") > 0 && host === "cp2" ? assert.fail("cp2: timed out") : []));
+        const { code, text } = await operator.quorate("reboot --host w1 --host cp1");
+        assert.match(text, /cp2: could not check for a scheduled reboot \(timed out\)/);
+        assert.deepEqual([code, boots("w1"), boots("cp1")], [4, 1, 0]);
+    });
+
+    it("stop a run before its next host if kured appears, or cannot be queried", async () => {
+        for (const query of [() => [{ kind: "kured", namespace: "ops", name: "kured" }], () => assert.fail("kured?")]) {
+            operator?.close();
+            operator = new Operator();
+            operator.inject(({ nodes }) => (nodes.rebooters = async () => (boots("w1") > 0 ? query() : [])));
+            const { code, text } = await operator.quorate("reboot --host w1 --host cp1");
+            assert.ok(code !== 0 && text.includes("kured"), text);
+            assert.deepEqual([boots("w1"), boots("cp1")], [1, 0]);
+            assert.notEqual((await operator.quorate("reboot --host cp1 --dry-run")).code, 0);
+        }
+    });
+
     it("cost one query for each reachable host of 300, a few at a time, and one line", async () => {
-        operator = undefined;
         const hosts = Array.from({ length: 300 }, (_, index) => ({ name: `w${index}` }));
         let [queries, running, most] = [0, 0, 0];
         async function query() {

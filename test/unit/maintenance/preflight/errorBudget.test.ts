@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { assertNothingLeft } from "../engine/simulation/invariants";
 import { Operator } from "./operator";
 import { SimProber } from "./simProber";
@@ -140,11 +140,17 @@ describe("a run that measures @slow", () => {
         assert.match(text, /50 of 70 requests failed \(50 in accepted downtime\)\n[^]*lb\d: done/);
     });
 
-    it("renews the certificates of a single control plane without --accept-downtime, and exits with 5", async () => {
+    it("finishes a renewal that an earlier release started without --accept-downtime, and exits with 5", async () => {
         close();
         open("lb1 lb2 cp1* w1+ w2+");
+        const mend = before("certificates", "renewInPlace", () => assert.fail("interrupted"));
+        const [, directory] = / in (\S+\/runs\/\S+)/.exec(await exits(1, "certs renew --accept-downtime"));
+        mend();
+        const journal = `${directory}/journal.ndjson`;
+        writeFileSync(journal, readFileSync(journal, "utf8").replace('"acceptDowntime":true,', ""));
+        writeFileSync(`${directory}/events.ndjson`, "");
         prober.atStart = () => prober.send(50, FAILED, "api-read");
-        assert.match(await exits(5, "certs renew"), /w2: done/);
+        assert.match(await exits(5, "resume"), /w2: done/);
         await exits(4, "certs renew --accept-downtime");
     });
 

@@ -42,9 +42,9 @@ describe("node remediation in the preflight", function () {
             assert.doesNotMatch(await exits(0, line), /NodeHealthCheck/);
     });
 
-    it("warns if an operator's label prevents the exclusion", async () => {
+    it("refuses a run if an operator's label prevents the exclusion", async () => {
         plant(KUBEADM, { healthChecks: [check({ nodes: [{ name: "w1", exclusion: "false" }] })] });
-        const text = await exits(0, "reboot --host w1");
+        const text = await exits(4, "reboot --host w1");
         assert.match(text, /may fence w1 .*`kubectl label node w1 remediation.medik8s.io\/exclude-from-remediation-`/);
     });
 
@@ -55,9 +55,9 @@ describe("node remediation in the preflight", function () {
         await exits(0, "reboot --host cp1");
     });
 
-    it("only warns about that on quorate's own cluster", async () => {
+    it("refuses that on quorate's own cluster", async () => {
         plant({}, { healthChecks: [check({ remediating: ["w2"] })] });
-        assert.match(await exits(0, "reboot --host cp1"), /warning: NodeHealthCheck workers is remediating w2/);
+        assert.match(await exits(4, "reboot --host cp1"), /NodeHealthCheck workers is remediating w2/);
     });
 
     it("ignores the remediation of a worker that is out of service", async () => {
@@ -65,9 +65,9 @@ describe("node remediation in the preflight", function () {
         assert.doesNotMatch(await exits(0, "reboot --host cp1"), /remediating/);
     });
 
-    it("warns if it may not list the checks", async () => {
+    it("refuses a run if it may not list the checks", async () => {
         plant(KUBEADM, { healthChecks: "forbidden" });
-        assert.match(await exits(0, "reboot --host w1"), /warning: could not check .* list nodehealthchecks/);
+        assert.match(await exits(4, "reboot --host w1"), /could not check .* list nodehealthchecks/);
     });
 
     it("explains how to exclude the Machines of Cluster API", async () => {

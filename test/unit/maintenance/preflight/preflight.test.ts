@@ -113,6 +113,15 @@ describe("the preflight", () => {
         assert.match(await refusalOf("certs renew --host e1"), /--accept-downtime/);
     });
 
+    it("refuses to renew the only control plane's certificates until the downtime is accepted", async () => {
+        operator = new Operator("lb1 lb2 cp1* w1+ w2+");
+        assert.match(await refusalOf("certs renew"), /API is down while cp1 restarts.*pass --accept-downtime/s);
+        for (const line of ["certs renew --host w1", "certs renew --accept-downtime"]) {
+            const { code, text } = await operator.quorate(line);
+            assert.equal(code, 0, text);
+        }
+    });
+
     for (const line of Object.values(commands("cp1")).slice(0, 3))
         for (const installer of [undefined, "kubeadm"])
             for (const options of ["", " --dry-run"])
@@ -129,7 +138,7 @@ describe("the preflight", () => {
                     const lines = (await refusalOf(line + options)).split("\n");
                     const lineWith = (text: string) => lines.filter((each) => each.includes(text));
                     const isWarning = (text: string) => lineWith(text).map((each) => each.startsWith("  warning: "));
-                    assert.deepEqual(isWarning("patch daemonset kured"), [installer === undefined]);
+                    assert.deepEqual(isWarning("patch daemonset kured"), [false]);
                     assert.deepEqual(isWarning(`cp1: ${DISABLED}`), [line.startsWith("drain")]);
                     assert.deepEqual(isWarning("--ignore-gate alerts"), [false]);
                 });

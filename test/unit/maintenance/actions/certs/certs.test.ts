@@ -47,10 +47,10 @@ describe("quorate certs", () => {
         assert.match(printed().out, /No certificate to renew\./);
     });
 
-    it("renew: proceeds with a single control plane, and warns first that the API will be down", async () => {
+    it("renew: proceeds with a single control plane and --accept-downtime, and says first that the API will be down", async () => {
         const { world, cluster, io, printed } = setUp(sampleInventory({ isAlone: true }));
-        assert.equal(await renewCerts(cluster, OPTIONS, io), EXIT.ok);
-        assert.match(printed().err, /warning: cp1 is the only control plane: the API is down for about a/);
+        assert.equal(await renewCerts(cluster, { ...OPTIONS, acceptDowntime: true }, io), EXIT.ok);
+        assert.match(printed().err, /the Kubernetes API is down while cp1 restarts/);
         assert.ok(world.hosts.get("cp1")!.certificatesEnd > world.now);
     });
 

@@ -37,13 +37,14 @@ describe("a host that has booted", () => {
         await assert.rejects(awaitNode.run(host.scope), LockLostError);
     });
 
-    it("must run its previous pods again, or gets a warning if their DaemonSet no longer wants them", async () => {
+    it("must run its previous pods again, unless the operator resumes without them", async () => {
         const host = new RebootingHost("w1");
         host.notes.set("own-work", JSON.stringify(host.nodeLocalPods));
         host.absent = [["DaemonSet kube-system/flannel has no pod there"], []];
         await awaitNode.run(host.scope);
         assert.deepEqual([host.expectedPods, host.absent, host.warnings], [host.nodeLocalPods, [[]], []]);
         host.absent = [["DaemonSet kube-system/driver has no pod there"]];
+        await assert.rejects(awaitNode.run(host.scope), /driver has no pod there.*`quorate resume` continues without/);
         await awaitNode.run(host.scope);
         assert.match(
             host.warnings.join(),
