@@ -2,7 +2,7 @@ const HIDDEN = "[redacted]";
 
 /** The end of a name whose value is a secret, as in `DB_PASSWORD` or `"apiKey"`. */
 const NAME = [
-    String.raw`(?:pass(?:w(?:or)?d|phrase|\b)|secret|token|credentials?|signature)\w{0,40}`,
+    String.raw`(?!(?<=NO)PASSWD:)(?:pass(?:w(?:or)?d|phrase|\b)|secret|token|credentials?|signature)\w{0,40}`,
     String.raw`(?:api|access|account|private|app|auth|client|encryption|license|master|session|signing)[-_]?key\w{0,40}`,
     String.raw`(?<![a-z])(?:pwd|pw|sig|auth)|(?<=[?&])key`,
 ].join("|");

@@ -51,6 +51,7 @@ describe("a support bundle", () => {
         "failed to fetch anonymous token: unexpected status: 401 Unauthorized",
         "pulling https://registry.example.org:5000/app@sha256:0a1b",
         'FATAL: password authentication failed for user "shop"',
+        "write into /etc/sudoers.d/quorate: ann ALL=(ALL) NOPASSWD: ALL",
         "taint key=node.kubernetes.io/unreachable",
     ]) {
         it(`keeps ${JSON.stringify(line)}`, () => assert.equal(redact(line), line));
