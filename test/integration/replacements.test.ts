@@ -5,6 +5,7 @@ import { clusterArtifacts } from "../../lab/artifacts/catalogue";
 import { Progress } from "../../lab/progress";
 import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/apiRead";
 import { openPodControl } from "../../maintenance/adapters/kubernetes/podControl";
+import { preemptions } from "../../maintenance/adapters/kubernetes/preemptions";
 import { openFaultStore } from "../../maintenance/adapters/kubernetes/runRecords";
 import { systemClock } from "../../maintenance/base/clock";
 import { until } from "../../maintenance/base/until";
@@ -98,6 +99,36 @@ describe("a plan's server-side dry runs, on a real API server", function () {
             (text) => text.includes("exceeded quota"),
         );
         assert.deepEqual(await dryRunReplacements("plain"), []);
+    });
+
+    it("names a required Secret or ConfigMap until it exists", async () => {
+        await workloads("bare");
+        const envFrom = [{ secretRef: { name: "db" } }, { configMapRef: { name: "extra", optional: true } }];
+        const env = [{ name: "MODE", valueFrom: { configMapKeyRef: { name: "settings", key: "mode" } } }];
+        const template = { spec: { containers: [{ ...container, env, envFrom }] } };
+        await patch("/apis/apps/v1/namespaces/bare/statefulsets/db", { spec: { template } });
+        assert.deepEqual(await dryRunReplacements("bare"), [
+            { workload: "bare/StatefulSet/db", kind: "rejected", reason: "missing ConfigMap settings, Secret db" },
+        ]);
+        await create("/api/v1/namespaces/bare/secrets", { metadata: { name: "db" } });
+        await create("/api/v1/namespaces/bare/configmaps", { metadata: { name: "settings" } });
+        assert.deepEqual(await dryRunReplacements("bare"), []);
+    });
+
+    it("reads a preemption from an event in the scheduler's format", async () => {
+        await workloads("full");
+        const pod = (name) => ({ apiVersion: "v1", kind: "Pod", namespace: "full", name });
+        for (const reason of ["Preempted", "Scheduled"])
+            await create("/apis/events.k8s.io/v1/namespaces/full/events", {
+                ...{ metadata: { generateName: "event-" }, eventTime: "2026-11-21T12:00:00.000000Z", type: "Normal" },
+                ...{ reportingController: "default-scheduler", reportingInstance: "cp1", action: "Preempting", reason },
+                ...{ regarding: pod("queue-0"), related: pod("db-0") },
+            });
+        const found = await preemptions(server.api);
+        assert.deepEqual(
+            found.map(({ pod, workload, by }) => [pod, workload.owner, by.owner]),
+            [["full/queue-0", "Queue.example.org/queue", "StatefulSet/db"]],
+        );
     });
 
     it("names Pod Security that was tightened after the pods had started", async () => {
