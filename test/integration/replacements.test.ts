@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
 import path from "node:path";
 import { ensureArtifact } from "../../lab/artifacts/artifact";
 import { clusterArtifacts } from "../../lab/artifacts/catalogue";
@@ -20,10 +21,11 @@ const POD_CREATION = { apiGroups: [""], apiVersions: ["v1"], operations: ["CREAT
 
 describe("a plan's server-side dry runs, on a real API server", function () {
     this.timeout(10 * 60_000);
-    let server;
+    let server, programs;
     before(async () => {
         const kubernetes = clusterArtifacts.find(({ name }) => name === "kubernetes");
-        const apiServer = path.join(await ensureArtifact(kubernetes, new Progress()), "kube-apiserver");
+        programs = await ensureArtifact(kubernetes, new Progress());
+        const apiServer = path.join(programs, "kube-apiserver");
         server = await KubeApiServer.start({ etcd: (await etcdTools()).get("etcd"), apiServer });
     });
     after(() => server?.stop());
@@ -115,19 +117,30 @@ describe("a plan's server-side dry runs, on a real API server", function () {
         assert.deepEqual(await dryRunReplacements("bare"), []);
     });
 
-    it("reads a preemption from an event in the scheduler's format", async () => {
-        await workloads("full");
-        const pod = (name) => ({ apiVersion: "v1", kind: "Pod", namespace: "full", name });
-        for (const reason of ["Preempted", "Scheduled"])
-            await create("/apis/events.k8s.io/v1/namespaces/full/events", {
-                ...{ metadata: { generateName: "event-" }, eventTime: "2026-11-21T12:00:00.000000Z", type: "Normal" },
-                ...{ reportingController: "default-scheduler", reportingInstance: "cp1", action: "Preempting", reason },
-                ...{ regarding: pod("queue-0"), related: pod("db-0") },
+    it("reads a preemption from the real scheduler's event", async () => {
+        const allocatable = { cpu: "2", memory: "1Gi", pods: "10" };
+        await create("/api/v1/nodes", { metadata: { name: "full" }, status: { capacity: allocatable, allocatable } });
+        await patch("/api/v1/nodes/full", { spec: { taints: [] } });
+        await create("/apis/scheduling.k8s.io/v1/priorityclasses", { metadata: { name: "high" }, value: 100 });
+        await create("/api/v1/namespaces", { metadata: { name: "full" } });
+        const pod = (name, spec) => {
+            const ownerReferences = [{ apiVersion: "apps/v1", kind: "StatefulSet", name, uid: name, controller: true }];
+            return create("/api/v1/namespaces/full/pods", {
+                metadata: { name: `${name}-0`, ownerReferences },
+                spec: { containers: [{ ...container, resources: { requests: { cpu: "2" } } }], ...spec },
             });
-        const found = await preemptions(server.api);
+        };
+        await pod("low", { nodeName: "full" });
+        await pod("high", { priorityClassName: "high" });
+        const flags = ["--kubeconfig", server.kubeconfig, "--leader-elect=false", "--secure-port=0"];
+        const scheduler = spawn(path.join(programs, "kube-scheduler"), flags, { stdio: "ignore" });
+        const found = await eventually(
+            () => preemptions(server.api),
+            ({ length }) => length > 0,
+        ).finally(() => scheduler.kill());
         assert.deepEqual(
             found.map(({ pod, workload, by }) => [pod, workload.owner, by.owner]),
-            [["full/queue-0", "Queue.example.org/queue", "StatefulSet/db"]],
+            [["full/low-0", "StatefulSet/low", "StatefulSet/high"]],
         );
     });
 

@@ -8,31 +8,30 @@ import { orEmpty } from "./optionalList";
 import { ownerNames } from "./podOwners";
 
 /**
- * The preemptions of which the API still has the scheduler's event, which is about the victim and related to the new
- * pod. Victims with a negative priority are left out, because they only hold a place for others.
+ * The preemptions of which the API still has the scheduler's event, and whose new pod still exists. Victims with a
+ * negative priority are left out, because they only hold a place for others.
  */
 export async function preemptions(api: ApiCaller): Promise<Preemption[]> {
     const reads = freshReads(api);
     const query = { fieldSelector: "reason=Preempted" };
     const events = await orEmpty(listPages<CoreV1Event>(api, { path: "/api/v1/events", query }));
-    const namespaces = new Set(
-        events.flatMap((each) => [each.involvedObject.namespace ?? [], each.related?.namespace ?? []].flat()),
-    );
-    const pods = (
-        await readEach([...namespaces], (namespace) => reads.list("v1/pods", { namespace }))
-    ).flat() as V1Pod[];
-    const found = await readEach(events, async ({ metadata, series, involvedObject: victim, related }) => {
-        const [successor, preemptor] = [siblingOf(victim, pods), related && siblingOf(related, pods)];
-        if (!related || !preemptor || (successor?.spec?.priority ?? 0) < 0) return [];
+    const pods = (events.length === 0 ? [] : await reads.list("v1/pods")) as readonly V1Pod[];
+    const byUid = new Map(pods.map((pod) => [pod.metadata?.uid, pod]));
+    const found = await readEach(events, async ({ metadata, involvedObject: victim, related, message = "" }) => {
+        // The scheduler of Kubernetes 1.36 names the new pod only in the message.
+        const preemptor = byUid.get(related?.uid ?? /by pod (\S+)/.exec(message)?.[1] ?? "");
+        const successor = preemptor && siblingOf(victim, pods);
+        if (preemptor === undefined || (successor?.spec?.priority ?? 0) < 0) return [];
         const [owner = "", victimOwner = ""] = await ownerNames(
             reads,
             successor ? [preemptor, successor] : [preemptor],
         );
+        const { namespace = "", name } = preemptor.metadata ?? {};
         return {
-            id: `${metadata.uid} ${series?.count ?? 1}`,
+            id: metadata.uid ?? "",
             pod: `${victim.namespace}/${victim.name}`,
             ...(isServingOwner(victimOwner) && { workload: { namespace: victim.namespace ?? "", owner: victimOwner } }),
-            by: { pod: `${related.namespace}/${related.name}`, namespace: related.namespace ?? "", owner },
+            by: { pod: `${namespace}/${name}`, namespace, owner },
         };
     });
     return found.flat();

@@ -245,16 +245,17 @@ describe("a drain that would destroy something", () => {
     });
 
     it("is rolled back after a preemption, which stops timers and stays a fault until the victim is back", async () => {
-        const event = (uid, name) => ({
+        const event = (uid, name, by = "urgent-0+") => ({
             metadata: { uid },
             involvedObject: { namespace: "shop", name },
-            related: { namespace: "shop", name: "urgent-0" },
+            message: `Preempted by pod ${by} on node w3`,
         });
         cluster.ports.replacementPods = openReplacementPods(cluster.server.api);
         cluster.add("StatefulSet/urgent", "urgent-0", "w1", { spec: { priority: 9 } });
+        cluster.add("StatefulSet/urgent", "urgent-1", "w2");
         cluster.add("Deployment/placeholder", "placeholder-b", "w3", { spec: { priority: -1 } });
         const victim = cluster.add("Deployment/web", "web-b", "w3");
-        cluster.extra.events.push(event("earlier", "web-z"));
+        cluster.extra.events.push(event("earlier", "web-z", "urgent-1"));
         cluster.webhook = (_pod, isDryRun) => {
             if (isDryRun) return;
             cluster.extra.events.push(event("1", "web-a"), event("2", "placeholder-a"));
