@@ -100,8 +100,6 @@ describe("a killed run of commit 4e8aa270", () => {
                 if (drains[host] === undefined) continue;
                 const operator = new Operator();
                 const world = Object.assign(operator.world, worldAt(cluster, entry));
-                // The host has booted since.
-                world.now += 60_000;
                 const { code, text } = await operator.quorate(command).finally(() => operator.close());
                 const { powerCuts, boots, isOff, taintedAt, cordonedBy } = world.hosts.get(host);
                 assert.deepEqual(
