@@ -5,7 +5,7 @@ import type { Span } from "./impact";
 import type { OutageEvent } from "./maintenanceEvents";
 import type { Measurement } from "./measurement";
 
-/** An outage that the plan has announced, as it has happened. */
+/** As report.json stores it. */
 export const announcedOutageSchema = z.object({
     /** As in `StatefulSet shop/db`. */
     workload: z.string(),
@@ -15,6 +15,7 @@ export const announcedOutageSchema = z.object({
     /** `down`: the run has ended without waiting for it, as a drain does. `overdue`: it did not end in time. */
     state: z.enum(["over", "down", "overdue"]),
 });
+/** An outage that the plan has announced, as it has happened. */
 export type AnnouncedOutage = z.output<typeof announcedOutageSchema>;
 
 /**

@@ -41,6 +41,7 @@ const eventSchema = z.union([phaseEvent, laneEvent, outageEvent]);
 export type MaintenanceEvent = z.output<typeof eventSchema>;
 export type PhaseEvent = z.output<typeof phaseEvent>;
 export type LaneEvent = z.output<typeof laneEvent>;
+/** A change in an outage that the plan has announced. */
 export type OutageEvent = z.output<typeof outageEvent>;
 
 /** What an events file holds. */

@@ -29,7 +29,9 @@ export const routeChoiceSchema = z.object({
     namespacesOfUrls: z.array(z.array(z.string())).optional(),
 });
 
+/** A route that responded steadily before the run. */
 export type ChosenRoute = z.output<typeof chosenRoute>;
+/** The routes that a run measures, and what it leaves out. */
 export type RouteChoice = z.output<typeof routeChoiceSchema>;
 /** Where a request goes. */
 export type RouteAddress = Pick<ChosenRoute, "secure" | "addresses" | "port" | "hostHeader" | "path">;

@@ -53,7 +53,7 @@ const JSON_OUTPUTS: Readonly<Record<string, Location>> = {
 const STACKS = { cluster: "clusterStack", workloads: "workloadsStack" };
 
 /** The tables of exit codes. */
-const EXIT_CODES = { "exit code": "EXIT", "exit code for outcome": "EXIT_OF" };
+const EXIT_CODES = { EXIT: "exit code", EXIT_OF: "exit code for outcome", PROBE_EXIT: "exit code for outcome" };
 
 /** Files of the package that users name by path. */
 const PATHS = ["policies/PulumiPolicy.yaml", "policies/index.ts", "policies/comment/main.ts"];
@@ -240,7 +240,7 @@ function addNames(items: Items, source: Source): void {
         }
         if (fields.has("findings")) addAll("check", name);
         const variable = ts.findAncestor(object, ts.isVariableDeclaration)?.name.getText();
-        const [table] = Object.entries(EXIT_CODES).find(([, name]) => name === variable) ?? [];
+        const [, table] = Object.entries(EXIT_CODES).find(([name]) => name === variable) ?? [];
         for (const [name = "", value] of fields) {
             if (table) add(items, `${table}: ${name}`, ...source.values(value));
             if (fileOf(object) === "hooks.ts" && /^[A-Z_]+$/.test(name)) add(items, `hook variable ${name}`);
