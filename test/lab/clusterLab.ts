@@ -145,6 +145,7 @@ function editStackFile<T>(file: string, key: string, edit: (value: T) => T): voi
     writeFileSync(file, stringify(content, { lineWidth: 0 }));
 }
 
+/** The command line of `pulumi` for a stack. */
 export function pulumiWords(stack: string, args: readonly string[]): string[] {
     return ["pulumi", ...args, "--stack", stack, "--non-interactive"];
 }
