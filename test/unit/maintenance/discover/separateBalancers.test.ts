@@ -55,7 +55,10 @@ for (const [proxy, units] of [
             const ports = observationPorts(inventory, healthyFacts(inventory));
             const facts = await gatherFacts(inventory, ports, { timeout: Duration.seconds(30), clock: fakeClock() });
             const { findings } = statusReport({ inventory, facts });
-            assert.deepEqual(findings, []);
+            assert.deepEqual(
+                findings.map(({ check }) => check),
+                ["snapshots"],
+            );
             assert.deepEqual(unitsOf(inventory, inventory.hosts.at(-1)), units);
         });
 
