@@ -178,7 +178,10 @@ describe("a snapshot that is to be restored", function () {
 
     it("is refused with the wrong key", async () => {
         newKey("other");
-        await assert.rejects(inspect("other"), /refused: .*no identity matched.*; pass --key with the secret key of age1/);
+        await assert.rejects(
+            inspect("other"),
+            /refused: .*no identity matched.*; pass --key with the secret key of age1/,
+        );
     });
 
     it("is refused when it is of an earlier cluster of the same name", async () => {
