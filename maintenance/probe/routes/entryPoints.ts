@@ -3,6 +3,7 @@ import type { V1Service, V1ServicePort } from "@kubernetes/client-node";
 import { groupBy } from "../../../model/groupBy";
 import { type ClusterInventory, inventoryNodes } from "../../../model/inventory";
 import type { DeclaredRoute } from "../../adapters/proofs/ingressRoutes";
+import { vipOf } from "../../endpoints/design";
 import type { RouteAddress } from "./routeChoice";
 
 /** A port at which requests enter the cluster. */
@@ -122,7 +123,7 @@ export class EntryPoints {
         const { endpoint, loadBalancers } = this.inventory;
         const addresses = [endpoint.address];
         // The configuration of an external load balancer is unknown.
-        if (loadBalancers.length === 0 && endpoint.kind === "external" && !this.nodes.includes(endpoint.address))
+        if (loadBalancers.length === 0 && vipOf(this.inventory) === undefined && !this.nodes.includes(endpoint.address))
             return WEB_PORTS.map((port) => ({ secure: port === 443, addresses, port, nodePorts: [] }));
         return [...groupBy(loadBalancers[0]?.frontends ?? [], ({ port }) => port)].flatMap(([port, frontends]) => {
             const backends = this.backends().filter(({ name }) => frontends.some(({ backend }) => backend === name));
