@@ -1,6 +1,6 @@
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
-import { isServingOwner, kindToAwait } from "../../cluster/awaitedOwners";
+import { isServingOwner, kindToAwait, ownerLabel } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/evictionQueues";
 import type { EvictablePod, EvictionResult } from "../../cluster/pods";
 import type { HostScope } from "../hostScope";
@@ -155,10 +155,8 @@ class Evictions {
         // Throws if a stop was requested while this pod was queued.
         await ports.clock.pause(0);
         if (this.isOver()) return false;
-        // For an owner of unknown kind, the wanted replicas are unknown, so only make sure that its pods stop one at a
-        // time.
         const isKnown = kindToAwait(pod.owner) !== undefined;
-        const short = await this.waitFor(pod, () => (isKnown ? this.lacking(pod) : this.endingSiblings(pod)));
+        const short = await this.waitFor(pod, () => (isKnown ? this.lacking(pod) : this.unsettledSiblings(pod)));
         const why = `${inWords(pod)} is not safe to evict (${short})`;
         if (short !== "" && settings.policy === "force") progress.warn(`evicted, although ${why}`);
         else if (short !== "") this.held.push({ pod, why });
@@ -202,6 +200,20 @@ class Evictions {
             this.timedOut.whole.add(ownerKey(pod));
             return error.lastObservation;
         }
+    }
+
+    /**
+     * An owner of unknown kind does not say how many replicas it wants. Its pods stop one at a time, and unless a PDB
+     * paces them, each waits for the replacements that are starting.
+     */
+    private async unsettledSiblings(pod: EvictablePod): Promise<string[]> {
+        const ending = await this.endingSiblings(pod);
+        const { hasBudget, bound, readyBefore = 0 } = workloadOf(this.scope, pod);
+        if (ending.length > 0 || hasBudget !== false || bound.length > 0) return ending;
+        const { ready, unready } = await this.scope.ports.pods.replicas(pod);
+        return ready < readyBefore && unready > 0
+            ? [`${ownerLabel(pod)} has ${ready} of ${readyBefore} pods ready`]
+            : [];
     }
 
     private async endingSiblings(pod: EvictablePod): Promise<string[]> {

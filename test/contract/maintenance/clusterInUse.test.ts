@@ -242,8 +242,9 @@ describe("maintenance of a cluster that is in use", () => {
         });
 
         it("waits for the moved replica of a custom resource without a PDB", async () => {
-            for (const node of ["w1", "w2"]) cluster.add("Cache/cache", `cache-${node}`, node, { startSeconds: 200 });
-            expect(await cluster.reboot({ host: ["w1", "w2"], healthTimeout: Duration.seconds(600) }), 0, [1, 1, 0]);
+            for (const node of ["w1", "w2"]) cluster.add("Cache/cache", `cache-${node}`, node, { startSeconds: 100 });
+            const [healthTimeout, drainTimeout] = [Duration.seconds(600), Duration.seconds(600)];
+            expect(await cluster.reboot({ host: ["w1", "w2"], healthTimeout, drainTimeout }), 0, [1, 1, 0]);
             assert.deepEqual(
                 cluster.removed.flatMap(({ down }) => down),
                 [],
