@@ -118,9 +118,11 @@ describe("the Pulumi state of the released version", function () {
 
                 const values = await settled(pulumi.output(outputs));
                 // `turn` is excluded because it is a digest of all steps on load balancers and control planes.
+                // `appliedBy` is the version that runs the program.
                 assert.deepEqual(
                     lostFields(stack.outputs, values).filter(
-                        (at) => !["/inventory/turn", "/inventory/kubeconfigEdition"].includes(at),
+                        (at) =>
+                            !["/inventory/turn", "/inventory/kubeconfigEdition", "/inventory/appliedBy"].includes(at),
                     ),
                     [],
                 );

@@ -56,6 +56,7 @@ export function releasedStack(profile: string, layer: "cluster" | "workloads" = 
 /** The commands of a stack that run `quorate leave`. */
 export function leaveCommands(profile: string): StoredResource[] {
     return releasedStack(profile).resources.filter(
-        ({ type, inputs }) => type === "command:local:Command" && inputs?.stdin,
+        ({ type, inputs }) =>
+            type === "command:local:Command" && /quorate\/leave/.test(`${inputs?.delete ?? inputs?.create}`),
     );
 }

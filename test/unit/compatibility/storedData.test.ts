@@ -61,8 +61,8 @@ describe("what the released version stored", () => {
                 const stored = { inventory, kubeconfig };
                 assert.deepEqual(lostFields(stored, parseOutputs(JSON.stringify(stored), profile)), []);
                 const requests = leaveCommands(profile).map(({ inputs }) => inputs!.stdin);
-                // One for each host, one for the cluster, and one for changes.
-                assert.equal(requests.length, inventory.hosts.length + 2);
+                const count = (wanted) => requests.filter((text) => JSON.parse(text).purpose === wanted).length;
+                assert.deepEqual(["leave", "destroy", "change"].map(count), [inventory.hosts.length, 1, 1]);
                 for (const request of requests) {
                     // Nothing reads it; a new value makes the command run again.
                     const { turn: _, ...fields } = JSON.parse(request);
