@@ -11,6 +11,8 @@ export interface LossFinding extends Finding {
     readonly host: string;
     /** The entry of `disposable` that accepts the loss; missing if none does. */
     readonly entry?: string;
+    /** As `namespace/Kind/name`; missing if the loss is not that of a pod. */
+    readonly workload?: string;
     /** Identifies the loss, whichever pod of the workload has it. A "yes" at the prompt accepts these. */
     readonly id?: string;
     /** It ends when a Job does, so the host is deferred and not refused. */
@@ -26,8 +28,20 @@ export interface Consent {
 }
 
 /** Whether the operator has accepted a loss. */
-export function isAccepted({ entry, id }: LossFinding, { disposable = [], confirmedLosses = [] }: Consent): boolean {
-    return (entry !== undefined && isDisposable(disposable, entry)) || confirmedLosses.some((each) => each === id);
+export function isAccepted(loss: LossFinding, { disposable = [], confirmedLosses = [] }: Consent): boolean {
+    const names = [loss.entry, loss.workload?.replace(/\/.*\//, "/")];
+    return names.some((name) => name && isDisposable(disposable, name)) || confirmedLosses.some((id) => id === loss.id);
+}
+
+/**
+ * The custom resources of workflow engines and batch systems, such as Argo's Workflow, Tekton's TaskRun and Kubeflow's
+ * PyTorchJob. A pod's `restartPolicy` does not tell them apart: KubeVirt's pods have `Never` too, and migrate.
+ */
+const CUSTOM_JOB = /^(\w*(Job|Run|Workflow)|SparkApplication)\./;
+
+/** The name that outlasts an owner: that of a Job's CronJob, or of a ReplicaSet's controller, such as an Argo Rollout. */
+function lastingName(owner: string): string {
+    return owner.replace(/^Job\/(.+)-\d{8}$|^ReplicaSet\/(.+)-[4-9bcdf]{6,10}$|^.*?\/(.+)$/, "$1$2$3");
 }
 
 /**
@@ -43,12 +57,11 @@ export function lossesOf(
     if (pod.ending) return [];
     const { namespace, node: host, doNotEvict, localVolumes = [] } = pod;
     const owner = pod.owner || `Pod/${pod.name}`;
-    const isJob = owner.startsWith("Job/");
     const loss = (what: string): LossFinding => ({
         ...blocker(oneLine(`${ownerLabel({ namespace, owner })} on ${host} ${what}`), ""),
         host,
-        // A CronJob's Jobs have its name and their time in minutes.
-        entry: `${namespace}/${owner.slice(owner.indexOf("/") + 1).replace(/-\d{8}$/, isJob ? "-*" : "$&")}`,
+        entry: `${namespace}/${lastingName(owner)}`,
+        workload: `${namespace}/${owner}`,
         id: `${namespace}/${owner} ${what}`,
     });
     const isBound = obstacles.some((each) => each.isBound);
@@ -58,12 +71,16 @@ export function lossesOf(
         )
         .map(({ text }) => loss(`would lose its data in ${text}`));
     const failures = obstacles.filter(({ failsJob }) => failsJob).map(({ why }) => loss(`has a pod that ${why}`));
-    const untilFinished = ({ id, ...rest }: LossFinding): LossFinding => ({ ...rest, isRunningJob: true });
-    return [
+    const isCustomJob = CUSTOM_JOB.test(owner);
+    const all = [
         ...(pod.owner === "" && !pod.isSafeToEvict ? [loss("has no controller, so it would not be recreated")] : []),
         ...(doNotEvict ? [loss(`is marked ${doNotEvict}`)] : []),
-        ...(isJob ? [...failures, ...data].map(untilFinished) : data),
+        ...(isCustomJob && pod.started && !pod.isSafeToEvict ? [loss("is running, and may fail with its pod")] : []),
+        ...failures,
+        ...data,
     ];
+    if (!isCustomJob && !owner.startsWith("Job/")) return all;
+    return all.map(({ id, ...rest }) => ({ ...rest, isRunningJob: true }));
 }
 
 /** The loss of a PVC, as `namespace/name`, whose volume is on a host that is being removed. */

@@ -31,6 +31,7 @@ class Cluster extends ClusterInUse {
         const object = super.podObject(pod);
         if (pod.owner.startsWith("Pod/")) object.metadata.ownerReferences = [];
         if (this.world.now >= pod.endsAt) object.status.phase = "Succeeded";
+        if (pod.owner.startsWith("ReplicaSet/")) object.metadata.ownerReferences[0].apiVersion = "apps/v1";
         object.metadata.generateName = `${pod.owner.split("/")[1]}-`;
         return object;
     }
@@ -160,6 +161,33 @@ describe("a drain that would destroy something", () => {
         assert.match(await exits(4, "reboot", "w1", "--dry-run"), /give it up with `--disposable 'shop\/report'`/);
         await exits(0, "reboot", "w1", "--dry-run", "--disposable", "shop/report");
     });
+
+    for (const [owner, more] of [
+        ["Job/app", { annotations: { [SAFE]: "false" } }],
+        ["Workflow/app", {}],
+        ["TaskRun/app", DATA],
+        ["PyTorchJob/app", {}],
+    ])
+        it(`defers the host of a running ${owner}, also if it is marked or has data`, async () => {
+            cluster.backoffLimit = 6;
+            cluster.add(owner, "app-x", "w1", more);
+            assert.match(await exits(0, ...REBOOT, "--dry-run"), /w1 is deferred: .*shop\/app on w1/);
+        });
+
+    for (const [kind, first, second] of [
+        ["Job", "app-29384756", "app-29384816"],
+        ["ReplicaSet", "app-6f7d9c5b84", "app-79bdc44f5"],
+    ])
+        it(`is accepted for each later ${kind} of the same owner, and for no other workload`, async () => {
+            const dryRun = (code, ...more) => exits(code, "reboot", "w1", "--dry-run", ...more);
+            const pod = cluster.add(`${kind}/${first}`, "app-x", "w1", DATA);
+            const [, entry] = /`--disposable '(.*?)'`/.exec(await dryRun(4));
+            await dryRun(0, "--disposable", `shop/${first}`);
+            pod.owner = `${kind}/${second}`;
+            await dryRun(0, "--disposable", entry);
+            cluster.add("StatefulSet/app-db", "app-db-0", "w1", DATA);
+            await dryRun(4, "--disposable", entry);
+        });
 
     it("is found on a later host, before that host is touched", async () => {
         before("hosts.reboot", "w1", () => cluster.add("StatefulSet/db", "db-0", "w2", DATA));
