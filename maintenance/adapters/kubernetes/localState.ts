@@ -3,7 +3,7 @@ import { isSidecarPolicy } from "../../../model/containers";
 import { kindToAwait } from "../../cluster/awaitedOwners";
 import type { LocalState, LocalVolume } from "../../cluster/impact";
 import { isProbePod } from "./probePod";
-import { purposeOf } from "./volumePurpose";
+import { isSystemPath, purposeOf } from "./volumePurpose";
 
 const SAFE_TO_EVICT = "cluster-autoscaler.kubernetes.io/safe-to-evict";
 const DO_NOT_EVICT = [
@@ -12,8 +12,6 @@ const DO_NOT_EVICT = [
     ["karpenter.sh/do-not-evict", "true"],
 ] as const;
 
-/** Host paths that belong to the node, not to the application. */
-const OF_NODE = /^\/($|(dev|etc|lib|proc|run|sys|usr|var\/(run|log|lib\/kubelet))(\/|$))/;
 /** With another `--root-dir`, a volume is not found, and so does not count as empty. */
 const KUBELET_PODS = "/var/lib/kubelet/pods";
 
@@ -40,7 +38,7 @@ export function runningContainers({ spec }: V1Pod): V1Container[] {
 /** An operator that gives its own pods a host path also decides on which node they run. */
 function isLocal({ emptyDir, ephemeral, hostPath }: V1Volume, owner: string): boolean {
     if (hostPath === undefined) return Boolean(emptyDir ?? ephemeral);
-    return kindToAwait(owner) !== undefined && !OF_NODE.test(hostPath.path) && hostPath.type !== "Socket";
+    return kindToAwait(owner) !== undefined && !isSystemPath(hostPath.path) && hostPath.type !== "Socket";
 }
 
 /** A mount of unknown purpose counts as data, unless the pod has a PVC to keep its data in, or the files stay on the host. */

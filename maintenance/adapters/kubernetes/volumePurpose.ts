@@ -33,6 +33,11 @@ export function purposeOf(volume: string, mountPath: string, isGenerated: boolea
     return isNamedTemporary || directories.some((each) => OUTPUT_OR_CODE.test(each)) ? "scratch" : "unknown";
 }
 
+/** Whether a path of a host belongs to its own system, and not to an application. */
+export function isSystemPath(path: string): boolean {
+    return /^\/($|(dev|etc|lib|proc|run|sys|usr|var\/(run|log|lib\/kubelet))(\/|$))/.test(path);
+}
+
 function wordsOf(name: string): string[] {
     return name.split(/[-_.]/);
 }
