@@ -1,4 +1,5 @@
 import { Duration } from "../../../model/duration";
+import { localLosses } from "../pods/losses";
 import { podsSinceDrain } from "../pods/podsSinceDrain";
 import { noteLocalPods, localPodsToNote } from "../node/localPodsNote";
 import { BlockedError } from "../../base/blockedError";
@@ -8,6 +9,7 @@ import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, until } from "../../base/until";
 import { readCertificates } from "../../facts/disruption/readCertificates";
+import { findingLines } from "../../checks/check";
 import { GATE } from "../../checks/checks";
 import { renewalGate, unreadyWorkers } from "../../checks/expiredWorkers";
 import { reasons } from "../../checks/evaluate";
@@ -112,7 +114,10 @@ async function evaluateOnce(scope: HostScope, options: GateOptions): Promise<Gat
             afterDrain && !isSingleNode(scope.inventory) ? podsSinceDrain(scope) : [],
             afterDrain ? localPodsToNote(scope) : undefined,
         ]);
-        return { blockers, pods, nodeLocalPods };
+        // The policy `force` lets such pods stop with the host, but gives up none of their state.
+        const isForced = pods.length > 0 && scope.settings.policy === "force";
+        const losses = isForced ? await localLosses(scope, await scope.ports.pods.evictable([scope.host.name])) : [];
+        return { blockers: [...blockers, ...findingLines(losses)], pods, nodeLocalPods };
     } catch (error) {
         return { blockers: [`it is unreachable (${errorLine(error)})`], pods: [] };
     }

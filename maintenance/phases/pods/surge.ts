@@ -10,6 +10,7 @@ import { retryWithdrawals } from "./moveTraffic";
 import { retryUntilAccepted } from "../retryUntilAccepted";
 import { drainStep } from "./drainStep";
 import { orBlocked, podsThere } from "./evictPods";
+import { refuseLosses } from "./losses";
 import { SigtermDelay } from "./sigtermDelay";
 import { releaseHolds, revertRestart, SurgeFallback } from "./surgeFallback";
 import { terminationTimeout } from "./terminationTimeout";
@@ -173,6 +174,7 @@ async function releaseWhenReady(scope: HostScope, fallback: SurgeFallback): Prom
             return due.filter((pod) => !includes(fallback.remaining(due), pod)).map(({ uid }) => uid);
         };
         const old = (await podsThere(scope)).filter((pod) => includes(due, pod));
+        await refuseLosses(scope, old);
         const release = () => releaseHolds(scope, due);
         if (due.length > 0) await delay.duringRollouts(old, release, () => retryWithdrawals(scope), abandoned);
     }

@@ -45,6 +45,16 @@ describe("the only pod of a Deployment", () => {
         assert.deepEqual([nodes(), leastReady(), world.restarts.length], [["w2"], 1, 1]);
     });
 
+    it("is kept if it has got local data while the new one was starting", async () => {
+        const { world, ports, scope } = setUp();
+        const { evictable } = ports.pods;
+        const localVolumes = [{ text: "emptyDir data", staysOnNode: false }];
+        ports.pods.evictable = async (nodes) =>
+            (await evictable(nodes)).map((pod) => (world.restarts.length > 0 ? { ...pod, localVolumes } : pod));
+        await assert.rejects(surge.run(scope), /would lose its data in emptyDir data/);
+        assert.ok(world.pods.has("web-0"));
+    });
+
     /** Returns for how long kubelet stays paused after the rollout has deleted the old pod. */
     async function delayAfter(startup: number, pod = {}, { isHeld = true } = {}) {
         const { world, ports, scope, warnings } = setUp();
