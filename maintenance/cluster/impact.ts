@@ -21,7 +21,6 @@ export interface LocalState {
 export interface PodRisks {
     /** The ready pods of its workload, on all nodes. */
     readonly readyReplicas: number;
-    readonly localVolumes: readonly LocalVolume[];
     /** The nodes that its selector, its affinity and its tolerations allow. */
     readonly eligibleNodes?: ReadonlySet<string>;
     /** Containers that serve clients without a readiness probe. */
@@ -30,8 +29,6 @@ export interface PodRisks {
     readonly runsToCompletion: boolean;
     /** The pods on its node whose liveness probe rules out the SIGTERM delay, as `namespace/name`. */
     readonly pauseBlockers?: readonly string[] | undefined;
-    /** An annotation that asks not to evict it, with its value. */
-    readonly doNotEvict?: string | undefined;
 }
 
 /** A replacement pod that failed its dry run, or lacks a Secret or a ConfigMap. */
@@ -39,6 +36,8 @@ export interface ReplacementResult {
     /** `namespace/Kind/name`. */
     readonly workload: string;
     readonly kind: "rejected" | "unchecked";
+    /** Why it is unchecked, if another attempt may succeed: it was not tried, or the API has failed. */
+    readonly cause?: "limit" | "failure";
     readonly reason: string;
 }
 

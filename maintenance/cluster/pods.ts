@@ -194,6 +194,8 @@ export interface PodReadings {
     obstacles(nodes: readonly string[]): Promise<readonly PodObstacle[]>;
     /** The PVCs, as `namespace/name`, whose bound volume is on this node's disks. */
     localClaims(node: string): Promise<readonly string[]>;
+    /** By PVC, the path of a `hostPath` volume without node affinity, which has other files on every node. */
+    hostPathClaims(): Promise<Readonly<Record<string, string>>>;
     /** What evicting these pods puts at risk, by UID. Lists all pods of the cluster. */
     risks(pods: readonly EvictablePod[]): Promise<Readonly<Record<string, PodRisks>>>;
     /** The workloads of these pods whose new pod did not pass a server-side dry run. */

@@ -1,7 +1,10 @@
 import { blocker, type Finding, findingLines, withSeverity } from "../checks/check";
+import { impactOf } from "../checks/disruption/impact";
 import { consentAdvice, type LossFinding } from "../checks/disruption/losses";
+import type { Impact } from "../cluster/impact";
 import { isSingleNode } from "../cluster/outages";
 import { drainedHosts, plannedHosts } from "../engine/plan";
+import { withHostPathClaims, withoutEmptyVolumes } from "../facts/disruption/localVolumes";
 import { localLosses, replacementLosses } from "../phases/pods/losses";
 import type { PlannedRun, PreflightCheck } from "./check";
 
@@ -41,6 +44,24 @@ async function plannedLosses(run: PlannedRun): Promise<LossFinding[]> {
     return localLosses(
         { ...run, ports },
         pods.filter(({ node }) => hosts.includes(node)),
+    );
+}
+
+/**
+ * What users will notice of a plan's drains. It leaves out empty volumes, and the losses for which a host is skipped
+ * or deferred.
+ * @param found the findings of the preflight
+ */
+export async function plannedImpact(run: PlannedRun, found: readonly Finding[]): Promise<Impact[]> {
+    const { facts, plan, settings } = run;
+    const ports = { ...run.ports, ...run.ports.survey?.() };
+    const hosts = drainedHosts(plan);
+    const leaving = facts.pods.filter(({ node }) => hosts.includes(node));
+    const pods = await withoutEmptyVolumes(await withHostPathClaims(leaving, ports), ports);
+    const prevented = new Set(found.map((each) => "workload" in each && each.workload));
+    return impactOf({ ...facts, pods }, hosts, settings).filter(
+        ({ effect, namespace, workload }) =>
+            !(effect.startsWith("loses-") && prevented.has(`${namespace}/${workload}`)),
     );
 }
 

@@ -58,6 +58,7 @@ const READINGS: Record<
         evictionsAreWatched: true,
         obstacles: true,
         localClaims: true,
+        hostPathClaims: true,
         risks: true,
         tryReplacements: true,
         faults: true,

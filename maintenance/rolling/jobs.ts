@@ -17,7 +17,7 @@ import type { Planned, PlannedRun } from "../preflight/check";
 import { announcedOutages } from "../preflight/downtime";
 import { runsToSettle } from "../preflight/earlierFaults";
 import { refuseUnknownGates } from "../preflight/gates";
-import { type OfferedLosses, offeredLosses } from "../preflight/losses";
+import { type OfferedLosses, offeredLosses, plannedImpact } from "../preflight/losses";
 import { preflight, refuseProblems } from "../preflight/preflight";
 import { tryVerification, type Verification } from "../preflight/verification";
 import { selectionAdvice } from "./affordableHosts";
@@ -183,6 +183,7 @@ export function leaseJob(
             refuseProblems(action.noun, [...found, ...trial.findings]).forEach((warning) => warn(warning));
             const drainFacts = run?.drains ? run.facts : undefined;
             const servingPods = run?.drains ? await servingPodLines(run) : [];
+            const impact = run?.drains ? await plannedImpact(run, found) : undefined;
             const stored: RunSettings = {
                 ...settings,
                 ...trial.stored,
@@ -198,7 +199,7 @@ export function leaseJob(
                 plan,
                 text: [text, ...(offered?.lines ?? [])].join("\n"),
                 heading: planHeading(action),
-                ...planNotice({ ...context, plan }, run ? announcedOutages(run) : [], drainFacts, servingPods),
+                ...planNotice({ ...context, plan }, run ? announcedOutages(run) : [], drainFacts, servingPods, impact),
             };
         },
     };

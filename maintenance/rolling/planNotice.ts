@@ -1,7 +1,7 @@
 import type { Duration } from "../../model/duration";
 import { shortList } from "../base/shortList";
-import { impactOf } from "../checks/disruption/impact";
 import { healthSummaries, type HealthSummary } from "../cluster/health";
+import type { Impact } from "../cluster/impact";
 import { isSingleNode, type Outage } from "../cluster/outages";
 import { sleepsFor } from "../cluster/pods";
 import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
@@ -15,8 +15,8 @@ export function planNotice(
     downtime: readonly Outage[],
     facts: DisruptionFacts | undefined,
     servingPods: readonly string[],
+    impact: readonly Impact[] | undefined,
 ): { readonly notice: string; readonly data: object } {
-    const impact = facts && impactOf(facts, drainedHosts(plan), settings);
     const healthChecks = healthSummaries(facts?.health ?? []);
     const lines = [
         ...outageLines(downtime),

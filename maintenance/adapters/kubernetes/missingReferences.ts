@@ -1,5 +1,4 @@
 import type { V1PodSpec } from "@kubernetes/client-node";
-import { errorLine } from "../../base/errorLine";
 import type { ReplacementResult } from "../../cluster/impact";
 import type { ApiCaller } from "./apiCaller";
 import { METADATA_ONLY, type MetadataOnly } from "./clusterReads";
@@ -16,7 +15,7 @@ interface Reference {
 
 /**
  * Returns a test for whether a new pod lacks a Secret or a ConfigMap, without which it is admitted but cannot start.
- * It lists only names, once for each namespace.
+ * It lists only names, once for each namespace, and throws if a list fails and nothing is known to be missing.
  */
 export function missingReferences(
     api: ApiCaller,
@@ -30,11 +29,11 @@ export function missingReferences(
     };
     return async (namespace, spec) => {
         const required = referencesOf(spec).filter(({ name, optional }) => name && name !== ROOT_CA && !optional);
-        const found = await Promise.all(required.map((each) => exists(namespace, each).catch(errorLine)));
+        const found = await Promise.all(required.map((each) => exists(namespace, each).catch(() => true)));
         const missing = required.filter((_, at) => found[at] === false).map(({ kind, name }) => `${kind} ${name}`);
         if (missing.length > 0) return { kind: "rejected", reason: `missing ${[...new Set(missing)].join(", ")}` };
-        const failure = found.find((each) => typeof each === "string");
-        return failure === undefined ? undefined : { kind: "unchecked", reason: failure };
+        await Promise.all(required.map((each) => exists(namespace, each)));
+        return undefined;
     };
 }
 

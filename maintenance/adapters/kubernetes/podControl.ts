@@ -15,7 +15,7 @@ import { ApiError, NoAnswerError, type ApiCaller } from "./apiCaller";
 import { createBody } from "./apiRead";
 import { freshReads, type ClusterReads } from "./clusterReads";
 import { evictionsAreWatched } from "./evictionWatchers";
-import { localClaims } from "./localClaims";
+import { hostPathClaims, localClaims } from "./localClaims";
 import { localState } from "./localState";
 import { endpointSlices } from "./nodeWork";
 import type { Pod } from "./pod";
@@ -55,6 +55,7 @@ export function openPodControl(api: ApiCaller, reads: ClusterReads = freshReads(
         evictionsAreWatched: () => evictionsAreWatched(api),
         obstacles: (nodes) => podObstacles(reads, nodes),
         localClaims: (node) => localClaims(reads, node),
+        hostPathClaims: () => hostPathClaims(reads),
         risks: (pods) => podRisks(reads, pods),
         tryReplacements: (pods) => tryReplacements(api, reads, pods),
         faults: (nodes) => podFaults(reads, nodes),

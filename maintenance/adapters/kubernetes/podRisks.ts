@@ -4,7 +4,7 @@ import { groupBy } from "../../../model/groupBy";
 import type { PodRisks } from "../../cluster/impact";
 import type { EvictablePod } from "../../cluster/pods";
 import type { ClusterReads } from "./clusterReads";
-import { localState, runningContainers } from "./localState";
+import { runningContainers } from "./localState";
 import { orEmpty } from "./optionalList";
 import { eligibleNodes } from "./placement";
 import { ownerNames } from "./podOwners";
@@ -28,17 +28,14 @@ export async function podRisks(reads: ClusterReads, pods: readonly EvictablePod[
     for (const { uid, namespace, owner } of pods) {
         const pod = byUid.get(uid);
         if (pod === undefined) continue;
-        const { localVolumes = [], doNotEvict } = localState(pod, owner);
         risks[uid] = {
             readyReplicas: replicas.get(`${namespace}/${owner}`)?.length ?? 0,
-            localVolumes,
             ...(nodes.length > 0 && { eligibleNodes: eligible(pod) }),
             unprobed: unprobed(pod, servicesIn.get(namespace) ?? []).map(({ name }) => name),
             runsToCompletion: owner.startsWith("Job/") || (pod.spec?.restartPolicy ?? "Always") !== "Always",
             pauseBlockers: fragile
                 .get(pod.spec?.nodeName)
                 ?.map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`),
-            doNotEvict,
         };
     }
     return risks;

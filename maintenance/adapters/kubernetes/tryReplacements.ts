@@ -18,6 +18,8 @@ import { readOwner } from "./podOwners";
 const LIMITS = { workloads: 200, time: Duration.seconds(15) };
 const PARALLEL = 4;
 const FORBIDDEN = 403;
+const TOO_MANY_REQUESTS = 429;
+const SERVER_ERROR = 500;
 
 type Verdict = Omit<ReplacementResult, "workload">;
 
@@ -36,7 +38,8 @@ export async function tryReplacements(
     const missing = missingReferences(api);
     const tryOne = async (pod: EvictablePod, index: number): Promise<ReplacementResult[]> => {
         const workload = ownerKey(pod);
-        if (index >= objects.length || performance.now() > deadline) return [{ workload, kind: "unchecked", reason }];
+        if (index >= objects.length || performance.now() > deadline)
+            return [{ workload, kind: "unchecked", reason, cause: "limit" }];
         const object = objects[index];
         if (object === undefined) return [];
         const path = `/api/v1/namespaces/${encodeURIComponent(pod.namespace)}/pods`;
@@ -44,7 +47,8 @@ export async function tryReplacements(
             () => undefined,
             verdictOf,
         );
-        const lacking = admission?.kind === "rejected" ? undefined : await missing(pod.namespace, object.spec);
+        const lacking =
+            admission?.kind === "rejected" ? undefined : await missing(pod.namespace, object.spec).catch(unchecked);
         const verdict = lacking?.kind === "rejected" ? lacking : (admission ?? lacking);
         return verdict ? [{ workload, ...verdict }] : [];
     };
@@ -99,12 +103,18 @@ function withoutAssigned(spec: V1PodSpec | undefined): Partial<V1PodSpec> {
 
 function verdictOf(error: unknown): Verdict | undefined {
     const refusal = error instanceof NoAnswerError ? error.refusals.at(-1) : error;
-    if (!(refusal instanceof ApiError)) return { kind: "unchecked", reason: errorLine(error) };
+    if (!(refusal instanceof ApiError)) return unchecked(error);
     const reason = refusal.reason.replace(/^(pods "[^"]*" is forbidden|Internal error occurred): /, "");
     // The old pod still counts against the quota, which is the last admission plugin.
     if (reason.startsWith("exceeded quota")) return undefined;
     if (/User ".*" cannot create resource "pods"/.test(reason))
         return { kind: "unchecked", reason: "this kubeconfig may not create pods" };
     const isAdmission = refusal.isDenial || refusal.code === FORBIDDEN || reason.includes("failed calling webhook");
-    return { kind: isAdmission ? "rejected" : "unchecked", reason };
+    return isAdmission ? { kind: "rejected", reason } : unchecked(refusal, reason);
+}
+
+/** A missing permission, or a request that the API does not take, would fail every attempt. */
+function unchecked(error: unknown, reason = errorLine(error)): Verdict {
+    const isLasting = error instanceof ApiError && error.code < SERVER_ERROR && error.code !== TOO_MANY_REQUESTS;
+    return { kind: "unchecked", reason, ...(!isLasting && { cause: "failure" }) };
 }

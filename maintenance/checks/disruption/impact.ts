@@ -17,8 +17,8 @@ export function impactOf(facts: ImpactFacts, drained: readonly string[], { surge
 }
 
 /** A summary shows only the first workloads of each rule, so those that are likely to lose the most come first. */
-function rank({ pod, risks, obstacles }: AffectedPod): number {
-    if (risks.doNotEvict) return 0;
+function rank({ pod, obstacles }: AffectedPod): number {
+    if (pod.doNotEvict) return 0;
     if (obstacles.some(({ failsJob }) => failsJob)) return 2;
     return /^(Deployment|ReplicaSet|Job)\//.test(pod.owner) ? 3 : 1;
 }

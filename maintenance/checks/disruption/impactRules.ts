@@ -1,6 +1,7 @@
 import { isServingOwner } from "../../cluster/awaitedOwners";
 import type { Impact, PodRisks, ReplacementResult } from "../../cluster/impact";
 import type { EvictablePod, PodObstacle } from "../../cluster/pods";
+import { lostVolumes } from "./losses";
 
 /** A pod that a drain evicts, with all facts about it. */
 export interface AffectedPod {
@@ -38,8 +39,7 @@ export const IMPACT_RULES: readonly ImpactRule[] = [
         effect: "loses-data",
         heading: "Loses local data",
         fix: "keep data that matters in a PersistentVolumeClaim, or copy it first",
-        findings: ({ pod, risks: { localVolumes = [] }, bound }) =>
-            localVolumes.filter(({ staysOnNode }) => pod.started && !(staysOnNode && bound)).map(({ text }) => text),
+        findings: ({ pod, bound }) => lostVolumes(pod, bound !== undefined),
     },
     {
         name: "pods-lost",
@@ -48,7 +48,7 @@ export const IMPACT_RULES: readonly ImpactRule[] = [
         fix: "wait for it to finish, leave its node out, or start it again afterwards",
         findings({ pod, risks, obstacles }) {
             const details = [
-                ...(risks.doNotEvict ? [`is marked ${risks.doNotEvict}`] : []),
+                ...(pod.doNotEvict ? [`is marked ${pod.doNotEvict}`] : []),
                 ...obstacles.filter(({ failsJob }) => failsJob).map(({ why }) => why),
                 ...(pod.owner === "" && !pod.isSafeToEvict ? ["has no controller, so it will not be recreated"] : []),
             ];

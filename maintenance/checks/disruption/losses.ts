@@ -47,15 +47,13 @@ function lastingName(owner: string): string {
 /**
  * What the eviction of a pod destroys. Pure.
  * @param obstacles those of this pod
- * @param empty the directories of its host that have no files
  */
 export function lossesOf(
     pod: EvictablePod,
     obstacles: readonly Pick<PodObstacle, "isBound" | "failsJob" | "why">[],
-    empty: readonly string[],
 ): LossFinding[] {
     if (pod.ending) return [];
-    const { namespace, node: host, doNotEvict, localVolumes = [] } = pod;
+    const { namespace, node: host, doNotEvict } = pod;
     const owner = pod.owner || `Pod/${pod.name}`;
     const loss = (what: string): LossFinding => ({
         ...blocker(oneLine(`${ownerLabel({ namespace, owner })} on ${host} ${what}`), ""),
@@ -65,11 +63,7 @@ export function lossesOf(
         id: `${namespace}/${owner} ${what}`,
     });
     const isBound = obstacles.some((each) => each.isBound);
-    const data = localVolumes
-        .filter(
-            ({ staysOnNode, directory = "" }) => pod.started && !(staysOnNode && isBound) && !empty.includes(directory),
-        )
-        .map(({ text }) => loss(`would lose its data in ${text}`));
+    const data = lostVolumes(pod, isBound).map((text) => loss(`would lose its data in ${text}`));
     const failures = obstacles.filter(({ failsJob }) => failsJob).map(({ why }) => loss(`has a pod that ${why}`));
     const isCustomJob = CUSTOM_JOB.test(owner);
     const all = [
@@ -81,6 +75,11 @@ export function lossesOf(
     ];
     if (!isCustomJob && !owner.startsWith("Job/")) return all;
     return all.map(({ id, ...rest }) => ({ ...rest, isRunningJob: true }));
+}
+
+/** Describes the volumes whose data the pod's replacement does not get. @param isBound whether it returns to this node */
+export function lostVolumes({ started, localVolumes = [] }: EvictablePod, isBound: boolean): string[] {
+    return localVolumes.filter(({ staysOnNode }) => started && !(staysOnNode && isBound)).map(({ text }) => text);
 }
 
 /** The loss of a PVC, as `namespace/name`, whose volume is on a host that is being removed. */

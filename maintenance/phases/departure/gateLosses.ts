@@ -56,7 +56,7 @@ async function losses(scope: HostScope, drains: boolean): Promise<LossFinding[]>
     const isResumed = (await ports.nodes.node(host.name))?.cordonedByRun === scope.runId;
     return [
         ...claims.map((claim) => lostClaim(host.name, claim)).filter((each) => !isAccepted(each, consentOf(scope))),
-        ...(await localLosses(scope, pods)),
+        ...(await localLosses(scope, pods, { forGood: true })),
         ...(drains && !isResumed ? await currentReplacementLosses(scope, pods) : []),
     ];
 }

@@ -1,15 +1,17 @@
 import { groupBy } from "../../../model/groupBy";
 import { DeferredError } from "../../base/deferredError";
 import { RefusedError } from "../../base/refusedError";
-import { findingLines } from "../../checks/check";
+import { blocker, findingLines } from "../../checks/check";
 import { fitTogether, type FitFacts } from "../../checks/disruption/fitTogether";
 import { replacementsAdmitted } from "../../checks/disruption/impact";
 import { type Consent, isAccepted, type LossFinding, lossesOf, oneLine } from "../../checks/disruption/losses";
+import { ownerLabel } from "../../cluster/awaitedOwners";
+import { ownerKey } from "../../cluster/evictionQueues";
+import type { ReplacementResult } from "../../cluster/impact";
 import { isSingleNode } from "../../cluster/outages";
-import type { EvictablePod } from "../../cluster/pods";
+import type { EvictablePod, PodControl } from "../../cluster/pods";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
-import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
-import { gatherRisks } from "../../facts/disruption/gatherImpactFacts";
+import { withHostPathClaims, withoutEmptyVolumes } from "../../facts/disruption/localVolumes";
 import type { HostScope, RollingContext } from "../hostScope";
 import { retryUntilAccepted } from "../retryUntilAccepted";
 import { notePreemptions } from "./preemptions";
@@ -22,34 +24,27 @@ export function consentOf({ inventory, settings }: RollingContext): Consent {
 }
 
 /**
- * What evicting these pods destroys without consent. Sends no query for pods that have no local state.
+ * What evicting these pods destroys without consent. Sends no query for pods that have neither local state nor a claim.
+ * @param forGood whether the host is being removed, so that no pod returns to it
  * @throws if the API cannot be read
  */
-export async function localLosses(context: RollingContext, all: readonly EvictablePod[]): Promise<LossFinding[]> {
+export async function localLosses(
+    context: RollingContext,
+    all: readonly EvictablePod[],
+    { forGood = false } = {},
+): Promise<LossFinding[]> {
     const { ports } = context;
     const consent = consentOf(context);
     const isOpen = (loss: LossFinding): boolean => !isAccepted(loss, consent);
     const isOfJob = ({ owner }: EvictablePod): boolean => owner.startsWith("Job/");
-    const atWorst = (pod: EvictablePod) => lossesOf(pod, isOfJob(pod) ? [{ failsJob: true, why: "" }] : [], []);
-    const pods = all.filter((pod) => !pod.ending && atWorst(pod).some(isOpen));
+    const atWorst = (pod: EvictablePod) => lossesOf(pod, isOfJob(pod) ? [{ failsJob: true, why: "" }] : []);
+    const pods = (await withHostPathClaims(all, ports)).filter((pod) => atWorst(pod).some(isOpen));
     const uncertain = pods.filter((pod) => isOfJob(pod) || pod.localVolumes?.some(({ staysOnNode }) => staysOnNode));
     const nodes = [...new Set(uncertain.map(({ node }) => node))];
-    const obstacles = groupBy(nodes.length === 0 ? [] : await ports.pods.obstacles(nodes), ({ pod }) => pod);
-    const directories = groupBy(
-        pods.flatMap(({ node, localVolumes = [] }) =>
-            localVolumes.flatMap(({ directory }) => (directory === undefined ? [] : [{ node, directory }])),
-        ),
-        ({ node }) => node,
-    );
-    // On a host that does not respond, no volume is known to be empty.
-    const { answers: empty } = await queryEach([...directories.keys()], (host) =>
-        ports.hosts.emptyDirectories(
-            host,
-            (directories.get(host) ?? []).map(({ directory }) => directory),
-        ),
-    );
-    return pods
-        .flatMap((pod) => lossesOf(pod, obstacles.get(`${pod.namespace}/${pod.name}`) ?? [], empty[pod.node] ?? []))
+    const found = nodes.length === 0 ? [] : await ports.pods.obstacles(nodes);
+    const obstacles = groupBy(forGood ? found.filter(({ isBound }) => !isBound) : found, ({ pod }) => pod);
+    return (await withoutEmptyVolumes(pods, ports))
+        .flatMap((pod) => lossesOf(pod, obstacles.get(`${pod.namespace}/${pod.name}`) ?? []))
         .filter(isOpen);
 }
 
@@ -65,7 +60,10 @@ export function replacementLosses(
     );
 }
 
-/** {@link replacementLosses} as the cluster is now. It lists all pods. @throws if the API cannot be read */
+/**
+ * {@link replacementLosses} as the cluster is now, and the dry runs that have failed. It lists all pods.
+ * @throws if the API cannot be read
+ */
 export async function currentReplacementLosses(
     { inventory, ports, settings }: RollingContext,
     pods: readonly EvictablePod[],
@@ -73,13 +71,30 @@ export async function currentReplacementLosses(
     if (pods.length === 0 || settings.policy === "force" || isSingleNode(inventory)) return [];
     const hosts = [...new Set(pods.map(({ node }) => node))];
     const surveyed = { ...ports, ...ports.survey?.() };
-    const [listed, obstacles, risks] = await Promise.all([
+    const [listed, obstacles, risks, replacements] = await Promise.all([
         surveyed.nodes.list({ withRequests: true }),
         surveyed.pods.obstacles(hosts),
-        gatherRisks(pods, surveyed),
+        surveyed.pods.risks(pods),
+        tryEvery(pods, surveyed.pods),
     ]);
     const nodes = listed.filter(({ name }) => !inventory.outOfService?.includes(name));
-    return replacementLosses({ nodes, pods, obstacles, ...risks }, hosts);
+    const failures = new Map(replacements.flatMap((each) => (each.cause ? [[each.workload, each.reason]] : [])));
+    const untried = pods
+        .filter((pod) => pod.serves && failures.has(ownerKey(pod)))
+        .map((pod) => {
+            const found = `a new pod of ${ownerLabel(pod)} could not be tried in a dry run (${failures.get(ownerKey(pod))})`;
+            return { ...blocker(oneLine(found), "check the API server and its admission webhooks"), host: pod.node };
+        });
+    return [...replacementLosses({ nodes, pods, obstacles, risks, replacements }, hosts), ...untried];
+}
+
+/** One call limits its dry runs, which suits a plan for all hosts. It always makes at least one. */
+async function tryEvery(pods: readonly EvictablePod[], control: PodControl): Promise<readonly ReplacementResult[]> {
+    const results = await control.tryReplacements(pods);
+    const skipped = new Set(results.filter(({ cause }) => cause === "limit").map(({ workload }) => workload));
+    if (skipped.size === 0) return results;
+    const left = pods.filter((pod) => skipped.has(ownerKey(pod)));
+    return [...results.filter(({ workload }) => !skipped.has(workload)), ...(await tryEvery(left, control))];
 }
 
 /**

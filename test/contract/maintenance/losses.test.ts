@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { departureOf } from "../../../maintenance/actions/leave/departure";
+import { freshReads } from "../../../maintenance/adapters/kubernetes/clusterReads";
 import { openReplacementPods } from "../../../maintenance/adapters/kubernetes/replacementPods";
+import { tryReplacements } from "../../../maintenance/adapters/kubernetes/tryReplacements";
 import { rebootCluster } from "../../../maintenance/cli/session";
+import { Duration } from "../../../model/duration";
 import { REBOOT_W1 } from "../../unit/maintenance/actions/reboot/sampleRebootOptions";
 import { SETTINGS } from "../../unit/maintenance/engine/simulation/simSession";
 import { RebootingHost } from "../../unit/maintenance/phases/rebootingHost";
@@ -189,6 +192,35 @@ describe("a drain that would destroy something", () => {
             await dryRun(4, "--disposable", entry);
         });
 
+    it("is in the plan only if it will happen", async () => {
+        const plan = (...more) => exits(0, ...TIMER, "--dry-run", ...more);
+        cluster.add("StatefulSet/db", "db-0", "w1", DATA);
+        cluster.add("Job/report", "report-x", "w2");
+        assert.doesNotMatch(await plan(), /Loses/);
+        assert.match(await plan("--disposable", "shop/*"), /Loses local data.*Loses running work/s);
+        cluster.ports.hosts.emptyDirectories = async (_host, directories) => directories;
+        assert.doesNotMatch(await plan("--disposable", "shop/*"), /Loses local data/);
+    });
+
+    it("is refused for a claim on a hostPath that does not keep its pod on the node", async () => {
+        const spec = { claimRef: { namespace: "shop", name: "files" }, hostPath: { path: "/mnt/files" } };
+        cluster.extra.persistentvolumes.push({ metadata: { name: "files" }, spec, status: { phase: "Bound" } });
+        const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "files" } }];
+        const pod = cluster.add("StatefulSet/db", "db-0", "w1", { spec: { ...DATA.spec, volumes } });
+        assert.match(await exits(4, "reboot", "w1", "--dry-run"), /shop\/db on w1 .* data in hostPath \/mnt\/files/);
+        pod.pin = "selector";
+        await exits(0, "reboot", "w1", "--dry-run");
+    });
+
+    it("stops at a pod that arrives after the drain, despite --policy force", async () => {
+        cluster.ports.etcd.view = ((view) => () => {
+            if (cluster.isCordoned("w1") && cluster.pods.length === 0) cluster.add("Pod/debug", "debug", "w1");
+            return view();
+        })(cluster.ports.etcd.view);
+        assert.match(await exits(4, "reboot", "w1", "--yes", "--policy", "force"), /debug on w1 has no controller/);
+        assert.deepEqual(cluster.boots(), [0, 0, 0]);
+    });
+
     it("is found on a later host, before that host is touched", async () => {
         before("hosts.reboot", "w1", () => cluster.add("StatefulSet/db", "db-0", "w2", DATA));
         const text = await exits(4, ...REBOOT);
@@ -243,6 +275,25 @@ describe("a drain that would destroy something", () => {
             assert.match(await exits(4, ...REBOOT), /new pods of StatefulSet shop\/web could not start.*PodSecurity/);
             await exits(4, ...REBOOT, "--disposable", "*/*");
             assert.deepEqual([cluster.boots(), removed()], [[1, 0, 1], []]);
+        });
+
+        it("is refused while the dry run fails, but not if this kubeconfig may not make one", async () => {
+            cluster.add("StatefulSet/web", "web-0", "w1");
+            cluster.admission = () => refusal(500, "Timeout: request did not complete within the allotted timeout");
+            assert.match(await exits(4, "reboot", "w1", "--yes"), /shop\/web could not be tried in a dry run/);
+            assert.deepEqual(removed(), []);
+            cluster.admission = () => refusal(403, 'User "ann" cannot create resource "pods"');
+            assert.match(await exits(0, "reboot", "w1", "--yes"), /Replacement pods were not checked/);
+        });
+
+        it("is refused if the plan has had no time for its dry run", async () => {
+            const { api } = cluster.server;
+            const limits = { workloads: 1, time: Duration.seconds(60) };
+            cluster.ports.pods.tryReplacements = (pods) => tryReplacements(api, freshReads(api), pods, limits);
+            cluster.add("StatefulSet/other", "other-0", "w1");
+            cluster.add("Deployment/web", "web-0", "w1", SECRET);
+            assert.match(await exits(4, "reboot", "w1", "--yes"), /missing Secret db/);
+            assert.deepEqual(removed(), []);
         });
 
         it("is refused until its Secret exists, unless its pod is broken already", async () => {
@@ -336,6 +387,12 @@ describe("a drain that would destroy something", () => {
                 assert.deepEqual(paste(message).disposable, ["shop/reports", "shop/debug"]);
                 await check(nodeReady);
             });
+
+        it("is refused for the hostPath of a pod that would wait for the node", async () => {
+            const volumes = [{ name: "data", hostPath: { path: "/srv/db" } }];
+            cluster.add("StatefulSet/db", "db-0", "w1", { pin: "selector", spec: { ...DATA.spec, volumes } });
+            await assert.rejects(check(false), /would lose its data in hostPath \/srv\/db/);
+        });
 
         it("waits for a Job, and is refused for a rejected replacement", async () => {
             const { endsAt } = cluster.add("Job/report", "report-x", "w1", { endsAt: cluster.world.now + 10_000 });

@@ -18,7 +18,7 @@ describe("an outage that the plan has announced @slow", () => {
         mock.timers.enable({ apis: ["setInterval"] });
         before("hosts", "reboot", () => mock.timers.tick(1000));
         operator.inject(({ pods }) => {
-            pods.risks = async () => ({ db: { readyReplicas: 1, localVolumes: [], unprobed: [] } });
+            pods.risks = async () => ({ db: { readyReplicas: 1, unprobed: [] } });
         });
     });
     afterEach(() => {

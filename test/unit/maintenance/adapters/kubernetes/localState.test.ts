@@ -138,3 +138,14 @@ describe("a pod's local volumes", () => {
         }
     });
 });
+
+describe("a pod's mark against eviction", () => {
+    for (const [key, value, expected] of [
+        [SAFE_TO_EVICT, "false", 'safe-to-evict: "false"'],
+        ["karpenter.sh/do-not-disrupt", "true", 'do-not-disrupt: "true"'],
+        ["karpenter.sh/do-not-evict", "true", 'do-not-evict: "true"'],
+        ["karpenter.sh/do-not-disrupt", "false", undefined],
+    ])
+        it(`is ${expected ? "" : "not "}the annotation ${key}: ${value}`, () =>
+            assert.equal(localState({ metadata: { annotations: { [key]: value } } }, "").doNotEvict, expected));
+});

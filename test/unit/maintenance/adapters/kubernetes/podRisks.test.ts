@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { podRisks, restartsAfterOneTimeout } from "../../../../../maintenance/adapters/kubernetes/podRisks";
 
-const SAFE_TO_EVICT = "cluster-autoscaler.kubernetes.io/safe-to-evict";
 const RUNNING = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] };
 const liveness = (failureThreshold?: number) => ({ name: "app", livenessProbe: { failureThreshold } });
 const sidecar = (container: object) => ({ ...container, name: "sidecar", restartPolicy: "Always" });
@@ -69,15 +68,6 @@ describe("the risks of evicting a pod", () => {
             [false, true, true],
         );
     });
-
-    for (const [key, value, expected] of [
-        [SAFE_TO_EVICT, "false", 'safe-to-evict: "false"'],
-        ["karpenter.sh/do-not-disrupt", "true", 'do-not-disrupt: "true"'],
-        ["karpenter.sh/do-not-evict", "true", 'do-not-evict: "true"'],
-        ["karpenter.sh/do-not-disrupt", "false", undefined],
-    ])
-        it(`${expected ? "include" : "omit"} the annotation ${key}: ${value}`, async () =>
-            assert.equal((await risksOf({}, { annotations: { [key]: value } })).doNotEvict, expected));
 
     describe("name the containers that serve without a readiness probe", () => {
         const http = { name: "app", ports: [{ name: "http" }] };

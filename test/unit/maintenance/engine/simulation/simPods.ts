@@ -103,6 +103,7 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
         }),
         delete: request(({ uid }: EvictablePod) => schedule(world, world.pods.get(uid)!)),
         localClaims: request(() => []),
+        hostPathClaims: request(() => ({})),
         risks: request(() => ({})),
         tryReplacements: request(() => []),
         evictionsAreWatched: request(() => false),
