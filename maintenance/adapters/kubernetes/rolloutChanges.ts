@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import type { AppsV1Api, ConfigurationOptions } from "@kubernetes/client-node";
 import { ownerKey } from "../../cluster/evictionQueues";
 import type { RolloutChanges } from "../../cluster/rollouts";
@@ -39,12 +40,12 @@ export function rolloutChanges(api: ApiCaller): RolloutChanges {
             ),
         release: (node, pods) =>
             retryOnConflict(async () => {
-                const query = { labelSelector: `${HELD_ON}=${node}` };
+                const query = { labelSelector: `${HELD_ON}=${labelValue(node)}` };
                 for (const held of await listPages<Deployment>(api, { path: "/apis/apps/v1/deployments", query })) {
                     const { namespace = "", name, labels } = held.metadata ?? {};
                     const key = ownerKey({ namespace, owner: `Deployment/${name}` });
                     const isWanted = pods?.some((pod) => ownerKey(pod) === key) ?? true;
-                    if (isWanted && labels?.[HELD_ON] === node) await patch(api, held, releasePatch(held));
+                    if (isWanted && labels?.[HELD_ON] === labelValue(node)) await patch(api, held, releasePatch(held));
                 }
             }),
         revert: (pod) =>
@@ -70,7 +71,12 @@ export function restartDenial(api: ApiCaller, deployment: Deployment, node: stri
 function restartPatch(deployment: Deployment, node: string, at: string): Patch {
     const template = restartTemplate(at);
     if (deployment.spec?.minReadySeconds && !isHeld(deployment)) return { spec: { template } };
-    return { labels: { [HELD_ON]: node }, spec: { template, minReadySeconds: holdSeconds(deployment) } };
+    return { labels: { [HELD_ON]: labelValue(node) }, spec: { template, minReadySeconds: holdSeconds(deployment) } };
+}
+
+/** A node's name may have 253 characters, and a label's value 63. */
+function labelValue(node: string): string {
+    return node.length <= 63 ? node : node.slice(0, 53) + createHash("sha256").update(node).digest("hex").slice(0, 10);
 }
 
 function releasePatch(deployment: Deployment): Patch {

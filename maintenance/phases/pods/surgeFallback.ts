@@ -123,7 +123,7 @@ export function revertRestart(scope: HostScope, pod: SurgedPod): Promise<void> {
 /** Removes the holds on these pods of the host, by default on all. */
 export function releaseHolds(scope: HostScope, pods?: readonly SurgedPod[]): Promise<void> {
     const { host, ports } = scope;
-    const what = `minReadySeconds to be removed from the Deployments with the label quorate.dev/surge-from=${host.name}`;
+    const what = "minReadySeconds to be removed from the Deployments with the label quorate.dev/surge-from";
     return cleanUp(scope, what, () => ports.rollouts.release(host.name, pods));
 }
 

@@ -297,6 +297,18 @@ describe("single-replica Deployments over the Kubernetes API", () => {
         }
     });
 
+    it("are held and released on a node whose name is too long for a label", async () => {
+        const node = `${"w".repeat(62)}.example.org`;
+        await (await withPatch(() => undefined)).restart({ ...surged, node });
+        const { labels } = patches()[0].body.metadata;
+        assert.match(labels["quorate.dev/surge-from"], /^\w[\w.-]{0,61}\w$/);
+        await server.close();
+        const rollouts = await withPatch(() => undefined, { metadata: { labels } });
+        await rollouts.release(`${node}.uk`);
+        await rollouts.release(node);
+        assert.equal(patches().length, 1);
+    });
+
     it("are reverted to their previous restart, but only from this one", async () => {
         const change = { metadata: { labels: HELD }, spec: { minReadySeconds: 120, template: restartedAt(AT) } };
         const rollouts = await withPatch(() => undefined, change);
