@@ -1,11 +1,12 @@
 import { parseSchedule, type NextDue } from "../../model/cron";
+import { shortList } from "../base/shortList";
 import type { BackupSchedule } from "../cluster/components";
 import { valueOf } from "../facts/queryResult";
 import type { Observation } from "../facts/clusterFacts";
 import { formatAge } from "./formatAge";
 import { problem, warning, type Check, type Finding } from "./check";
 
-/** The last backup of each Velero Schedule is complete and not overdue. Passes if Velero is not installed. */
+/** The last backup of each Velero Schedule is complete, has its volumes, and is not overdue. Passes if Velero is not installed. */
 export const backups: Check<Observation> = {
     name: "backups",
     title: "every schedule of Velero has a fresh backup",
@@ -13,7 +14,7 @@ export const backups: Check<Observation> = {
     findings: ({ facts }) =>
         (valueOf(facts.kubernetes)?.backupSchedules ?? [])
             .filter(({ paused }) => !paused)
-            .flatMap((schedule) => failed(schedule) ?? overdue(schedule, facts.observedAt)),
+            .flatMap((schedule) => [failed(schedule) ?? overdue(schedule, facts.observedAt), skipped(schedule)].flat()),
 };
 
 function failed({ namespace, name, last }: BackupSchedule): Finding | undefined {
@@ -24,6 +25,22 @@ function failed({ namespace, name, last }: BackupSchedule): Finding | undefined 
         expected: "Completed",
         next: `\`velero -n ${namespace} backup describe ${last.name} --details\` shows why`,
     });
+}
+
+function skipped({ namespace, name, skippedClaims }: BackupSchedule): Finding[] {
+    if (skippedClaims.length === 0) return [];
+    const claims = `${skippedClaims.length === 1 ? "claim" : "claims"} ${shortList(skippedClaims)}`;
+    const move =
+        "move the data to `local` volumes, which local-path-provisioner creates for a StorageClass with the annotation `defaultVolumeType: local`";
+    const exclude = "`kubectl -n NAMESPACE label pvc NAME velero.io/exclude-from-backup=true`";
+    return [
+        problem({
+            subject: `Velero's schedule ${namespace}/${name}`,
+            found: `its backups lack the files in the ${claims}, because Velero skips hostPath volumes`,
+            expected: "",
+            next: `${move}; or leave a claim out of all backups with ${exclude}`,
+        }),
+    ];
 }
 
 /**

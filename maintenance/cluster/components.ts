@@ -55,6 +55,8 @@ export interface BackupSchedule {
     readonly last: EndedBackup | undefined;
     /** The start time of the newest complete backup. */
     readonly completedAt: Date | undefined;
+    /** The claims on `hostPath` volumes, whose files it is meant to back up and cannot, as `namespace/name`. */
+    readonly skippedClaims: readonly string[];
 }
 
 export interface EndedBackup {

@@ -1,4 +1,5 @@
 import { createHmac } from "node:crypto";
+import { matchesWildcard } from "../base/matchesWildcard";
 
 /** How a host key compares with known_hosts. */
 export type KnownHostStatus = "known" | "new" | "changed" | "revoked";
@@ -36,15 +37,6 @@ function isNamed(host: string, names: string): boolean {
     if (version === "1")
         return createHmac("sha1", Buffer.from(salt, "base64")).update(host).digest("base64") === digest;
     const patterns = names.toLowerCase().split(",");
-    const matching = patterns.filter((pattern) => matches(host, pattern.replace(/^!/, "")));
+    const matching = patterns.filter((pattern) => matchesWildcard(host, pattern.replace(/^!/, "")));
     return matching.length > 0 && !matching.some((pattern) => pattern.startsWith("!"));
-}
-
-function matches(host: string, pattern: string): boolean {
-    if (!/[*?]/.test(pattern)) return pattern === host;
-    const source = pattern
-        .replace(/[^\w*?]/g, "\\$&")
-        .replaceAll("?", ".")
-        .replace(/\*+/g, ".*");
-    return new RegExp(`^${source}$`).test(host);
 }

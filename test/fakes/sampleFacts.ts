@@ -94,6 +94,7 @@ export function sampleBackups(change: Partial<BackupSchedule> = {}): BackupSched
         createdAt: new Date("2026-10-01T08:00:00Z"),
         last: { name: "velero-20261121010000", phase: "Completed", reason: "", startedAt },
         completedAt: startedAt,
+        skippedClaims: [],
         ...change,
     };
 }

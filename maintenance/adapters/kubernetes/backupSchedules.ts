@@ -1,5 +1,9 @@
+import type { V1LabelSelector, V1PersistentVolumeClaim } from "@kubernetes/client-node";
+import { matchesWildcard } from "../../base/matchesWildcard";
 import type { BackupSchedule, EndedBackup } from "../../cluster/components";
 import { orUndefined, type ApiCaller } from "./apiCaller";
+import { freshReads } from "./clusterReads";
+import { labelTest } from "./labelSelector";
 import { listPages } from "./listPages";
 
 interface Metadata {
@@ -12,7 +16,15 @@ interface Metadata {
 /** The fields of Velero's objects that quorate reads (pkg/apis/velero/v1 of its module). */
 interface VeleroSchedule {
     readonly metadata: Metadata;
-    readonly spec: { readonly schedule: string; readonly paused?: boolean };
+    readonly spec: { readonly schedule: string; readonly paused?: boolean; readonly template?: BackupTemplate };
+}
+
+interface BackupTemplate {
+    readonly defaultVolumesToFsBackup?: boolean | null;
+    /** Names, or patterns with `*` and `?`. None means all. */
+    readonly includedNamespaces?: readonly string[] | null;
+    readonly excludedNamespaces?: readonly string[] | null;
+    readonly labelSelector?: V1LabelSelector | null;
 }
 
 interface VeleroBackup {
@@ -26,6 +38,7 @@ interface VeleroBackup {
 }
 
 const SCHEDULE_LABEL = "velero.io/schedule-name";
+const EXCLUDE_LABEL = "velero.io/exclude-from-backup";
 const COMPLETED = "Completed";
 const ENDED = [COMPLETED, "PartiallyFailed", "Failed", "FailedValidation"];
 
@@ -33,12 +46,37 @@ const ENDED = [COMPLETED, "PartiallyFailed", "Failed", "FailedValidation"];
 export async function readBackupSchedules(api: ApiCaller): Promise<readonly BackupSchedule[]> {
     const list = <T>(plural: string) => listPages<T>(api, { path: `/apis/velero.io/v1/${plural}` });
     const schedules = (await orUndefined(list<VeleroSchedule>("schedules"))) ?? [];
-    return schedules.length === 0 ? [] : withBackups(schedules, await list<VeleroBackup>("backups"));
+    if (schedules.length === 0) return [];
+    const [backups, claims] = await Promise.all([list<VeleroBackup>("backups"), hostPathClaims(api)]);
+    return withBackups(schedules, backups, claims);
+}
+
+/** Velero skips these with only a line in its log (https://velero.io/docs/main/file-system-backup/#limitations). */
+async function hostPathClaims(api: ApiCaller): Promise<readonly V1PersistentVolumeClaim[]> {
+    const { list } = freshReads(api);
+    const volumes = (await list("v1/persistentvolumes")).filter(({ spec }) => spec?.hostPath !== undefined);
+    const names = new Set(volumes.map(({ metadata }) => metadata?.name));
+    return names.size === 0
+        ? []
+        : (await list("v1/persistentvolumeclaims")).filter(({ spec }) => names.has(spec?.volumeName));
+}
+
+/** Whether a schedule is meant to back up a claim with its files. */
+function covers(
+    template: BackupTemplate,
+    { metadata: { namespace = "", labels = {} } = {} }: V1PersistentVolumeClaim,
+): boolean {
+    const { defaultVolumesToFsBackup, includedNamespaces, excludedNamespaces, labelSelector } = template;
+    const matches = (pattern: string) => matchesWildcard(namespace, pattern);
+    if (defaultVolumesToFsBackup === false || labels[EXCLUDE_LABEL] === "true") return false;
+    if (excludedNamespaces?.some(matches) || !labelTest(labelSelector ?? {})(labels)) return false;
+    return !includedNamespaces?.length || includedNamespaces.some(matches);
 }
 
 function withBackups(
     schedules: readonly VeleroSchedule[],
     backups: readonly VeleroBackup[],
+    onHostPaths: readonly V1PersistentVolumeClaim[],
 ): readonly BackupSchedule[] {
     return schedules.map(({ metadata: { namespace, name, creationTimestamp }, spec }) => {
         const ended = backups
@@ -54,6 +92,9 @@ function withBackups(
             createdAt: new Date(creationTimestamp),
             last: ended[0],
             completedAt: ended.find(({ phase }) => phase === COMPLETED)?.startedAt,
+            skippedClaims: onHostPaths
+                .filter((claim) => covers(spec.template ?? {}, claim))
+                .map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`),
         };
     });
 }

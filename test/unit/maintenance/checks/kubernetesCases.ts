@@ -177,6 +177,13 @@ export const kubernetesCases: readonly Case[] = [
     },
     {
         check: "backups",
+        when: "completed backups lack the files of hostPath volumes",
+        change: backups({ skippedClaims: ["shop/db"] }),
+        severity: "problem",
+        expected: /its backups lack the files in the claim shop\/db, because Velero skips hostPath volumes/,
+    },
+    {
+        check: "backups",
         when: "Velero's last backup is not whole",
         change: backups({
             last: { name: "velero-1", phase: "PartiallyFailed", reason: "", startedAt: NOW },

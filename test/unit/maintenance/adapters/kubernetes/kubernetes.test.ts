@@ -138,6 +138,7 @@ describe("the Kubernetes port", () => {
             ...ANSWERS,
             "/apis/velero.io/v1/schedules": { body: veleroAnswers.schedules },
             "/apis/velero.io/v1/backups": { body: veleroAnswers.backups },
+            "/api/v1/persistentvolumes": { body: { items: [] } },
         });
         const [schedule, ...others] = (await open().facts(server.url)).backupSchedules;
         assert.deepEqual(others, []);
@@ -149,9 +150,46 @@ describe("the Kubernetes port", () => {
             paused: false,
             createdAt: new Date("2026-12-22T10:36:25Z"),
             completedAt: new Date("2026-12-22T10:37:29Z"),
+            skippedClaims: [],
         });
         assert.deepEqual([last?.name, last?.phase], ["second", "Failed"]);
         assert.match(last?.reason ?? "", /^backup execution failed: .* connection refused$/);
+    });
+
+    it("finds the claims on hostPath volumes that a schedule is meant to back up", async () => {
+        const claims = [
+            ["shop", "db"],
+            ["test-1", "db"],
+            ["shop", "cache", { "velero.io/exclude-from-backup": "true" }],
+            ["shop", "on-ceph", {}, { csi: {} }],
+        ];
+        const volumes = claims.map(([, , , source = { hostPath: {} }], index) => ({
+            metadata: { name: `pv${index}` },
+            spec: source,
+        }));
+        const bound = claims.map(([namespace, name, labels], index) => ({
+            metadata: { namespace, name, labels },
+            spec: { volumeName: `pv${index}` },
+        }));
+        const [schedule] = veleroAnswers.schedules.items;
+        const templates = [
+            schedule.spec.template,
+            { includedNamespaces: ["shop"] },
+            { includedNamespaces: ["*"], excludedNamespaces: ["test-*"] },
+            { defaultVolumesToFsBackup: false },
+        ];
+        const items = templates.map((template) => ({ ...schedule, spec: { ...schedule.spec, template } }));
+        const server = await start({
+            ...ANSWERS,
+            "/apis/velero.io/v1/schedules": { body: { items } },
+            "/apis/velero.io/v1/backups": { body: veleroAnswers.backups },
+            "/api/v1/persistentvolumes": { body: { items: volumes } },
+            "/api/v1/persistentvolumeclaims": { body: { items: bound } },
+        });
+        assert.deepEqual(
+            (await open().facts(server.url)).backupSchedules.map(({ skippedClaims }) => skippedClaims),
+            [["shop/db", "test-1/db"], ["shop/db"], ["shop/db"], []],
+        );
     });
 
     it("reads an API server's version", async () => {
