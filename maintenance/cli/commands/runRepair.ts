@@ -9,6 +9,7 @@ import { EXIT } from "../../base/exitCodes";
 import { InterruptedError } from "../../base/interruptedError";
 import type { Io } from "../../base/io";
 import { LockHeldError } from "../../base/lockErrors";
+import { redactLines } from "../../base/redact";
 import { printable } from "../../base/textWidth";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { type FailedRepair, MAX_REASON } from "../../cluster/unattended";
@@ -79,7 +80,7 @@ export async function repairHost(
 
 /** The end of the previous boot's kernel log as text; undefined if the host is unreachable. */
 async function kernelLogText(ports: ClusterPorts, host: string): Promise<string | undefined> {
-    const lines = await ports.power.previousKernelLog(host).catch(() => undefined);
+    const lines = await ports.power.previousKernelLog(host).then(redactLines, () => undefined);
     if (lines === undefined) return undefined;
     if (lines.length === 0)
         return `${host} has no kernel log of its previous boot; to keep the next one, set Storage=persistent in its journald.conf`;

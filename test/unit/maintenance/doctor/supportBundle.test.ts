@@ -35,6 +35,15 @@ describe("a support bundle", () => {
         "rejected ghp_hunter2hunter2hunter2 and sk-proj-hunter2hunter2hunter2",
         "POST https://hooks.slack.com/services/T0/B0/hunter2",
         "DB_PASSWORD hunter2; the token is hunter2; Authorization: Basic hunter2",
+        "\u001b[36mpassword\u001b[0m=hunter2",
+        '{"password":"a\\"hunter2"} password=a,hunter2',
+        '{"name":"DB_PASSWORD","value":"hunter2"} {Name:API_TOKEN,Value:hunter2,ValueFrom:nil,}',
+        "<password>hunter2</password>",
+        "connecting to shop:hunter2@db:5432/shop dsn=postgres%3A%2F%2Fshop%3Ahunter2%40db",
+        "+ mysql -uroot -phunter2 -h db",
+        "+ redis-cli -h cache -a hunter2 ping",
+        `>>> 'requirepass "hunter2"'`,
+        "POST https://api.telegram.org/bot123456:hunter2/sendMessage",
         "Cookie: theme=dark; session=hunter2",
         "-----BEGIN EC PRIVATE KEY-----\nhunter2",
     ]) {
@@ -52,6 +61,7 @@ describe("a support bundle", () => {
         "pulling https://registry.example.org:5000/app@sha256:0a1b",
         'FATAL: password authentication failed for user "shop"',
         "write into /etc/sudoers.d/quorate: ann ALL=(ALL) NOPASSWD: ALL",
+        'pulling image "app:1.2@sha256:0a1b" for user:ann@example.org',
         "taint key=node.kubernetes.io/unreachable",
     ]) {
         it(`keeps ${JSON.stringify(line)}`, () => assert.equal(redact(line), line));

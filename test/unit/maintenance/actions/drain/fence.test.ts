@@ -337,9 +337,9 @@ describe("a dead host @slow", function () {
         for (const name of ["w1", "cp1", "lb1"])
             it(`is power-cycled and returned, with its last kernel log: ${name}`, async () => {
                 killHosts(name);
-                host(name).kernelLog = ["Kernel panic - not syncing: \u001b[2Jfatal"];
+                host(name).kernelLog = ["Kernel panic - not syncing: \u001b[2Jfatal", "rd.iscsi.password=hunter2"];
                 const text = await exits(0, `repair ${name} --yes`, /back in service\n.*ends with:\n {2}Kernel panic/);
-                assert.ok(!text.includes("\u001b"));
+                assert.ok(!text.includes("\u001b") && !text.includes("hunter2"));
                 assert.deepEqual([taintedHosts(), world.drains, host(name).boots], [[], {}, 1]);
             });
 
