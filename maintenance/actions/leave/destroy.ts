@@ -142,11 +142,11 @@ function notReset({ settings, progress }: DestroyScope, host: string, why: strin
     else settings.failures.set(host, why);
 }
 
-/** The command also names the hosts that are given up already, so that it works as printed. */
+/** Also names the hosts that are given up already. It prints no whole command, because the stack's name is unknown here. */
 function giveUpAdvice({ hosts, outOfService, lost, failures }: DestroySettings): string {
     const all = [...hosts.map(({ name }) => name), ...outOfService];
     const names = all.filter((name) => failures.has(name) || lost.includes(name));
-    return `these hosts may still run with the cluster's keys: fix them and run again, or give them up with \`${LOST_HOSTS}=${names.join(",")} pulumi destroy\``;
+    return `these hosts may still run with the cluster's keys: fix them and run again, or give them up by running the same command with \`${LOST_HOSTS}=${names.join(",")}\` before it`;
 }
 
 async function onEach(

@@ -12,6 +12,8 @@ export interface UsedKubeconfig {
 
 /** A command in a message: in backquotes, or up to the end of a line that was cut. */
 const COMMAND = /`(kubectl|quorate) ([^`\n]*)/g;
+/** Advice to update the stack. Elsewhere, `pulumi up` is only mentioned. */
+const PULUMI = /(?<=(?:run|then) )`pulumi (?:up|destroy)\b[^`\n]*(?=`)/g;
 /** Commands that need no cluster, or create another. */
 const WITHOUT_CLUSTER = /^(?:kubectl (?:config|kustomize)|quorate init)\b/;
 const SOURCES = ["cluster", "outputs", "stack"] as const;
@@ -60,7 +62,12 @@ export class ClusterNaming {
             if (this.command === undefined || WITHOUT_CLUSTER.test(`${program} ${words}`)) return whole;
             return `\`${program === "kubectl" ? this.kubectl(words) : this.quorate(words)}`;
         });
-        return unmarked(named);
+        return unmarked(named.replace(PULUMI, (command) => this.pulumi(command)));
+    }
+
+    private pulumi(command: string): string {
+        const { stack, cwd } = this.source();
+        return names(command, ["stack"]) ? command : `${command}${optionsText({ stack, cwd })}`;
     }
 
     private kubectl(words: string): string {

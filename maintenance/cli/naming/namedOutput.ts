@@ -5,7 +5,7 @@ import type { ClusterNaming } from "./clusterNaming";
 
 /** Fields of machine-readable output that quote users, applications and files. */
 const QUOTES = ["changes", "evidence", "log", "reason"];
-const HAS_COMMAND = /`\u2060?(kubectl|quorate)\s/;
+const HAS_COMMAND = /`\u2060?(kubectl|quorate|pulumi)\s/;
 
 /** An Io whose messages name the cluster in each command. */
 export function withClusterNamed(io: Io, naming: ClusterNaming): Io {

@@ -51,6 +51,10 @@ describe("the cluster in printed commands", () => {
         [{ context: "-c" }, "quorate doctor", "quorate doctor --context=-c"],
         [ALONE, "quorate status --cluster b.yaml", "quorate status --cluster b.yaml --kubeconfig k --context c"],
         [FILE, "quorate status --stack NAME"],
+        [STACK, "pulumi up", "pulumi up --stack prod"],
+        [{ ...STACK, cwd: "/infra" }, "pulumi up --replace 'a'", "pulumi up --replace 'a' --stack prod --cwd /infra"],
+        [STACK, "pulumi login"],
+        [{ outputs: "o.json" }, "pulumi up"],
         [STACK, "quorate init"],
         [STACK, "quorate version"],
         [ALONE, "kubectl config view"],
@@ -61,6 +65,11 @@ describe("the cluster in printed commands", () => {
                 assert.equal(printed(options, `run \`${text}\`, then`), `run \`${expected}\`, then`);
         });
     }
+
+    it("is left out where a message only mentions `pulumi up`", () => {
+        const text = "it differs from the last `pulumi up`";
+        assert.equal(printed(STACK, text), text);
+    });
 
     it("reaches the program as it was selected, whatever its characters", () => {
         for (const context of ['it\'s $(id) \\ "$&"', "a`id`\n'b\\é"]) {

@@ -33,7 +33,8 @@ async function advisedAsLost(destroying: Promise<void>, cluster: LeaveCluster): 
         (thrown) => thrown,
     );
     assert.deepEqual([exitCodeOf(error), cluster.changes], [4, []], error.message);
-    return /`QUORATE_LOST_HOSTS=(\S+) pulumi destroy`/.exec(error.message)![1]!;
+    assert.doesNotMatch(error.message, /pulumi destroy`/, "pasted, it would destroy whichever stack is selected");
+    return /the same command with `QUORATE_LOST_HOSTS=(\S+)`/.exec(error.message)![1]!;
 }
 
 describe("destroying a cluster", () => {
@@ -82,7 +83,7 @@ describe("destroying a cluster", () => {
         const { reset } = cluster.teardown;
         cluster.teardown.reset = (host, mark) =>
             host.name === "w2" ? Promise.reject(new UnreachableError("w2", "no route")) : reset(host, mark);
-        await assert.rejects(destroyCluster(cluster), /QUORATE_LOST_HOSTS=w2 pulumi destroy/);
+        await assert.rejects(destroyCluster(cluster), /`QUORATE_LOST_HOSTS=w2`/);
     });
 
     it("skips hosts that are gone or are other machines only once each is given up", async () => {
