@@ -32,6 +32,14 @@ describe("the installation of snapshots", () => {
         assert.equal(starts().length, 1);
     });
 
+    it("says why the first snapshot has failed, and leaves the next attempt to the timer", () => {
+        const fail = `echo "failure offsite cannot be listed" >"${host().at(`${STATE}/state`)}"; exit 1`;
+        host().fake("systemctl", `if [ "$*" = "start quorate-snapshot.service" ]; then ${fail}; fi`);
+        const { code, stderr } = host().step(snapshotStep());
+        assert.equal(code, 0);
+        assert.match(stderr, /warning: the first snapshot is missing: offsite cannot be listed; /);
+    });
+
     it("staggers the control planes' checks", () => {
         const firstLook = (place: number) => {
             const timer = snapshotStep({}, place).files?.find(({ path }) => path.endsWith("quorate-snapshot.timer"));
