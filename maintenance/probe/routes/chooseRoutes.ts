@@ -9,6 +9,7 @@ import {
     namespaceOf,
     namespacesOfUrl,
     readClusterRoutes,
+    selectsPods,
     serviceName,
     workloadBehind,
 } from "./clusterRoutes";
@@ -44,7 +45,10 @@ export async function chooseRoutes(
     );
     if (kept.length > 0) return { routes: kept, unmeasured: earlier?.unmeasured ?? [] };
     const { routes, failed, covered } = await search(api, cluster, candidates);
-    const others = new Set(candidates.map(({ service }) => service).filter((each) => !covered.has(each)));
+    // A Service is no candidate if each of its paths is a regular expression.
+    const withPods = new Set(cluster.services.filter(selectsPods).map(serviceName));
+    const routed = [...candidates, ...cluster.routes].map(({ service = "" }) => service);
+    const others = new Set(routed.filter((each) => withPods.has(each) && !covered.has(each)));
     const broken = [...failed].filter(([service]) => others.delete(service));
     const unmeasured = [
         ...cluster.unread,

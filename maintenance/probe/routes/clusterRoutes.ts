@@ -53,6 +53,11 @@ export function serviceName({ metadata }: V1Service): string {
     return `${metadata?.namespace}/${metadata?.name}`;
 }
 
+/** Whether a Service leads to pods of this cluster. */
+export function selectsPods({ spec }: V1Service): boolean {
+    return spec?.type !== "ExternalName" && Object.keys(spec?.selector ?? {}).length > 0;
+}
+
 /** The namespace of a Service with such a name. */
 export function namespaceOf(service: string): string {
     return service.slice(0, service.indexOf("/"));
@@ -65,7 +70,7 @@ export function namespaceOf(service: string): string {
 export function candidatesOf({ routes, services }: ClusterRoutes, entryPoints: EntryPoints): Candidate[] {
     const byService = groupBy(routes, ({ service }) => service);
     const lists = services
-        .filter(({ spec }) => spec?.type !== "ExternalName" && Object.keys(spec?.selector ?? {}).length > 0)
+        .filter(selectsPods)
         .map((object): Candidate[] => {
             const service = serviceName(object);
             const declared = (byService.get(service) ?? []).flatMap((route) => {

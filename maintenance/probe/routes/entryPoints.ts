@@ -15,7 +15,9 @@ export interface EntryPoint extends Pick<RouteAddress, "secure" | "addresses" | 
 /** When a node does not respond, a request is repeated at up to this many. */
 const MAX_NODES = 12;
 /** The names under which the common ingress controllers install their Services. */
-const CONTROLLER = /ingress|gateway|traefik|envoy|contour|kong|haproxy|skipper/;
+const CONTROLLER = /ingress|traefik|envoy|contour|kong|haproxy|skipper/;
+/** On the Service that a controller creates for a Gateway. */
+const GATEWAY_LABEL = "gateway.networking.k8s.io/gateway-name";
 /** Addresses of the operator's own machine or link, such as a cloud's metadata service, and multicast. */
 const FOREIGN = /^(0\.|127\.|169\.254\.|2(2[4-9]|[3-5]\d)\.|::|0+:|fe[89ab].:|ff..:|fd00:ec2:)/i;
 const WEB_PORTS = [80, 443];
@@ -40,7 +42,10 @@ export class EntryPoints {
             .map(({ address }) => address);
         const exposed = services.flatMap((service) => this.addressesOf(service).map((ip) => ({ ip, service })));
         this.byAddress = groupBy(exposed, ({ ip }) => ip);
-        this.controllers = services.filter((each) => isController(each) && nodePortsOf(each).length > 0).slice(0, 3);
+        // A Service with this word in its name may also be an application, so it is tried as both.
+        const gateways = services.filter(({ metadata }) => metadata?.name?.includes("gateway"));
+        const controllers = new Set([...services.filter(isController), ...gateways]);
+        this.controllers = [...controllers].filter((each) => nodePortsOf(each).length > 0).slice(0, 3);
         this.frontends = this.readFrontends().map((frontend) => {
             const service = services.find((each) =>
                 nodePortsOf(each).some((port) => frontend.nodePorts.includes(port)),
@@ -136,7 +141,7 @@ export class EntryPoints {
 }
 
 function isController({ metadata }: V1Service): boolean {
-    return CONTROLLER.test(metadata?.name ?? "");
+    return CONTROLLER.test(metadata?.name ?? "") || metadata?.labels?.[GATEWAY_LABEL] !== undefined;
 }
 
 function nodePortsOf({ spec }: V1Service): number[] {

@@ -52,6 +52,13 @@ describe("the choice of routes", () => {
         }
     });
 
+    it("counts an application as not measured if none of its routes can be tried", async () => {
+        applications.add("shop", 200);
+        applications.add("api", 200, { path: "/v[0-9]+/orders" });
+        applications.add("external", 200, { type: "ExternalName" });
+        assert.deepEqual((await applications.choose()).unmeasured, ["1 more Service with a route"]);
+    });
+
     it("takes the route of an HTTPRoute", async () => {
         applications.service("shop");
         const spec = { hostnames: ["*.example.org"], rules: [{ backendRefs: [{ name: "shop" }] }] };

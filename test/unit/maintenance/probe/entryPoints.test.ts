@@ -51,6 +51,14 @@ describe("the entry points of a cluster", () => {
         ]);
     });
 
+    it("of an application that is called a gateway are its own, unlike those of a controller", () => {
+        const ofService = (one) => words(new EntryPoints(bare, [one]).ofService(one));
+        assert.equal(ofService(service("api-gateway", "192.0.2.7"))[0], "http 192.0.2.7:80");
+        assert.deepEqual(ofService(service("istio-ingressgateway", "192.0.2.7")), []);
+        const metadata = { name: "gateway-nginx", labels: { "gateway.networking.k8s.io/gateway-name": "gateway" } };
+        assert.deepEqual(ofService({ ...service("", "192.0.2.7"), metadata }), []);
+    });
+
     it("of a NodePort Service include a load balancer only if that has no other backend on the port", () => {
         const backend = (name, port) => ({ name, purpose: "ingress", protocol: "http", servers: [{ port }] });
         const web = service("web", undefined, { ports: [{ port: 8000, nodePort: 30080 }] });
