@@ -1,11 +1,7 @@
 import { randomInt } from "node:crypto";
-import { createReadStream, existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { createInterface } from "node:readline";
 import { Duration } from "../../../model/duration";
 import { drillJob, drillsNamed } from "../../actions/drill/drill";
 import type { Scenario } from "../../actions/drill/drills";
-import { evaluateTrial, type Trial } from "../../actions/drill/verdict";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";
@@ -14,16 +10,14 @@ import { knownDrains, withoutDrained } from "../../rolling/drained";
 import type { ProberResult } from "../../engine/prober";
 import { run } from "../../engine/run";
 import type { Session } from "../../engine/session";
-import { parseProbeReport } from "../../probe/reportShape";
-import type { Sample } from "../../probe/sample";
-import { availabilityPage } from "../../report/availabilityPage";
 import { dataText } from "../../report/dataText";
-import { drillHeader, drillJunit, type DrillReport, drillSummary, drillTable } from "../../report/drillReport";
+import { drillJunit, type DrillReport, drillTable } from "../../report/drillReport";
 import { paintFor } from "../../report/paint";
 import { plainTable } from "../../report/plainTable";
 import { dataFormat } from "../options/commonOptions";
 import { startProber } from "../proberProcess";
 import { RELAYED, sessionOf, withCluster } from "../session";
+import { concludeDrills } from "./concludeDrills";
 import type { DrillOptions } from "./drillCommand";
 
 /**
@@ -62,41 +56,16 @@ export async function runDrill(names: readonly string[], options: DrillOptions, 
         const head = { schemaVersion: 1, cluster: cluster.inventory.clusterName, seed } as const;
         // A run that ends with an error has results, too.
         const [outcome] = await Promise.allSettled([run(job, session)]);
-        const report = result && (await conclude(head, job.trials, result, (each) => print(each, options, io)));
+        const show = (each: DrillReport) => print(each, options, io);
+        const [concluded] = await Promise.allSettled([result && concludeDrills(head, job.trials, result, show)]);
+        // The run's error comes first: it says which fault is left, and how to clear it.
         if (outcome.status === "rejected") throw outcome.reason;
+        if (concluded.status === "rejected") throw concluded.reason;
+        const report = concluded.value;
         const hasFailed = report?.drills.some(({ verdict }) => verdict === "failed");
         if (outcome.value === EXIT.failed && hasFailed) return EXIT.overBudget;
         return outcome.value === EXIT.ok && report?.passed === false ? EXIT.overBudget : outcome.value;
     });
-}
-
-/** Evaluates the trials, shows the results, and then adds them to the prober's directory and page, which may fail. */
-async function conclude(
-    head: Omit<DrillReport, "passed" | "drills">,
-    trials: readonly Trial[],
-    { report: page, unsaved }: ProberResult,
-    show: (report: DrillReport) => void,
-): Promise<DrillReport> {
-    const file = (name: string) => join(dirname(page), name);
-    // Samples that stop in the middle of an outage would make it look short.
-    const measured =
-        unsaved === undefined && existsSync(file("report.json"))
-            ? parseProbeReport(readFileSync(file("report.json"), "utf8"), file("report.json"))
-            : undefined;
-    const counted = new Set(measured?.targets.filter((target) => target.counted).map(({ name }) => name));
-    const samples: Sample[] = [];
-    for await (const line of measured ? createInterface(createReadStream(file("samples.ndjson"))) : []) {
-        const sample = JSON.parse(line) as Sample;
-        if (counted.has(sample.target)) samples.push(sample);
-    }
-    const nextFault = (index: number) => trials.slice(index + 1).find((next) => next.injectedAt)?.injectedAt;
-    const drills = trials.map((trial, index) => evaluateTrial(trial, samples, nextFault(index)));
-    const report = { ...head, passed: drills.every(({ verdict }) => ["passed", "skipped"].includes(verdict)), drills };
-    show(report);
-    if (measured === undefined) return report;
-    replaceFile(file("drills.json"), dataText(report, "json"));
-    replaceFile(page, availabilityPage(measured, { title: drillSummary(report), header: drillHeader(report) }));
-    return report;
 }
 
 function print(report: DrillReport, options: DrillOptions, io: Io): void {
