@@ -3,6 +3,7 @@ import { ApiError, CONFLICT, orUndefined, type ApiCaller, type ApiCause } from "
 import { applyBody, createBody, patchBody, readBody } from "../adapters/kubernetes/apiRead";
 import { collectionPath, type ApiResource } from "../adapters/kubernetes/apiResources";
 import { parseExact } from "../adapters/kubernetes/exactJson";
+import { objectIn } from "../adapters/kubernetes/listResponse";
 import type { ApiObject, FieldWriter } from "./apiObject";
 import { declared, withoutDebugContainers, withoutServerMetadata } from "./declared";
 import { differences } from "./differences";
@@ -49,7 +50,9 @@ export async function applyObject(
     const object = withoutDebugContainers(wanted);
     const collection = collectionPath(resource, object.metadata.namespace);
     const path = `${collection}/${encodeURIComponent(object.metadata.name)}`;
-    const before = await orUndefined(readBody(api, { path }).then(parseObject));
+    const before = await orUndefined(
+        readBody(api, { path }).then((body) => objectIn<ApiObject>(body, path, parseObject)),
+    );
     const outcome = (result: "created" | "changed" | "unchanged", stored: ApiObject): Applied => {
         const differs = differences(wanted, stored);
         return { result, ...(differs.length > 0 && { differs }) };

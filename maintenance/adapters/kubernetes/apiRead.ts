@@ -8,6 +8,7 @@ import { ApiException } from "@kubernetes/client-node/dist/gen/apis/exception.js
 import { HttpMethod } from "@kubernetes/client-node/dist/gen/http/http.js";
 import type { ApiCaller, CallOptions } from "./apiCaller";
 import { stringifyExact } from "./exactJson";
+import { objectIn } from "./listResponse";
 
 /** A GET request. */
 export interface GetRequest {
@@ -38,9 +39,9 @@ export function readBody(api: ApiCaller, read: GetRequest): Promise<Buffer> {
     return api.call(BodyApi, (bodies, options) => bodies.read(read, options));
 }
 
-/** The parsed response body. Timestamps stay strings. */
+/** The parsed response body. Timestamps stay strings. @throws Error if it is not an object of the API */
 export async function readJson<T>(api: ApiCaller, path: string): Promise<T> {
-    return JSON.parse((await readBody(api, { path })).toString()) as T;
+    return objectIn<T>(await readBody(api, { path }), path);
 }
 
 /**

@@ -19,6 +19,7 @@ import { readBody } from "./apiRead";
 import type { Deployment } from "./deployment";
 import { parseLean } from "./leanJson";
 import { listPages } from "./listPages";
+import { objectIn } from "./listResponse";
 import type { Node } from "./node";
 import type { ObjectIdentity, Pod } from "./pod";
 
@@ -105,7 +106,7 @@ export function freshReads(api: ApiCaller): ClusterReads {
         async read<R extends keyof Resources>(resource: R, name: string, namespace?: string) {
             const path = `${pathOf(resource, namespace)}/${encodeURIComponent(name)}`;
             const body = await orUndefined(readBody(api, { path }));
-            return body === undefined ? undefined : (parseLean(body) as Resources[R]);
+            return body === undefined ? undefined : objectIn<Resources[R]>(body, path, parseLean);
         },
     };
 }

@@ -12,6 +12,7 @@ import {
 import { orUndefined, type ApiCaller } from "./apiCaller";
 import { attachedVolumes } from "./attachedVolumes";
 import { retryOnConflict } from "./retryOnConflict";
+import { readJson } from "./apiRead";
 import { k8s } from "./client";
 import { freshReads, type ClusterReads, METADATA_ONLY, type MetadataOnly } from "./clusterReads";
 import { listPages } from "./listPages";
@@ -85,7 +86,7 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
      */
     const patch = (name: string, change: (node: V1Node) => object | undefined): Promise<void> =>
         retryOnConflict(async () => {
-            const node = await api.call(k8s().CoreV1Api, (core, o) => core.readNode({ name }, o));
+            const node = await readJson<V1Node>(api, `/api/v1/nodes/${encodeURIComponent(name)}`);
             const wanted = change(node);
             if (wanted === undefined) return;
             const body = { ...wanted, metadata: { ...metadataOf(wanted), resourceVersion: resourceVersion(node) } };

@@ -28,9 +28,9 @@ describe("a kubeconfig that works with kubectl", function () {
         ca = testCa();
         api = await startApiServer(ca, {
             "/readyz": { body: "ok" },
-            "/version": { body: {} },
+            "/version": { body: { gitVersion: "v1.36.3" } },
             get "/revoked"() {
-                return { status: api.authorizations.at(-1) === "Bearer t1" ? 401 : 200, body: {} };
+                return { status: api.authorizations.at(-1) === "Bearer t1" ? 401 : 200, body: { kind: "Pod" } };
             },
         });
     });
@@ -70,7 +70,7 @@ describe("a kubeconfig that works with kubectl", function () {
                 assert.equal((await readReadiness(access, timeout, path)).status, 200);
                 assert.deepEqual(
                     await readJson(openApiCaller(access, [`https://127.0.0.1:${path.port}`], timeout), "/version"),
-                    {},
+                    { gitVersion: "v1.36.3" },
                 );
             } finally {
                 proxy.close();

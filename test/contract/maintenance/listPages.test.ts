@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { readJson } from "../../../maintenance/adapters/kubernetes/apiRead";
 import { readApis } from "../../../maintenance/adapters/kubernetes/apiResources";
 import { freshReads } from "../../../maintenance/adapters/kubernetes/clusterReads";
 import { componentCrashes } from "../../../maintenance/adapters/kubernetes/componentCrashes";
@@ -52,7 +53,16 @@ describe("long lists over the Kubernetes API", () => {
     ]) {
         it(`are not empty for ${read.name} if a proxy responds with 200 and something else`, async () => {
             server = await startRebootApi(() => ({ body: { message: "login required" } }));
-            await assert.rejects(read(server.api), /response .*is not a list/);
+            await assert.rejects(read(server.api), /response .*is not a (list|Kubernetes object)/);
+        });
+    }
+
+    for (const body of [{ status: "error", data: null }, { kind: "Status", metadata: {}, status: "Failure" }, null]) {
+        it(`and single objects are an error if the response is 200 and ${JSON.stringify(body)}`, async () => {
+            server = await startRebootApi(() => ({ body: body ?? "<html>Log in</html>" }));
+            const error = /response .*is not a Kubernetes object/;
+            await assert.rejects(readJson(server.api, "/api/v1/namespaces/kube-system/configmaps/a"), error);
+            await assert.rejects(freshReads(server.api).read("v1/nodes", "w1"), error);
         });
     }
 

@@ -279,7 +279,7 @@ describe("a cluster of another installer", () => {
         }
 
         it("is refused if it has quorate's inventory, or no kubeadm configuration", async () => {
-            const record = { [`${CONFIG_MAPS}/quorate-inventory`]: { body: {} } };
+            const record = { [`${CONFIG_MAPS}/quorate-inventory`]: { body: { data: {} } } };
             await assert.rejects(runDiscovery({ other: record }), /quorate created this cluster; pass --stack/);
             const missing = { [`${CONFIG_MAPS}/kubeadm-config`]: { status: 404, body: {} } };
             await assert.rejects(runDiscovery({ other: missing }), /no usable ConfigMap kubeadm-config/);
