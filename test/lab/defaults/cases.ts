@@ -1,0 +1,114 @@
+import assert from "node:assert/strict";
+import { COLD_BUILD_MS, untilPrinted } from "../clusterLab";
+import { kubectlOk } from "../cluster/pods";
+import { ensureVegeta, startPosts } from "../vegeta";
+import {
+    barePod,
+    deployment,
+    IN_NAMESPACE,
+    installOn,
+    lastAttempt,
+    removeApplications,
+    statefulSet,
+} from "./applications";
+import { invokeTimer, requireReboot, type Site, workersOf } from "./timer";
+
+/** Cases for a timer that passes no option. They need a healthy cluster whose ingress controller serves any host name, and leave one. */
+export function timerCases(site: Site): void {
+    const { lab } = site;
+    const read = (field: string, ...object: string[]) =>
+        kubectlOk(lab, ...IN_NAMESPACE, "get", ...object, `--output=jsonpath={${field}}`);
+
+    describe("loss: a worker with an emptyDir's data, a pod without a controller and a Job's last attempt", () => {
+        let notice: string;
+
+        before(async () => {
+            await installOn(site, "w1", [...statefulSet("ledger", "/data"), barePod("by-hand"), lastAttempt("report")]);
+            await lab.on("w1", `echo rows >${await dataFile()}`);
+            await requireReboot(site, site.hosts);
+        });
+        after(() => removeApplications(site));
+
+        async function dataFile(): Promise<string> {
+            const uid = await read(".metadata.uid", "pod/ledger-0");
+            return `/var/lib/kubelet/pods/${uid}/volumes/kubernetes.io~empty-dir/data/table`;
+        }
+
+        it("is skipped and named, and every other host is rebooted", async () => {
+            const pods = () => read(".items[*].metadata.uid", "pods", "--field-selector=status.phase=Running");
+            const before = await pods();
+            const run = await invokeTimer(site);
+            notice = run.notice.text;
+            assert.deepEqual(
+                run.rebooted,
+                site.hosts.filter((host) => host !== "w1"),
+            );
+            assert.equal(await pods(), before);
+            assert.equal(await lab.on("w1", `cat ${await dataFile()}`), "rows");
+            for (const name of [site.nodeOf("w1"), "charts/ledger", "charts/by-hand"])
+                assert.ok(notice.includes(name), notice);
+        });
+
+        it("waits for the Job, also with the notification's lines", async () => {
+            await site.paste(/^disposable:\n( +- .*\n)+/m.exec(`${notice}\n`)![0]);
+            const run = await invokeTimer(site);
+            assert.deepEqual(run.rebooted, []);
+            assert.match(run.output, /charts\/report/);
+        });
+
+        it("is rebooted once the Job has finished, and the verdict has the StatefulSet's outage", async () => {
+            const address = await read(".items[0].status.podIP", "pods", "--selector=job-name=report");
+            await lab.on("w1", `curl -sS --max-time 10 http://${address}:8080/exit || true`);
+            await kubectlOk(lab, ...IN_NAMESPACE, "wait", "--for=condition=Complete", "job/report", "--timeout=60s");
+            const run = await invokeTimer(site);
+            assert.deepEqual([run.status, run.rebooted], [0, ["w1"]]);
+            assert.match(run.notice.text, /ledger[^\n]* down for \d/);
+        });
+    });
+
+    describe("one replica:", () => {
+        let vegeta: string;
+
+        before(async function () {
+            this.timeout(COLD_BUILD_MS);
+            vegeta = await ensureVegeta();
+            await installOn(site, "w1", [...deployment("single", 1), ...statefulSet("cache")]);
+            await requireReboot(site, workersOf(site));
+        });
+        after(() => removeApplications(site));
+
+        it("a Deployment fails no POST, and a StatefulSet's announced outage does not stop the run", async () => {
+            const stop = startPosts(lab, vegeta, { url: "https://single.lab.test/hostname", rate: 10, http2: false });
+            let posts;
+            const run = await invokeTimer(site).finally(async () => (posts = await stop()));
+            console.log(`      ${posts.failed} of ${posts.sent} POSTs failed`);
+            assert.deepEqual([run.status, run.rebooted], [0, workersOf(site)]);
+            assert.deepEqual(posts.errors, []);
+            assert.ok(posts.sent > 300, `only ${posts.sent} POSTs`);
+            assert.match(run.notice.text, /cache[^\n]* down for \d/);
+        });
+    });
+
+    describe("broken: an application that returns 502 during the first host", () => {
+        before(async () => {
+            await installOn(site, "w2", deployment("shop", 2));
+            await requireReboot(site, workersOf(site));
+        });
+        after(() => removeApplications(site));
+
+        it("stops the run before the second, and is named", async () => {
+            const cordoned = () => lab.kubectl("get", "nodes", "--field-selector=spec.unschedulable=true", "-o=name");
+            const patch = JSON.stringify([{ op: "replace", path: "/spec/ports/0/targetPort", value: 9 }]);
+            const run = await invokeTimer(site, async () => {
+                await untilPrinted("the first cordon", 180_000, cordoned, /node/);
+                await kubectlOk(lab, ...IN_NAMESPACE, "patch", "service/shop", "--type=json", `--patch=${patch}`);
+            });
+            assert.equal(run.rebooted.length, 1);
+            assert.notEqual(run.status, 0);
+            assert.match(run.notice.text, /shop/);
+            assert.equal(run.notice.verdict, "over budget");
+            const unpause = site.start("unpause", "--accept-faults", run.notice.runId);
+            assert.equal(await new Promise((resolve) => unpause.once("close", resolve)), 0);
+        });
+    });
+}
