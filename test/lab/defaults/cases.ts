@@ -50,7 +50,7 @@ export function timerCases(site: Site): void {
         });
 
         it("waits for the Job, also with the notification's lines", async () => {
-            await site.paste(/^disposable:\n( +- .*\n)+/m.exec(`${notice}\n`)![0]);
+            await site.paste(/^ *disposable:\n( +- .*\n)+/m.exec(`${notice}\n`)![0]);
             const run = await invokeTimer(site);
             assert.deepEqual(run.rebooted, []);
             assert.match(run.output, /charts\/report/);
