@@ -45,7 +45,10 @@ function isLocal({ emptyDir, ephemeral, hostPath }: V1Volume, owner: string): bo
 function mayHoldData(pod: V1Pod, { name, hostPath }: V1Volume): boolean {
     const mounts = mountsOf(pod, name);
     if (mounts.length === 0) return !hostPath;
-    const isGenerated = mountsIn(pod.spec?.initContainers ?? [], name).length > 0 || mounts.some((m) => m.readOnly);
+    // Charts for a read-only root file system cut one volume into the directories that their entry point writes.
+    const isGenerated =
+        mountsIn(pod.spec?.initContainers ?? [], name).length > 0 ||
+        mounts.some(({ readOnly, subPath }) => readOnly || subPath);
     const purposes = mounts.filter(isWritable).map(({ mountPath }) => purposeOf(name, mountPath, isGenerated));
     return purposes.includes("data") || (purposes.includes("unknown") && !hostPath && !writesToClaim(pod));
 }

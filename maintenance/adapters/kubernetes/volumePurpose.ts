@@ -4,6 +4,8 @@
 const VOLATILE = /^\/(run|var\/run|var\/cache|dev\/shm)(\/|$)|^(\/var)?\/tmp\/?$/;
 /** Directories in which services keep their state. */
 const STATE = /^\/(var\/(lib|spool|mail|www)|srv)(\/|$)/;
+/** The top directory of an application's settings, where many keep their database, too. */
+const OWN_SETTINGS = /^\/etc\/[^/]+\/?$|\/config\/?$/;
 
 const oneOf = (words: string): RegExp => new RegExp(`^\\.?(${words})$`, "i");
 const TEMPORARY = oneOf("tmp|temp|tmpdir|scratch|caches?|run|shm|socks?|sockets?");
@@ -15,7 +17,7 @@ const DATA = oneOf(
 
 /**
  * What a container keeps in a mount.
- * @param isGenerated whether another container of the pod may fill the volume
+ * @param isGenerated whether the pod seems to fill the volume at every start
  */
 export function purposeOf(volume: string, mountPath: string, isGenerated: boolean): "data" | "scratch" | "unknown" {
     const directories = mountPath.split("/").filter(Boolean);
@@ -26,9 +28,8 @@ export function purposeOf(volume: string, mountPath: string, isGenerated: boolea
     // Only the last directory counts, because one below /tmp was mounted for a purpose, such as /tmp/kafka-logs.
     if (TEMPORARY.test(directories.at(-1) ?? "")) return isNamedData ? "data" : "scratch";
     if (isData || STATE.test(mountPath)) return "data";
-    // Many images for home servers keep their database in /config.
-    const isSettings = directories.some((each) => SETTINGS.test(each)) && (isGenerated || mountPath !== "/config");
-    if (isSettings) return "scratch";
+    if (directories.some((each) => SETTINGS.test(each)))
+        return OWN_SETTINGS.test(mountPath) && !isGenerated ? "unknown" : "scratch";
     if (isNamedData) return "data";
     return isNamedTemporary || directories.some((each) => OUTPUT_OR_CODE.test(each)) ? "scratch" : "unknown";
 }
