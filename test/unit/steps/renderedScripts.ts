@@ -74,6 +74,7 @@ import { showProxiesScript } from "../../../steps/proofs/proxyScripts";
 import { inPodScript, SHOW_SANDBOX_IMAGE } from "../../../steps/proofs/podScripts";
 import {
     bootIdScript,
+    emptyDirectoriesScript,
     REBOOT_REQUIRED,
     rebootObstaclesScript,
     rebootScript,
@@ -266,6 +267,7 @@ export const SENT: readonly string[] = [
     kubernetesPackagesScript("download", "v1.36.3"),
     SHOW_RUNNING_STEP,
     rebootScript(controlPlane),
+    emptyDirectoriesScript(["/var/lib/kubelet/pods"]),
     holdScript(["keepalived"]),
     startUnitScript("keepalived"),
     bootIdScript(kubeadm.hosts[0]!),
