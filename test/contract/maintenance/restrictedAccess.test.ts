@@ -22,7 +22,10 @@ describe("a real sshd with restrictions", function () {
         if (missingForLab() !== undefined) return this.skip();
         sshd = await LoginServer.start({ sshd: "MaxSessions 2", sudoers: "Defaults:deploy requiretty" });
         authority = testCa();
-        api = await startApiServer(authority, { "/readyz": { body: "ok" }, "/large": { body: ["x".repeat(3e6)] } });
+        api = await startApiServer(authority, {
+            "/readyz": { body: "ok" },
+            "/large": { body: { items: ["x".repeat(3e6)] } },
+        });
     });
     after(() => Promise.all([sshd?.stop(), api?.close()]));
 
@@ -65,8 +68,9 @@ describe("a real sshd with restrictions", function () {
             it("carries API reads, writes and readiness checks", async () => {
                 const access = await withoutRoute();
                 const caller = openApiCaller(access, [api.url], timeout);
-                for (let round = 0; round < 2; round++) assert.equal((await readJson(caller, "/large"))[0].length, 3e6);
-                assert.equal((await writeJson(caller, "POST", { path: "/large", object: {} })).length, 1);
+                for (let round = 0; round < 2; round++)
+                    assert.equal((await readJson(caller, "/large")).items[0].length, 3e6);
+                assert.equal((await writeJson(caller, "POST", { path: "/large", object: {} })).items.length, 1);
                 const path = { address: "127.0.0.1", port: api.port, identity: "127.0.0.1" };
                 const { status, certificateProblem } = await readReadiness(access, timeout, path);
                 assert.deepEqual([status, certificateProblem], [200, ""]);

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TLSSocket } from "node:tls";
 import { openApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
-import { readJson } from "../../../../../maintenance/adapters/kubernetes/apiRead";
+import { readBody } from "../../../../../maintenance/adapters/kubernetes/apiRead";
 import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/kubeconfig";
 import { Duration } from "../../../../../model/duration";
 import { testCa } from "../../../../fakes/testCertificates";
@@ -53,7 +53,9 @@ describe("the credentials of a kubeconfig", () => {
             "current-context": "x",
         });
         const access = readKubeconfig({ subject: "test", text, directory });
-        return readJson(openApiCaller(access, [url], Duration.seconds(20)), "/");
+        return readBody(openApiCaller(access, [url], Duration.seconds(20)), { path: "/" })
+            .then(String)
+            .then(JSON.parse);
     };
 
     it("may be an embedded certificate", async () => {
