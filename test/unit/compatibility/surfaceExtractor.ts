@@ -19,7 +19,7 @@ const JSON_OUTPUTS: Readonly<Record<string, Location>> = {
     "doctor, kubeconfig only": "WorkloadReport",
     drill: "DrillReport",
     "drill --dry-run": "DrillPlan",
-    "drill --list": ["runDrill.ts", "dataText", 2],
+    "drill --list": ["runDrill.ts", "dataText", 1],
     "etcd check": ["runEtcdCheck.ts", "dataText"],
     "etcd compact": "CompactResult",
     "etcd defrag --dry-run": "DefragPlan",

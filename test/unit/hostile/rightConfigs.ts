@@ -82,6 +82,7 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
             },
             ...others,
         ],
+        disposable: ["shop/cache"],
         network: { ...sample.network, additionalHosts: ["192.168.7.0/24"] },
         // Not in the cluster that tests the DNS domain, because these names must differ from the domain.
         ...(index === 1 && {

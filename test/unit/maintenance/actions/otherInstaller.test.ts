@@ -169,6 +169,7 @@ describe("another installer's cluster", () => {
             return () => (calls++ === 0 ? Promise.reject(new ApiError(403, "forbidden", [])) : discovery());
         };
         assert.deepEqual(await names(forbidden(() => Promise.reject(new ApiError(404, "not found", [])))), ["a"]);
-        await assert.rejects(names(forbidden(async () => Buffer.from("{}"))), /allow .* plans\.upgrade\.cattle\.io/);
+        const served = async () => Buffer.from('{"kind":"APIResourceList"}');
+        await assert.rejects(names(forbidden(served)), /allow .* plans\.upgrade\.cattle\.io/);
     });
 });

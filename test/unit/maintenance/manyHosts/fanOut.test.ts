@@ -113,7 +113,7 @@ describe("other requests to many hosts", () => {
     it("taint 20 nodes at a time", async () => {
         const seen = concurrency();
         const names = inventory.hosts.map(({ name }) => name);
-        await openNodeControl({ call: () => seen.pass({}) }).setAvoided(names, true);
+        await openNodeControl({ call: () => seen.pass(Buffer.from('{"kind":"Node"}')) }).setAvoided(names, true);
         assert.equal(seen.most, 20);
     });
 });

@@ -133,7 +133,7 @@ describe("the SIGTERM of an evicted pod without a preStop sleep", () => {
 
     it("does not wait beyond the grace period of a pod whose hook hangs", async () => {
         const { drain, host, ports, pauses } = node();
-        const stuck = { uid: "stuck", ending: true, isTimedByKubelet: true, graceSeconds: 30 };
+        const stuck = { uid: "stuck", owner: "", claims: [], ending: true, isTimedByKubelet: true, graceSeconds: 30 };
         const { evictable } = ports.pods;
         ports.pods.evictable = async () => [...(await evictable()), ...(host.pods.length > 0 ? [stuck] : [])];
         assert.deepEqual([await drain(), pauses[0].start], [[5000], 30_000]);
@@ -158,7 +158,7 @@ describe("the SIGTERM of an evicted pod without a preStop sleep", () => {
 
     it("waits for such a pod only once", async () => {
         const { drain, host, ports, pauses } = node({ replicas: 2, startup: () => 15_000 });
-        const stuck = { uid: "stuck", ending: true, isTimedByKubelet: true, graceSeconds: 30 };
+        const stuck = { uid: "stuck", owner: "", claims: [], ending: true, isTimedByKubelet: true, graceSeconds: 30 };
         const { evictable } = ports.pods;
         ports.pods.evictable = async () => [...(await evictable()), ...(host.pods.length > 0 ? [stuck] : [])];
         await drain();
