@@ -113,7 +113,7 @@ export function destroy(
         action: DESTROY,
         context: { inventory, settings, ports: { clock: systemClock } },
         plan: { steps: [{ sequence: "all hosts", hosts: [] }] },
-        text: `Would reset ${hosts.map(({ name }) => name).join(", ")}.`,
+        text: `Reset ${hosts.map(({ name }) => name).join(", ")}.`,
         result() {
             if (settings.failures.size === 0) return { text: "every reachable host of the cluster is reset" };
             const next = `expected every host to be reset; ${giveUpAdvice(settings)}`;

@@ -31,13 +31,13 @@ export async function leaveHost(
     const { name, role } = request.host;
     const reporter = lineReporter((text) => session.io.stderr.write(text));
     const cluster = new LeavingCluster(remote, request, reporter.warn);
-    const text = `${name}: nothing left to remove`;
+    const nothingLeft = `${name}: nothing left to remove`;
     try {
         const clock = interruptibleClock(systemClock, session.stop, () => true);
         const progress = { report: reporter.line, warn: reporter.warn };
         const departure = await prepareDeparture(request, cluster, { clock, progress });
         if (departure === undefined) {
-            reporter.line(text);
+            reporter.line(nothingLeft);
             return EXIT.ok;
         }
         const { inventory, ports } = departure;
@@ -58,6 +58,7 @@ export async function leaveHost(
             async plan() {
                 const action = await departure.action();
                 const plan = { steps: action === undefined ? [] : [{ role, hosts: [name] }] };
+                const text = action === undefined ? nothingLeft : `Remove ${name} (${role}) from the cluster.`;
                 return { action: action ?? LEAVE, context: { inventory, ports, settings }, plan, text };
             },
         };

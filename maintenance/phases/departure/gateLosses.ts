@@ -26,12 +26,18 @@ export function gateLosses(drains: boolean): Phase<HostScope> {
             const unknown = (error: unknown): LossFinding[] => [
                 { ...blocker(`its pods and volumes could not be checked (${errorLine(error)})`, ""), host: host.name },
             ];
+            const isGivenUp = (loss: LossFinding): boolean => isAccepted(loss, consentOf(scope));
+            let givenUp: readonly LossFinding[] = [];
             let failures = 0;
             const found = await untilOrLast({
                 deadline: settings.deadlines.drain,
                 interval: INTERVAL,
                 clock: ports.clock,
-                observe: () => losses(scope, drains).catch(unknown),
+                async observe() {
+                    const all = await losses(scope, drains).catch(unknown);
+                    givenUp = all.filter(isGivenUp);
+                    return all.filter((loss) => !isGivenUp(loss));
+                },
                 satisfied(all) {
                     const refusals = all.filter(({ isRunningJob }) => !isRunningJob);
                     // An API server or a webhook may be restarting, so those findings get a minute.
@@ -41,7 +47,8 @@ export function gateLosses(drains: boolean): Phase<HostScope> {
                 describe: (all) => summary(all.map((each) => each.found)),
                 report: (line) => progress.report(line),
             });
-            if (found.length === 0) return;
+            if (found.length === 0)
+                return givenUp.forEach((loss) => progress.warn(`${loss.found}; it is listed as disposable`));
             const advice = consentAdvice(found, inventory, false);
             const next = advice ? `${advice}\nthe removal has not started` : `then run \`${action.command}\` again`;
             throw new RefusedError(`${action.noun} of ${host.name}`, findingLines(found), next, "list");
@@ -49,14 +56,15 @@ export function gateLosses(drains: boolean): Phase<HostScope> {
     };
 }
 
+/** With those that the operator has given up. */
 async function losses(scope: HostScope, drains: boolean): Promise<LossFinding[]> {
-    const { host, ports } = scope;
+    const { host, inventory, ports } = scope;
     const [pods, claims] = await Promise.all([ports.pods.evictable([host.name]), ports.pods.localClaims(host.name)]);
     // The drain of an interrupted attempt resumes, and rolls its cordon back if it cannot finish.
     const isResumed = (await ports.nodes.node(host.name))?.cordonedByRun === scope.runId;
     return [
-        ...claims.map((claim) => lostClaim(host.name, claim)).filter((each) => !isAccepted(each, consentOf(scope))),
-        ...(await localLosses(scope, pods, { forGood: true })),
+        ...claims.map((claim) => lostClaim(host.name, claim)),
+        ...(await localLosses({ ...scope, inventory: { ...inventory, disposable: [] } }, pods, { forGood: true })),
         ...(drains && !isResumed ? await currentReplacementLosses(scope, pods) : []),
     ];
 }

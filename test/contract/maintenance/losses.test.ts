@@ -360,12 +360,13 @@ describe("a drain that would destroy something", () => {
             },
             status: { phase },
         });
-        function check(nodeReady = true) {
+        async function check(nodeReady = true) {
             const action = departureOf({ role: "worker", onHost: true, node: true, nodeReady });
-            const { scope } = new RebootingHost("w1");
+            const { scope, warnings } = new RebootingHost("w1");
             const { ports, world } = cluster;
             const [[first]] = action.sequences.worker.away;
-            return first.run({ ...scope, settings: SETTINGS, inventory: world.inventory, ports, action });
+            await first.run({ ...scope, settings: SETTINGS, inventory: world.inventory, ports, action });
+            return warnings;
         }
 
         for (const nodeReady of [true, false])
@@ -385,7 +386,10 @@ describe("a drain that would destroy something", () => {
                 assert.match(message, /PersistentVolumeClaim shop\/reports would lose its data/);
                 assert.doesNotMatch(message, /--disposable/);
                 assert.deepEqual(paste(message).disposable, ["shop/reports", "shop/debug"]);
-                await check(nodeReady);
+                assert.match(
+                    (await check(nodeReady)).join("\n"),
+                    /shop\/reports.*disposable\n.*shop\/debug.*disposable$/,
+                );
             });
 
         it("is refused for the hostPath of a pod that would wait for the node", async () => {
