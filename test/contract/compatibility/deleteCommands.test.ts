@@ -76,7 +76,7 @@ describe("a delete command that the released version stored", function () {
     it("fails while it cannot reset a host, until that host is given up", async () => {
         const refused = await run("destroy", { outOfService: ["w3"] });
         assert.deepEqual([refused.code, host().calls()], [4, []], refused.stderr);
-        const [, name, value] = /`(\w+)=(\S+) pulumi destroy`/.exec(refused.stderr)!;
+        const [, name, value] = /`(\w+)=(\S+)` before it/.exec(refused.stderr)!;
         const { code, stderr } = await run("destroy", { outOfService: ["w3"] }, { [name]: value });
         assert.deepEqual([code, host().calls().length], [0, 1], stderr);
     });

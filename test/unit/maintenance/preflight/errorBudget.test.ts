@@ -143,9 +143,9 @@ describe("a run that measures @slow", () => {
     it("finishes a renewal that an earlier release started without --accept-downtime, and exits with 5", async () => {
         close();
         open("lb1 lb2 cp1* w1+ w2+");
-        const mend = before("certificates", "renewInPlace", () => assert.fail("interrupted"));
+        const stopFailing = before("certificates", "renewInPlace", () => assert.fail("interrupted"));
         const [, directory] = / in (\S+\/runs\/\S+)/.exec(await exits(1, "certs renew --accept-downtime"));
-        mend();
+        stopFailing();
         const journal = `${directory}/journal.ndjson`;
         writeFileSync(journal, readFileSync(journal, "utf8").replace('"acceptDowntime":true,', ""));
         writeFileSync(`${directory}/events.ndjson`, "");
