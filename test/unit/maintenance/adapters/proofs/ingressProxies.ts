@@ -95,7 +95,7 @@ export function apiWith(items: readonly V1Ingress[], gatewayApi: Record<string, 
         async read({ path }) {
             if (typeof gatewayApi === "number") throw new ApiError(gatewayApi, "refused", []);
             const resource = path.replace("/apis/gateway.networking.k8s.io/v1/", "");
-            return Buffer.from(JSON.stringify({ items: gatewayApi[resource] }));
+            return Buffer.from(JSON.stringify({ items: gatewayApi[resource] ?? [] }));
         },
     };
     return { call: (_, request) => request(client, {}) } as unknown as ApiCaller;
