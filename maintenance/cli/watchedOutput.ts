@@ -1,4 +1,5 @@
-import { fstatSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
+import { Socket } from "node:net";
 import type { Output } from "../base/io";
 
 /** Standard output, and the first error that has lost some of it. */
@@ -18,7 +19,7 @@ export function watchedOutput(stream: typeof process.stdout): WatchedOutput {
             failure ??= error as Error;
         }
     };
-    const stats = fstatSync(stream.fd);
-    const isFile = stats.isFile() || (stats.isCharacterDevice() && !stream.isTTY);
-    return { output: isFile ? { write } : stream, failure: () => failure };
+    // Not by fstat: after one of a pipe, Node.js resolves the symbolic links of the next module wrongly.
+    const isPipeOrTerminal: boolean = stream instanceof Socket;
+    return { output: isPipeOrTerminal ? stream : { write }, failure: () => failure };
 }
