@@ -40,10 +40,12 @@ export function newClusterCases(): void {
         await lab.stop();
     });
 
-    it("has a key that only its owner can read, and is healthy with a snapshot", async () => {
+    it("has a key that only its owner can read, and a first snapshot that this key decrypts", async () => {
         const keys = path.join(lab.state, "data/quorate/keys");
         assert.deepEqual(
-            readdirSync(keys).map((name) => statSync(path.join(keys, name)).mode & 0o777),
+            readdirSync(keys)
+                .filter((name) => name !== ".gitignore")
+                .map((name) => statSync(path.join(keys, name)).mode & 0o777),
             [0o600],
         );
         const { status, stdout } = await operate("snapshot", "verify");
