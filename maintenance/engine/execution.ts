@@ -145,7 +145,7 @@ async function execute<C extends Context>(
         await outages?.poll();
         return (await stopForBudget(run, prober, session)) ?? supervisor?.stopReason();
     };
-    const unmeasured = () => (isRolling && measured === undefined ? unmeasuredText(execution, startedAt) : "");
+    let unmeasured: string | undefined;
     try {
         await measure();
         const started = `run ${runId} on ${inventory.clusterName}${folder ? `, in ${folder}` : ""}`;
@@ -159,7 +159,10 @@ async function execute<C extends Context>(
         measured = await prober?.stop();
         if (ended.text !== "") reporter.line(ended.text);
         recordEnd(execution, ended.state, ended.error ? "" : ended.text || `the ${action.noun} has finished`, measured);
-        if (unmeasured() !== "") notifier?.add(unmeasured());
+        if (isRolling && measured === undefined) {
+            unmeasured = unmeasuredText(execution, startedAt);
+            notifier?.add(unmeasured);
+        }
     } catch (error) {
         if (error instanceof HostRunFailed) supervisor?.fail(runId, errorLine(error));
         measured = await prober?.stop();
@@ -175,7 +178,7 @@ async function execute<C extends Context>(
         await events?.flush();
     }
     if (ended.error !== undefined) throw ended.error;
-    if (unmeasured() !== "") io.stderr.write(`quorate: ${unmeasured()}\n`);
+    if (unmeasured !== undefined) io.stderr.write(`quorate: ${unmeasured}\n`);
     // An unattended run has its own advice. This advice names the application's URL, so it is not sent to a webhook.
     if (ended.isForBudget && supervisor === undefined)
         io.stderr.write(`quorate: ${budgetAdvice(run, session, { measured, counts, leftAtStart }).join("\n")}\n`);
