@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { matchesWildcard } from "./matchesWildcard";
 
 const ENTRY = /^[a-z0-9*-]+\/[\w.:*-]+$/;
 
@@ -12,10 +13,7 @@ export const DISPOSABLE_DESCRIPTION =
 
 /** Whether one of these entries matches a `namespace/name`. */
 export function isDisposable(entries: readonly string[], name: string): boolean {
-    return entries.some((entry) => {
-        const literals = entry.split(/\*+/).map((text) => text.replace(/\W/g, "\\$&"));
-        return new RegExp(`^${literals.join("[^/]*")}$`).test(name);
-    });
+    return entries.some((entry) => matchesWildcard(name, entry));
 }
 
 /** The key with these entries, as lines of YAML. */

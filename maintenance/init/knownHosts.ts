@@ -1,5 +1,5 @@
 import { createHmac } from "node:crypto";
-import { matchesWildcard } from "../base/matchesWildcard";
+import { matchesWildcard } from "../../model/matchesWildcard";
 
 /** How a host key compares with known_hosts. */
 export type KnownHostStatus = "known" | "new" | "changed" | "revoked";

@@ -1,5 +1,5 @@
 import type { V1LabelSelector, V1PersistentVolumeClaim } from "@kubernetes/client-node";
-import { matchesWildcard } from "../../base/matchesWildcard";
+import { matchesWildcard } from "../../../model/matchesWildcard";
 import type { BackupSchedule, EndedBackup } from "../../cluster/components";
 import { orUndefined, type ApiCaller } from "./apiCaller";
 import { freshReads } from "./clusterReads";
