@@ -8,7 +8,7 @@ const ARROWS = {
     steps: ["model"],
     components: ["model", "steps"],
     stacks: ["model", "steps", "components"],
-    maintenance: ["model", "steps"],
+    maintenance: ["model", "steps", "policies"],
     policies: ["model", "steps"],
     lab: ["model", "steps"],
     tools: ["model", "steps", "maintenance"],
