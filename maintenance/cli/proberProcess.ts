@@ -5,16 +5,18 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Writable } from "node:stream";
 import { text } from "node:stream/consumers";
+import { createSecureContext } from "node:tls";
 import { ConfigError } from "../../model/configError";
 import { Duration } from "../../model/duration";
 import { errorLine } from "../base/errorLine";
 import type { Io } from "../base/io";
 import { streamedBytes } from "../base/textFile";
+import { trusting } from "../base/trust";
 import type { ProberResult, Prober } from "../engine/prober";
 import { applicationsOf, valuesOf } from "../probe/applications";
 import { readCaFile } from "../probe/caFile";
 import { parseEndpoint } from "../probe/clusterTargets";
-import { firstHandshake, trusting } from "../probe/firstHandshake";
+import { firstHandshake } from "../probe/firstHandshake";
 import { BUDGET_QUERY } from "../probe/interimBudget";
 import { parseProbeReport, PROBE_EXIT } from "../probe/reportShape";
 import { COUNTS_REPORT, type RequestCounts } from "../probe/requestCounts";
@@ -117,7 +119,9 @@ export async function checkCertificates(options: RunOptions, io: Io): Promise<vo
         ({ url }) => /^(https|wss):/i.test(url) && URL.canParse(url),
     );
     if (secure.length === 0) return;
-    const secureContext = trusting(probeCaFile === undefined ? undefined : readCaFile(probeCaFile, "--probe-ca-file"));
+    const secureContext = createSecureContext(
+        trusting(probeCaFile === undefined ? undefined : readCaFile(probeCaFile, "--probe-ca-file")),
+    );
     for (const { url, host } of secure) {
         const endpoint = { ...parseEndpoint(url, host), secureContext };
         await firstHandshake(endpoint, HANDSHAKE_TIMEOUT.milliseconds, "--probe-ingress").catch((error: unknown) => {

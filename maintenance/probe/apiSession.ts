@@ -2,6 +2,7 @@ import type { RequestOptions } from "node:https";
 import { createSecureContext } from "node:tls";
 import { ConfigError } from "../../model/configError";
 import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
+import { trusting } from "../base/trust";
 import { fixedLookup } from "./fixedLookup";
 import type { HttpRequest } from "./httpExchange";
 
@@ -57,7 +58,10 @@ async function requestOptions(access: ClusterAccess, server: string): Promise<Re
 
 function credentials(options: RequestOptions): Credentials {
     const { ca, cert, key } = options;
-    return { headers: stringHeaders(options), secureContext: createSecureContext({ ca, cert, key }) };
+    return {
+        headers: stringHeaders(options),
+        secureContext: createSecureContext({ ...trusting(ca?.toString()), cert, key }),
+    };
 }
 
 function stringHeaders({ headers, auth }: RequestOptions): Record<string, string> {

@@ -1,4 +1,4 @@
-import { createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
+import type { TLSSocket } from "node:tls";
 import { ConfigError } from "../../model/configError";
 import { errorLine } from "../base/errorLine";
 import { printable } from "../base/textWidth";
@@ -28,11 +28,6 @@ const CAUSES: readonly (readonly [RegExp, string, string])[] = [
     ],
     [/^/, "is not valid", "replace it on the server"],
 ];
-
-/** Trusts these certificates, by default the public CAs. As in Go, a trusted certificate need not be a root. */
-export function trusting(ca: string[] | undefined): SecureContext {
-    return createSecureContext(ca && { ca, allowPartialTrustChain: true });
-}
 
 /**
  * Verifies the server's certificate before the measurement.

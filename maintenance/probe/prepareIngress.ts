@@ -1,7 +1,9 @@
+import { createSecureContext } from "node:tls";
 import type { ClusterInventory } from "../../model/inventory";
+import { trusting } from "../base/trust";
 import { applicationsOf } from "./applications";
 import { ingressTargets, type ProbePlan, parseEndpoint } from "./clusterTargets";
-import { firstHandshake, trusting } from "./firstHandshake";
+import { firstHandshake } from "./firstHandshake";
 import { precheckTarget } from "./precheckTarget";
 import { fixedLookup } from "./fixedLookup";
 import { routeTarget } from "./routes/routeChoice";
@@ -18,7 +20,7 @@ export async function prepareIngress(
     timeout: number,
     warn: (line: string) => void,
 ): Promise<HttpTarget[]> {
-    const secureContext = trusting(plan.ingressCa);
+    const secureContext = createSecureContext(trusting(plan.ingressCa));
     const prepared = async (endpoint: HttpEndpoint): Promise<HttpEndpoint> => {
         return { ...endpoint, secureContext, lookup: await fixedLookup(endpoint.host) };
     };

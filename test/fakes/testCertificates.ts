@@ -14,19 +14,23 @@ export interface TestCa {
 
 const CURVE = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"];
 
-/** Creates a new CA with openssl. */
-export function testCa(): TestCa {
+/** Creates a new CA with openssl: a root, or an intermediate below `parent`. */
+export function testCa(parent?: TestCa): TestCa {
     const make = [
         ...CURVE,
         "-x509",
         "-days",
         "2",
         "-subj",
-        "/CN=test-ca",
+        parent ? "/CN=test-intermediate" : "/CN=test-ca",
         "-addext",
         "basicConstraints=critical,CA:TRUE",
     ];
     const { pem, key } = inTempDirectory((file) => {
+        if (parent) {
+            writeFileSync(file("parent"), parent.pem + parent.key);
+            make.push("-CA", file("parent"), "-CAkey", file("parent"));
+        }
         openssl("req", ...make, "-keyout", file("ca.key"), "-out", file("ca.crt"));
         return { pem: read(file("ca.crt")), key: read(file("ca.key")) };
     });

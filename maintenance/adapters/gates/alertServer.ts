@@ -4,6 +4,7 @@ import type { Duration } from "../../../model/duration";
 import type { AlertServer } from "../../../model/gates";
 import { errorLine } from "../../base/errorLine";
 import { readTextFile } from "../../base/textFile";
+import { trusting } from "../../base/trust";
 import { type ApiCaller, NoAnswerError } from "../kubernetes/apiCaller";
 import { readBody } from "../kubernetes/apiRead";
 import { isForbidden } from "../kubernetes/partialReads";
@@ -81,7 +82,7 @@ async function readUrl(server: AlertServer, path: string, signal: AbortSignal): 
     const url = (server.url ?? "").replace(/\/$/, "") + path;
     const get: typeof getHttps = url.startsWith("https:") ? getHttps : getHttp;
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-        get(url, { headers, ca, signal, agent: false }, resolve).on("error", reject);
+        get(url, { headers, ...trusting(ca), signal, agent: false }, resolve).on("error", reject);
     });
     let body = "";
     for await (const chunk of response.setEncoding("utf8")) {

@@ -1,6 +1,7 @@
 import { Agent, request } from "node:https";
 import { checkServerIdentity, type DetailedPeerCertificate, type PeerCertificate, type TLSSocket } from "node:tls";
 import type { Duration } from "../../../model/duration";
+import { trusting } from "../../base/trust";
 import type { ApiServerPath, Readiness } from "../../cluster/components";
 import { ApiError, openApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
@@ -41,7 +42,7 @@ function readiness(
 ): Promise<Readiness> {
     const started = performance.now();
     // By default, the certificate would also have to name the address that is dialed.
-    const tls = { ca, rejectUnauthorized: false, checkServerIdentity: () => undefined };
+    const tls = { ...trusting(ca), rejectUnauthorized: false, checkServerIdentity: () => undefined };
     const agent = new Agent();
     useDial(agent, dial, timeout);
     return new Promise((resolve, reject) => {

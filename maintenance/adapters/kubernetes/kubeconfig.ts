@@ -6,6 +6,7 @@ import { newClusters, newContexts, newUsers } from "@kubernetes/client-node/dist
 import { ConfigError } from "../../../model/configError";
 import { type Remedies, QUORATE_REMEDIES } from "../../../model/remedies";
 import { readTextFile } from "../../base/textFile";
+import { trusting } from "../../base/trust";
 import { k8s } from "./client";
 import { type CredentialPlugin, credentialPlugin, type ExecConfig } from "./credentialPlugin";
 import { type Dial, dialDirectly, proxyDial } from "./dial";
@@ -110,7 +111,18 @@ export function readKubeconfig(source: KubeconfigSource): ClusterAccess {
         authenticationFor: (server, name = cluster.tlsServerName) =>
             isEmbedded && server.startsWith("https:")
                 ? embeddedAuthentication(certificateAuthority, name, user)
-                : configFor(server, name),
+                : withGoTrust(configFor(server, name), certificateAuthority),
+    };
+}
+
+function withGoTrust(config: KubeConfig, ca: string): SecurityAuthentication {
+    return {
+        getName: () => "kubeconfig",
+        async applySecurityAuthentication(request) {
+            await config.applySecurityAuthentication(request);
+            const agent = request.getAgent();
+            if (agent instanceof Agent) Object.assign(agent.options, trusting(ca));
+        },
     };
 }
 
@@ -143,7 +155,7 @@ function embeddedAuthentication(ca: string, servername: string | undefined, user
     return {
         getName: () => "kubeconfig",
         applySecurityAuthentication(request) {
-            request.setAgent(new Agent({ ca, cert, key, ...(servername && { servername }) }));
+            request.setAgent(new Agent({ ...trusting(ca), cert, key, ...(servername && { servername }) }));
             if (user?.token) request.setHeaderParam("Authorization", `Bearer ${user.token}`);
         },
     };
