@@ -11,9 +11,12 @@ export interface ApiChild {
     close(): void;
 }
 
-/** @throws LabError if the process exits before it serves */
-export async function startApiChild(): Promise<ApiChild> {
-    const child = fork(path.join(__dirname, "apiProcess.ts"));
+/**
+ * @param deployments serve one namespace with this many, and not the large cluster
+ * @throws LabError if the process exits before it serves
+ */
+export async function startApiChild(deployments?: number): Promise<ApiChild> {
+    const child = fork(path.join(__dirname, "apiProcess.ts"), deployments === undefined ? [] : [String(deployments)]);
     const nextMessage = (): Promise<ChildMessage> =>
         new Promise((resolve, reject) => {
             const ended = (status: number | null) =>

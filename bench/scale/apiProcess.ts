@@ -3,6 +3,7 @@ import type { AddressInfo } from "node:net";
 import { constants, gzipSync } from "node:zlib";
 import { testCa } from "../../test/fakes/testCertificates";
 import { recordedApi } from "./recordedApi";
+import { oneNamespace } from "./recordedCluster";
 
 /**
  * Like an API server, it compresses larger responses at this level (`defaultGzipThresholdBytes`,
@@ -25,7 +26,8 @@ export type ChildMessage = { readonly kubeconfig: string } | Traffic;
 function serve(): void {
     const authority = testCa();
     const identity = authority.issue("127.0.0.1", new Date(Date.now() + 24 * 3_600_000));
-    const answer = recordedApi();
+    const [deployments] = process.argv.slice(2);
+    const answer = recordedApi(deployments === undefined ? undefined : oneNamespace(Number(deployments)));
     const packed = new Map<string, Buffer>();
     let traffic: Traffic = { requests: 0, bytes: 0 };
     const server = createServer({ ...identity, ca: authority.pem, requestCert: true }, (request, response) => {

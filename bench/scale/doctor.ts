@@ -1,15 +1,21 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import type { Command } from "commander";
 import { LabError } from "../../lab/errors";
 import { tail } from "../../maintenance/adapters/ssh/remote";
 import type { WorkloadReport } from "../../maintenance/doctor/workloadReport";
+import { buildScript } from "../../tools/singleFile/script";
 import { runProgram } from "../reboot/runProgram";
-import type { ApiChild } from "./apiChild";
+import { type ApiChild, startApiChild } from "./apiChild";
 import type { Cost } from "./measure";
 
 /** Milliseconds of CPU time. */
 export const DOCTOR_TARGET = 5000;
+
+/** The most that ten times as many workloads may cost. */
+const GROWTH_TARGET = 12;
+const DEPLOYMENTS = 1000;
 
 const REPORT_USAGE = 'process.on("exit", () => console.error("usage", JSON.stringify(process.resourceUsage())));';
 
@@ -39,5 +45,31 @@ export async function doctorCost(api: ApiChild, script: string): Promise<Cost> {
         return { processor, wall, memory: usage.maxRSS / 1024, ...(await api.traffic()) };
     } finally {
         await rm(folder, { recursive: true });
+    }
+}
+
+/** Adds `doctor`, which compares its cost at two sizes of one namespace. */
+export function addDoctorCommand(program: Command): void {
+    program
+        .command("doctor")
+        .description("compare quorate doctor on 1,000 and 10,000 Deployments, PDBs and Services in one namespace")
+        .action(async () => {
+            const script = await buildScript();
+            const small = await costInOneNamespace(DEPLOYMENTS, script);
+            const growth = (await costInOneNamespace(10 * DEPLOYMENTS, script)) / small;
+            const verdict = `${GROWTH_TARGET} x: ${growth <= GROWTH_TARGET ? "met" : "missed"}`;
+            process.stdout.write(`Ten times the size costs ${growth.toFixed(1)} x (target ${verdict})\n`);
+        });
+}
+
+async function costInOneNamespace(deployments: number, script: string): Promise<number> {
+    const api = await startApiChild(deployments);
+    try {
+        const { processor, memory = 0, requests } = await doctorCost(api, script);
+        const cost = `${processor.toFixed(0)} ms of CPU time, ${memory.toFixed(0)} MiB, ${requests} requests`;
+        process.stdout.write(`${deployments} Deployments: ${cost}\n`);
+        return processor;
+    } finally {
+        api.close();
     }
 }

@@ -4,7 +4,7 @@ import { buildScript } from "../../tools/singleFile/script";
 import { circumstances } from "../circumstances";
 import { roundCount, runComparison } from "../command";
 import { startApiChild, type ApiChild } from "./apiChild";
-import { DOCTOR_TARGET, doctorCost } from "./doctor";
+import { addDoctorCommand, DOCTOR_TARGET, doctorCost } from "./doctor";
 import { firstPlanCost } from "./firstPlan";
 import { drainCost, labKubectl } from "./kubectlDrain";
 import { costOf, type Cost } from "./measure";
@@ -75,6 +75,7 @@ function main(): Promise<number> {
         .enablePositionalOptions()
         .exitOverride();
     addUpCommand(program);
+    addDoctorCommand(program);
     program
         .option("--rounds <number>", "how often each is measured", roundCount, 5)
         .option("--kubectl <file>", "the kubectl to measure beside it; the lab's when left out")

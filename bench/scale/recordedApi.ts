@@ -38,6 +38,14 @@ const KINDS: Readonly<Record<string, string>> = {
     resourcequotas: "ResourceQuota",
     jobs: "Job",
     services: "Service",
+    persistentvolumeclaims: "PersistentVolumeClaim",
+    replicationcontrollers: "ReplicationController",
+    secrets: "Secret",
+    configmaps: "ConfigMap",
+    serviceaccounts: "ServiceAccount",
+    cronjobs: "CronJob",
+    horizontalpodautoscalers: "HorizontalPodAutoscaler",
+    ingresses: "Ingress",
     validatingwebhookconfigurations: "ValidatingWebhookConfiguration",
     mutatingwebhookconfigurations: "MutatingWebhookConfiguration",
     validatingadmissionpolicies: "ValidatingAdmissionPolicy",
@@ -50,9 +58,9 @@ const PATH =
 /**
  * Responds like an API server of the recorded cluster. It never changes: evictions and patches succeed without effect.
  */
-export function recordedApi(): (request: ApiRequest) => ApiResponse {
+export function recordedApi(cluster = recordedCluster()): (request: ApiRequest) => ApiResponse {
     const objects = new Map(
-        [...recordedCluster()].map(([resource, all]) => [resource, all.map((one) => written(resource, one))]),
+        [...cluster].map(([resource, all]) => [resource, all.map((one) => written(resource, one))]),
     );
     return ({ method, url, accept }) => {
         const { pathname, searchParams } = new URL(url, "https://localhost");

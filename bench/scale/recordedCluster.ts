@@ -16,7 +16,15 @@ const OPEN = WORKERS.filter((name) => name !== DRAINED);
 const ABSENT = [
     "resourcequotas",
     "services",
+    "persistentvolumeclaims",
+    "replicationcontrollers",
+    "secrets",
+    "configmaps",
+    "serviceaccounts",
     "batch/v1/jobs",
+    "batch/v1/cronjobs",
+    "autoscaling/v2/horizontalpodautoscalers",
+    "networking.k8s.io/v1/ingresses",
     "admissionregistration.k8s.io/v1/validatingwebhookconfigurations",
     "admissionregistration.k8s.io/v1/mutatingwebhookconfigurations",
     "admissionregistration.k8s.io/v1/validatingadmissionpolicies",
@@ -26,13 +34,42 @@ const STATIC = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-sched
 /** A deterministic cluster of {@link SIZE}. */
 export function recordedCluster(): RecordedCluster {
     const nodes = [...CONTROL_PLANES, ...WORKERS];
-    const parts = [
+    return clusterOf([
         nodes.map((name) => ["nodes", recordedNode(name)] as const),
         ...numbered("service", SIZE.deployments).map(deployment),
         ...numbered("store", SIZE.statefulSets).map(statefulSet),
         ...numbered("agent", SIZE.daemonSets).map((app) => daemonSet(app, nodes)),
         ...CONTROL_PLANES.map(staticPods),
+    ]);
+}
+
+/** Three workers, and one namespace with this many Deployments of one pod, each with a PDB and a Service. */
+export function oneNamespace(deployments: number): RecordedCluster {
+    const [namespace, nodes] = ["team1", numbered("w", 3)];
+    const workload = (app: string, index: number): Part => {
+        const owner = { apiVersion: "apps/v1", kind: "Deployment", name: app };
+        const set = { ...owner, kind: "ReplicaSet", name: `${app}-6b7f9c8d54` };
+        const node = nodes[index % nodes.length] ?? "";
+        const pod = recordedPod({ namespace, name: `${set.name}-1`, app, owner: set, node });
+        const spec = { selector: labelsOf(app), ports: [{ name: "http", port: 80, targetPort: "http" }] };
+        return [
+            ["apps/v1/deployments", controller(owner, { namespace, app, replicas: 1 })],
+            ["apps/v1/replicasets", controller(set, { namespace, app, replicas: 1, owner })],
+            ["pods", pod],
+            ["services", recordedObject({ apiVersion: "v1", kind: "Service", name: app, namespace, content: { spec } })],
+            budget(namespace, app, 1, index % 2),
+            slice(namespace, app, [pod]),
+        ];
+    };
+    const parts = [
+        nodes.map((name) => ["nodes", recordedNode(name)] as const),
+        ...numbered("service", deployments).map(workload),
     ];
+    const empty = ["persistentvolumes", "apps/v1/statefulsets", "apps/v1/daemonsets"];
+    return new Map([...clusterOf(parts), ...empty.map((resource) => [resource, []] as const)]);
+}
+
+function clusterOf(parts: readonly Part[]): RecordedCluster {
     const cluster = new Map<string, RecordedObject[]>(ABSENT.map((resource) => [resource, []]));
     for (const [resource, object] of parts.flat()) {
         const known = cluster.get(resource);
@@ -129,11 +166,11 @@ function controller({ apiVersion, kind, name }: Owner, { namespace, app, replica
     });
 }
 
-function budget(namespace: string, app: string, pods: number): Part[number] {
-    const status = { disruptionsAllowed: 1, currentHealthy: pods, desiredHealthy: pods - 1, expectedPods: pods };
+function budget(namespace: string, app: string, pods: number, allowed = 1): Part[number] {
+    const status = { disruptionsAllowed: allowed, currentHealthy: pods, desiredHealthy: pods - allowed, expectedPods: pods };
     const object = recordedObject({
         ...{ apiVersion: "policy/v1", kind: "PodDisruptionBudget", name: app, namespace, labels: labelsOf(app) },
-        content: { spec: { maxUnavailable: 1, selector: { matchLabels: labelsOf(app) } } },
+        content: { spec: { maxUnavailable: allowed, selector: { matchLabels: labelsOf(app) } } },
         status: { ...status, observedGeneration: 1 },
         reporter: "kube-controller-manager",
     });
