@@ -56,7 +56,10 @@ export function oneNamespace(deployments: number): RecordedCluster {
             ["apps/v1/deployments", controller(owner, { namespace, app, replicas: 1 })],
             ["apps/v1/replicasets", controller(set, { namespace, app, replicas: 1, owner })],
             ["pods", pod],
-            ["services", recordedObject({ apiVersion: "v1", kind: "Service", name: app, namespace, content: { spec } })],
+            [
+                "services",
+                recordedObject({ apiVersion: "v1", kind: "Service", name: app, namespace, content: { spec } }),
+            ],
             budget(namespace, app, 1, index % 2),
             slice(namespace, app, [pod]),
         ];
@@ -167,7 +170,12 @@ function controller({ apiVersion, kind, name }: Owner, { namespace, app, replica
 }
 
 function budget(namespace: string, app: string, pods: number, allowed = 1): Part[number] {
-    const status = { disruptionsAllowed: allowed, currentHealthy: pods, desiredHealthy: pods - allowed, expectedPods: pods };
+    const status = {
+        disruptionsAllowed: allowed,
+        currentHealthy: pods,
+        desiredHealthy: pods - allowed,
+        expectedPods: pods,
+    };
     const object = recordedObject({
         ...{ apiVersion: "policy/v1", kind: "PodDisruptionBudget", name: app, namespace, labels: labelsOf(app) },
         content: { spec: { maxUnavailable: allowed, selector: { matchLabels: labelsOf(app) } } },

@@ -1,4 +1,5 @@
 import type { V1LabelSelector } from "@kubernetes/client-node";
+import { groupBy } from "../../../model/groupBy";
 
 /**
  * A test for the labels that a selector matches, as in Kubernetes. An empty selector matches everything (policy/v1).
@@ -11,6 +12,33 @@ export function labelTest({
     return (labels) =>
         wanted.every(([key, value]) => labels[key] === value) &&
         matchExpressions.every(({ key, operator, values = [] }) => OPERATORS[operator]?.(labels[key], values) ?? false);
+}
+
+/**
+ * Returns a search for the objects that a selector matches. It tests only those with the selector's rarest label, so
+ * that thousands of selectors in one namespace stay cheap.
+ */
+export function labelSearch<T extends Labelled>(objects: readonly T[]): (selector: V1LabelSelector) => T[] {
+    const pairs = objects.flatMap((object) =>
+        Object.entries(object.metadata?.labels ?? {}).map(([key, value]) => ({ label: `${key}=${value}`, object })),
+    );
+    const byLabel = groupBy(pairs, ({ label }) => label);
+    return (selector) => {
+        const { matchLabels = {}, matchExpressions = [] } = selector;
+        const required = [
+            ...Object.entries(matchLabels).map(([key, value]) => ({ key, values: [value] })),
+            ...matchExpressions.filter(({ operator }) => operator === "In"),
+        ].map(({ key, values }) => [...new Set(values)].map((value) => byLabel.get(`${key}=${value}`) ?? []));
+        const size = (lists: readonly (readonly unknown[])[]) => lists.reduce((sum, { length }) => sum + length, 0);
+        const [rarest] = required.sort((one, other) => size(one) - size(other));
+        const isSelected = labelTest(selector);
+        const candidates = rarest?.flat().map(({ object }) => object) ?? objects;
+        return candidates.filter(({ metadata }) => isSelected(metadata?.labels ?? {}));
+    };
+}
+
+interface Labelled {
+    readonly metadata?: { readonly labels?: Readonly<Record<string, string>> };
 }
 
 type Operator = (value: string | undefined, values: readonly string[]) => boolean;

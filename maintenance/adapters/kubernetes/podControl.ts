@@ -10,7 +10,7 @@ import type {
     PodControl,
     ReadyEndpoints,
 } from "../../cluster/pods";
-import { labelTest } from "./labelSelector";
+import { labelSearch } from "./labelSelector";
 import { ApiError, NoAnswerError, type ApiCaller } from "./apiCaller";
 import { createBody } from "./apiRead";
 import { freshReads, type ClusterReads } from "./clusterReads";
@@ -111,16 +111,17 @@ function terminationOf({ spec }: Pod): Pick<EvictablePod, "sleepSeconds" | "isTi
 async function budgets(reads: ClusterReads, within?: string): Promise<BudgetView[]> {
     const items = await reads.list("policy/v1/poddisruptionbudgets", { namespace: within });
     const namespaces = [...new Set(items.map(({ metadata }) => metadata?.namespace ?? ""))];
-    const podsOf = new Map(
+    const searchIn = new Map(
         await Promise.all(
-            namespaces.map(async (namespace) => [namespace, await reads.list("v1/pods", { namespace })] as const),
+            namespaces.map(
+                async (namespace) => [namespace, labelSearch(await reads.list("v1/pods", { namespace }))] as const,
+            ),
         ),
     );
     return items.map(({ metadata, spec, status }) => {
         const namespace = metadata?.namespace ?? "";
         // An empty selector selects every pod, and a missing one none.
-        const isSelected = spec?.selector ? labelTest(spec.selector) : () => false;
-        const selected = (podsOf.get(namespace) ?? []).filter((pod) => isSelected(pod.metadata?.labels ?? {}));
+        const selected = (spec?.selector && searchIn.get(namespace)?.(spec.selector)) ?? [];
         const unready = selected
             .filter(isUnready)
             .map((pod) => ({ name: pod.metadata?.name ?? "", node: pod.spec?.nodeName ?? "" }));
