@@ -62,7 +62,7 @@ const INNER_ARROWS = {
     objects: ["base", "adapters"],
     discover: [...PORTS],
     report: [...PORTS, "facts", "checks", "probe", "objects"],
-    doctor: [...PORTS, "facts", "checks", "report"],
+    doctor: [...PORTS, "facts", "checks", "report", "objects"],
     actions: [...PORTS, "facts", "checks", "phases", "engine", "preflight", "rolling", "report", "probe"],
 };
 

@@ -109,7 +109,10 @@ class Converter {
                 continue;
             }
             if (typeof key === "object")
-                throw this.error(pair.key ?? node, "a key is not a string; render templates before you import them");
+                throw this.error(
+                    pair.key ?? node,
+                    "a key is not a string; render templates first, as with `helm template`",
+                );
             const name = String(key);
             if (written.has(name)) {
                 // kubectl would silently drop the first object.

@@ -15,20 +15,30 @@ const objectSchema = z.object({
 /** The file is valid YAML or JSON, but of another tool: it has neither `apiVersion` nor `kind`. */
 export class NotAManifestError extends SyntaxError {}
 
+/** What a reader accepts besides the objects that can be applied. */
+export interface Leniency {
+    /** An object that has only `generateName`, as a chart's hook may, gets that as its name. */
+    readonly generatedNames?: boolean;
+}
+
 /**
  * The objects that kubectl finds in YAML or JSON text: empty documents are skipped, and lists are flattened. Pure.
  * @throws SyntaxError with the line and the cause
  */
-export function parseManifests(content: string, warn: (message: string) => void): readonly ApiObject[] {
+export function parseManifests(
+    content: string,
+    warn: (message: string) => void,
+    leniency: Leniency = {},
+): readonly ApiObject[] {
     const documents = (parseJsonStream(content) ?? parseYaml(content, warn)).filter(({ value }) => value !== null);
     const isForeign = ({ value }: ParsedDocument) =>
         ![value].flat().some((one) => isRecord(one) && ("apiVersion" in one || "kind" in one));
     if (documents.length > 0 && documents.every(isForeign))
         throw new NotAManifestError("not a Kubernetes manifest: it has no apiVersion and no kind");
-    return documents.flatMap(({ value, line }) => objectsOf(value, `line ${line}`));
+    return documents.flatMap(({ value, line }) => objectsOf(value, `line ${line}`, leniency));
 }
 
-function objectsOf(value: unknown, place: string): readonly ApiObject[] {
+function objectsOf(value: unknown, place: string, leniency: Leniency): readonly ApiObject[] {
     if (!isRecord(value)) throw new SyntaxError(`${place}: expected a Kubernetes object or a List`);
     const { apiVersion, kind, metadata, items } = value;
     const isNamed = isRecord(metadata) && metadata["name"] !== undefined;
@@ -37,14 +47,16 @@ function objectsOf(value: unknown, place: string): readonly ApiObject[] {
         if (!Array.isArray(items ?? [])) throw new SyntaxError(`${place}: items must be a list`);
         const inherited = kind === "List" ? {} : { apiVersion, kind: kind.slice(0, -"List".length) };
         return ((items ?? []) as unknown[]).flatMap((item, index) =>
-            objectsOf(isRecord(item) ? { ...inherited, ...item } : item, `${place}, items[${index}]`),
+            objectsOf(isRecord(item) ? { ...inherited, ...item } : item, `${place}, items[${index}]`, leniency),
         );
     }
     if (typeof apiVersion === "string" && apiVersion.startsWith("kustomize.config.k8s.io/"))
-        throw new SyntaxError(`${place}: a kustomization; import the output of \`kubectl kustomize\` instead`);
-    const [issue] = objectSchema.safeParse(value).error?.issues ?? [];
+        throw new SyntaxError(`${place}: a kustomization; use the output of \`kubectl kustomize\` instead`);
+    const isGenerated = leniency.generatedNames && isRecord(metadata) && !isNamed;
+    const named = isGenerated ? { ...value, metadata: { ...metadata, name: metadata["generateName"] } } : value;
+    const [issue] = objectSchema.safeParse(named).error?.issues ?? [];
     if (issue !== undefined) throw new SyntaxError(`${place}: ${keyPath(issue.path)} ${issue.message}`);
-    const object = value as ApiObject;
+    const object = named as ApiObject;
     const { namespace, ...others } = object.metadata;
     return [namespace ? object : { ...object, metadata: others }];
 }

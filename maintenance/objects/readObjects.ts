@@ -5,7 +5,7 @@ import { ConfigError, type ConfigProblem } from "../../model/configError";
 import { readBytes, readTextFile } from "../base/textFile";
 import type { ApiObject } from "./apiObject";
 import { MARKER, readMarker } from "./exportFolder";
-import { NotAManifestError, parseManifests } from "./parseManifests";
+import { type Leniency, NotAManifestError, parseManifests } from "./parseManifests";
 
 const MANIFEST = { source: "manifest", maxMiB: 32, remedy: "give the path of a manifest or a directory" };
 const MAX_PROBLEMS = 20;
@@ -15,9 +15,13 @@ type Warn = (message: string) => void;
 /**
  * The objects in a file, in standard input (`-`), or in the YAML and JSON files of a directory tree, ordered by path.
  * @param warn called for each manifest-like file or directory that is skipped, and for duplicate keys
- * @throws ConfigError with each file that cannot be imported
+ * @throws ConfigError with each file that is not a valid manifest
  */
-export async function readObjects(source: string, warn: Warn = () => undefined): Promise<readonly ApiObject[]> {
+export async function readObjects(
+    source: string,
+    warn: Warn = () => undefined,
+    leniency: Leniency = {},
+): Promise<readonly ApiObject[]> {
     if (/^https?:\/\//.test(source))
         throw new ConfigError("command line", [{ path: "URL", message: "not supported; download the manifest first" }]);
     const isTree = source !== "-" && (await isDirectory(source));
@@ -27,7 +31,8 @@ export async function readObjects(source: string, warn: Warn = () => undefined):
     for (const file of isTree ? await manifestFiles(source, warn) : [source]) {
         const name = isTree ? path.relative(source, file) : file;
         try {
-            objects.push(parseManifests(readTextFile(file, MANIFEST), (message) => warn(`${file}: ${message}`)));
+            const text = readTextFile(file, MANIFEST);
+            objects.push(parseManifests(text, (message) => warn(`${file}: ${message}`), leniency));
         } catch (error) {
             const message = (error instanceof ConfigError ? error.problems[0] : (error as Error))?.message ?? "";
             if (isTree && isForeign(file, error)) warn(`skipped ${file}: ${message}`);
@@ -36,7 +41,7 @@ export async function readObjects(source: string, warn: Warn = () => undefined):
     }
     if (problems.length === 0) return objects.flat();
     const more = problems.splice(MAX_PROBLEMS).length;
-    if (more > 0) problems.push({ path: "...", message: `${more} more files cannot be imported` });
+    if (more > 0) problems.push({ path: "...", message: `${more} more files are not valid manifests` });
     throw new ConfigError(source === "-" ? "standard input" : source, problems);
 }
 

@@ -40,8 +40,14 @@ export interface Resources {
     "apps/v1/deployments": Deployment;
     "apps/v1/replicasets": V1ReplicaSet;
     "apps/v1/statefulsets": V1StatefulSet;
+    "autoscaling/v2/horizontalpodautoscalers": MetadataOnly;
+    "batch/v1/cronjobs": MetadataOnly;
     "batch/v1/jobs": V1Job;
     "discovery.k8s.io/v1/endpointslices": V1EndpointSlice;
+    "gateway.networking.k8s.io/v1/grpcroutes": MetadataOnly;
+    "gateway.networking.k8s.io/v1/httproutes": MetadataOnly;
+    "keda.sh/v1alpha1/scaledobjects": MetadataOnly;
+    "networking.k8s.io/v1/ingresses": MetadataOnly;
     "policy/v1/poddisruptionbudgets": V1PodDisruptionBudget;
     "storage.k8s.io/v1/volumeattachments": V1VolumeAttachment;
 }

@@ -8,7 +8,7 @@ import { listPages } from "./listPages";
 const ROOT_CA = "kube-root-ca.crt";
 
 interface Reference {
-    readonly kind: "Secret" | "ConfigMap";
+    readonly kind: "Secret" | "ConfigMap" | "ServiceAccount";
     readonly name?: string | undefined;
     readonly optional?: boolean | undefined;
 }
@@ -16,25 +16,36 @@ interface Reference {
 /**
  * Returns a test for whether a new pod lacks a Secret or a ConfigMap, without which it is admitted but cannot start.
  * It lists only names, once for each namespace, and throws if a list fails and nothing is known to be missing.
+ * @param withAccount also its ServiceAccount, for callers that make no dry run
  */
 export function missingReferences(
     api: ApiCaller,
+    { withAccount = false } = {},
 ): (namespace: string, spec: Partial<V1PodSpec>) => Promise<Omit<ReplacementResult, "workload"> | undefined> {
-    const lists = new Map<string, Promise<readonly MetadataOnly[]>>();
+    const lists = new Map<string, Promise<ReadonlySet<string | undefined>>>();
+    const namesAt = async (path: string) =>
+        new Set((await listPages<MetadataOnly>(api, { path, accept: METADATA_ONLY })).map((one) => one.metadata?.name));
     const exists = async (namespace: string, { kind, name }: Reference): Promise<boolean> => {
         const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/${kind.toLowerCase()}s`;
-        const list = lists.get(path) ?? listPages<MetadataOnly>(api, { path, accept: METADATA_ONLY });
+        const list = lists.get(path) ?? namesAt(path);
         lists.set(path, list);
-        return (await list).some(({ metadata }) => metadata?.name === name);
+        return (await list).has(name);
     };
     return async (namespace, spec) => {
-        const required = referencesOf(spec).filter(({ name, optional }) => name && name !== ROOT_CA && !optional);
+        const required = [...referencesOf(spec), ...(withAccount ? accountOf(spec) : [])].filter(
+            ({ name, optional }) => name && name !== ROOT_CA && !optional,
+        );
         const found = await Promise.all(required.map((each) => exists(namespace, each).catch(() => true)));
         const missing = required.filter((_, at) => found[at] === false).map(({ kind, name }) => `${kind} ${name}`);
         if (missing.length > 0) return { kind: "rejected", reason: `missing ${[...new Set(missing)].join(", ")}` };
         await Promise.all(required.map((each) => exists(namespace, each)));
         return undefined;
     };
+}
+
+/** Kubernetes recreates the ServiceAccount `default`. */
+function accountOf({ serviceAccountName: name }: Partial<V1PodSpec>): Reference[] {
+    return name === "default" ? [] : [{ kind: "ServiceAccount", name }];
 }
 
 function referencesOf({ volumes = [], containers = [], initContainers = [] }: Partial<V1PodSpec>): Reference[] {

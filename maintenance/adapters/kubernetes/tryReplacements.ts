@@ -55,6 +55,26 @@ export async function tryReplacements(
     return (await Promise.all(samples.map((pod, index) => limit(tryOne, pod, index)))).flat();
 }
 
+/** Like {@link tryReplacements} with only GET requests: finds missing Secrets, ConfigMaps and ServiceAccounts. */
+export async function checkReferences(
+    api: ApiCaller,
+    reads: ClusterReads,
+    pods: readonly EvictablePod[],
+): Promise<ReplacementResult[]> {
+    const missing = missingReferences(api, { withAccount: true });
+    const results = await readEach(oneOfEachWorkload(pods), async (pod) => {
+        const object = await replacementOf(reads, pod);
+        const verdict = object && (await missing(pod.namespace, object.spec).catch(notListed));
+        return verdict ? [{ workload: ownerKey(pod), ...verdict }] : [];
+    });
+    return results.flat();
+}
+
+function notListed(error: unknown): Verdict {
+    const resource = error instanceof ApiError && /cannot list resource "(\w+)"/.exec(error.reason)?.[1];
+    return resource ? unchecked(error, `no permission to list ${resource}`) : unchecked(error);
+}
+
 /** Admission mostly differs by namespace, so the first workload of every namespace comes before any second one. */
 function oneOfEachWorkload(pods: readonly EvictablePod[]): EvictablePod[] {
     const replaced = pods.filter(({ owner, ending }) => owner !== "" && !ending);

@@ -33,6 +33,12 @@ export function isAccepted(loss: LossFinding, { disposable = [], confirmedLosses
     return names.some((name) => name && isDisposable(disposable, name)) || confirmedLosses.some((id) => id === loss.id);
 }
 
+/** Whether an entry of `disposable` names a workload. @param owner as `Kind/name` */
+export function isDisposableOwner(disposable: readonly string[], namespace: string, owner: string): boolean {
+    const names = [lastingName(owner), owner.slice(owner.indexOf("/") + 1)];
+    return names.some((name) => isDisposable(disposable, `${namespace}/${name}`));
+}
+
 /**
  * The custom resources of workflow engines and batch systems, such as Argo's Workflow, Tekton's TaskRun and Kubeflow's
  * PyTorchJob. A pod's `restartPolicy` does not tell them apart: KubeVirt's pods have `Never` too, and migrate.

@@ -12,9 +12,9 @@ import { readApis } from "../../adapters/kubernetes/apiResources";
 import { dataText } from "../../report/dataText";
 import { importText } from "../../report/objectsText";
 import { paintFor } from "../../report/paint";
-import { printable } from "../../base/textWidth";
 import { systemClock } from "../../base/clock";
 import { StopRequest } from "../../base/stopRequest";
+import { warner } from "../warner";
 import type { ImportOptions } from "./importCommand";
 
 /** Imports files and directories. Returns the exit status: 1 after a failure or a conflict. @throws ConfigError */
@@ -63,16 +63,6 @@ export async function importInto(
     if (format === undefined && imported.some(({ result }) => result === "conflict"))
         io.stderr.write("quorate: objects with conflicts were skipped; overwrite the fields with --force-conflicts\n");
     return isWhole ? EXIT.ok : EXIT.failed;
-}
-
-const MAX_WARNINGS = 20;
-
-function warner({ stderr }: Io): (message: string) => void {
-    let count = 0;
-    return (message) => {
-        if (++count <= MAX_WARNINGS) stderr.write(`quorate: ${printable(message)}\n`);
-        else if (count === MAX_WARNINGS + 1) stderr.write("quorate: further warnings are not shown\n");
-    };
 }
 
 function nothingToImport(path: string, message: string): ConfigError {

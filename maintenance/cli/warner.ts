@@ -1,0 +1,13 @@
+import type { Io } from "../base/io";
+import { printable } from "../base/textWidth";
+
+const MAX_WARNINGS = 20;
+
+/** Returns a function that prints the first warnings about manifests on standard error. */
+export function warner({ stderr }: Io): (message: string) => void {
+    let count = 0;
+    return (message) => {
+        if (++count <= MAX_WARNINGS) stderr.write(`quorate: ${printable(message)}\n`);
+        else if (count === MAX_WARNINGS + 1) stderr.write("quorate: further warnings are not shown\n");
+    };
+}
