@@ -339,9 +339,12 @@ export function hasMember({ etcd }: Pick<ClusterInventory, "etcd">, name: string
     return etcd.members.some(({ host }) => host === name);
 }
 
-/** All members, as etcd's `--initial-cluster` names them. */
-export function initialCluster({ etcd }: Pick<ClusterInventory, "etcd">): string {
-    return etcd.members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(",");
+/** The members, as etcd's `--initial-cluster` names them. @param without hosts to leave out */
+export function initialCluster({ etcd }: Pick<ClusterInventory, "etcd">, without: readonly string[] = []): string {
+    return etcd.members
+        .filter(({ host }) => !without.includes(host))
+        .map(({ name, peerUrl }) => `${name}=${peerUrl}`)
+        .join(",");
 }
 
 /** The name of the cluster DNS Service in kube-system. */

@@ -1,3 +1,4 @@
+import { drainOf } from "../cluster/drains";
 import type { EtcdMemberView } from "../cluster/etcd";
 import { remediesFor } from "../distributions/distribution";
 import type { MemberFacts } from "../facts/sharedFacts";
@@ -34,7 +35,10 @@ function noMemberList({ inventory, apiServers = {} }: MemberFacts, why: string):
 function inventoryMismatches(view: MemberFacts & PlannedDisruption, members: readonly EtcdMemberView[]): Finding[] {
     if (view.forGood) return [];
     const remedies = remediesFor(view.inventory);
-    const missing = view.inventory.etcd.members.filter(({ host }) => !members.some((member) => member.host === host));
+    // `quorate undrain` adds a drained host's member if it is missing.
+    const missing = view.inventory.etcd.members.filter(
+        ({ host }) => !drainOf(view.inventory, host) && !members.some((member) => member.host === host),
+    );
     return [
         ...missing.map(({ name, host, peerUrl }) =>
             problem({

@@ -8,7 +8,10 @@ import type { SnapshotManifest, SnapshotPlace } from "./snapshots";
 export interface RestoreLock {
     /** The restore's ID, which names its data directories: `restored-ID` and `before-ID`. */
     readonly id: string;
-    /** The snapshot's name. For any other change to etcd's data, the whole command, `quorate ...`. */
+    /**
+     * The snapshot's name. For any other change to etcd's data, the whole command, `quorate ...`. A restore appends the
+     * hosts that it leaves out; earlier versions then take it for another restore, and refuse to finish it.
+     */
     readonly snapshot: string;
     /** In the same format as the holder of the cluster lock. */
     readonly holder: string;
@@ -16,9 +19,21 @@ export interface RestoreLock {
     readonly since: string;
 }
 
+const WITHOUT = / \(without ([^()]+)\)$/;
+
 /** The command that holds a host lock. */
 export function lockedCommand({ snapshot }: Pick<RestoreLock, "snapshot">): string {
-    return snapshot.startsWith("quorate ") ? snapshot : `quorate restore ${snapshot}`;
+    return (snapshot.startsWith("quorate ") ? snapshot : `quorate restore ${snapshot}`).replace(WITHOUT, "");
+}
+
+/** A restore's command for its host lock, with the hosts that it leaves out. */
+export function withAbsentHosts(command: string, absent: readonly string[]): string {
+    return absent.length === 0 ? command : `${command} (without ${absent.join(" ")})`;
+}
+
+/** The hosts that the holder of a host lock leaves out. */
+export function absentHostsOf({ snapshot }: Pick<RestoreLock, "snapshot">): readonly string[] {
+    return WITHOUT.exec(snapshot)?.[1]?.split(" ") ?? [];
 }
 
 /** The inverse of {@link lockedCommand}: the value that a host lock stores as `snapshot`. */
@@ -138,8 +153,8 @@ export interface RestoreChanges extends AdoptionChanges {
     startEtcd(hosts: readonly string[], report: Report): Promise<void>;
     /** Starts the host's API server and waits until it is ready, which needs etcd's quorum. */
     start(host: string, report: Report): Promise<void>;
-    /** Fixes API objects that were correct at the time of the snapshot, and are stale now. */
-    settle(host: string, id: string, revision: number): Promise<RestoredState>;
+    /** Fixes API objects that were correct at the time of the snapshot, and are stale now. @param absent hosts that are left out */
+    settle(host: string, id: string, revision: number, absent?: readonly string[]): Promise<RestoredState>;
     /**
      * Gives all nodes the labels and taints that they had before the restore `id`.
      * @param host a reachable control plane
@@ -158,4 +173,6 @@ export interface RestoreSource {
     readonly token: string;
     /** Whether the snapshot may be another cluster's, with other keys. */
     readonly fromOther: boolean;
+    /** Hosts whose members the new etcd cluster does not have. */
+    readonly absent?: readonly string[];
 }

@@ -142,9 +142,18 @@ export function keepNodesScript(run: string, host?: ApiServerHost): string {
 /**
  * Fixes the objects of a snapshot that no longer match the cluster, and prints the verification results.
  * @param revision the snapshot's revision
+ * @param absent hosts that are off, whose API servers the `kubernetes` Service must not list
  */
-export function settleScript(inventory: ClusterInventory, run: string, revision: number, host?: ApiServerHost): string {
-    const addresses = inventoryHosts(inventory, "control-plane").map(({ address }) => address);
+export function settleScript(
+    inventory: ClusterInventory,
+    run: string,
+    revision: number,
+    host?: ApiServerHost,
+    absent: readonly string[] = [],
+): string {
+    const addresses = inventoryHosts(inventory, "control-plane").flatMap(({ name, address }) =>
+        absent.includes(name) ? [] : address,
+    );
     const settings = {
         ...storeOf(inventory),
         ...nodesOf(run),

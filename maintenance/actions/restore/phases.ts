@@ -1,4 +1,4 @@
-import { inventoryNodes } from "../../../model/inventory";
+import { hasMember, inventoryNodes } from "../../../model/inventory";
 import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
 import { LockLostError } from "../../base/lockErrors";
@@ -20,11 +20,12 @@ import {
     type SwapSettings,
 } from "../../phases/etcd/swapData";
 import type { RecoveryContext, Scope } from "../../phases/hostScope";
+import { type AbsentHosts, removeAbsentMembers, returnAdvice } from "./absentHosts";
 
 // The phases of `quorate restore`. Each finishes on all hosts before the next starts: stage the snapshot's data, stop
 // the API servers and etcd, swap the data directories, start everything again, and verify.
 
-export interface RestoreSettings extends SwapSettings {
+export interface RestoreSettings extends SwapSettings, AbsentHosts {
     /** The snapshot to restore. Missing if every member has already staged its data. */
     readonly source?: Omit<RestoreSource, "id" | "token"> | undefined;
     /** For the snapshot of another cluster: a control plane that has saved this cluster's own objects. */
@@ -33,7 +34,13 @@ export interface RestoreSettings extends SwapSettings {
     readonly uids: Readonly<Record<string, string>>;
     readonly isResumed: boolean;
     /** Results that the phases fill in. */
-    readonly seen: { serving: readonly string[]; stoppedAt: number; downtime: number; problems: string[] };
+    readonly seen: {
+        serving: readonly string[];
+        stoppedAt: number;
+        downtime: number;
+        problems: string[];
+        advice: readonly string[];
+    };
 }
 
 type RestoreScope = Scope<RecoveryContext<RestoreSettings>>;
@@ -48,11 +55,11 @@ const stageData: Phase<RestoreScope> = {
     purpose: "check",
     title: () => "restore the snapshot into a new data directory on each member, while etcd keeps running",
     async run(scope) {
-        const { id, members, servers, source } = scope.settings;
+        const { id, members, servers, source, absent } = scope.settings;
         const { restore } = scope.ports;
         if (source === undefined) return deleteDatabases(scope);
         try {
-            const staged = { ...source, id, token: `restored-${id}` };
+            const staged = { ...source, id, token: `restored-${id}`, absent };
             // These steps come first, so that a member with staged data implies that they are done.
             if (source.fromOther) {
                 await onAllHosts(controlPlanes(scope.settings), (host) => restore.saveOwnObjects(host, id));
@@ -61,7 +68,9 @@ const stageData: Phase<RestoreScope> = {
             await onAllHosts(members, (host) => restore.makeData(host, staged, reportFor(scope, host)));
         } catch (error) {
             if (error instanceof LockLostError) throw error;
-            throw new RefusedError(`restore of ${source.snapshot.name}`, [errorLine(error)], "no member was touched");
+            const removed = absent.filter((host) => hasMember(scope.inventory, host)).join(", ");
+            const touched = removed ? `only the member of ${removed} was removed` : "no member was touched";
+            throw new RefusedError(`restore of ${source.snapshot.name}`, [errorLine(error)], touched);
         } finally {
             await deleteDatabases(scope);
         }
@@ -83,8 +92,8 @@ const saveNodes: Phase<RestoreScope> = {
     name: "save-nodes",
     purpose: "check",
     title: () => "save the state of the nodes, if an API server responds",
-    async run({ inventory, settings: { id, seen }, ports, progress }) {
-        seen.serving = await servingHosts(inventory, ports);
+    async run({ inventory, settings: { id, seen, absent }, ports, progress }) {
+        seen.serving = (await servingHosts(inventory, ports)).filter((host) => !absent.includes(host));
         await onAllHosts(seen.serving, (host) => ports.restore.keepNodes(host, id)).catch((error: unknown) =>
             progress.warn(`labels and taints will be as in the snapshot: ${errorLine(error)}`),
         );
@@ -150,13 +159,14 @@ const reconcile: Phase<RestoreScope> = {
             if (!isRefusal || !isResumed || adoptOn !== undefined) throw error;
             seen.problems.push(`labels, taints and add-ons may be as in the snapshot: ${errorLine(error)}`);
         }
+        seen.advice = await returnAdvice(scope.inventory, scope.ports, scope.settings.absent);
     },
 };
 
 async function reconcileAndVerify({ inventory, settings, ports, progress }: RestoreScope): Promise<string[]> {
-    const { id, seen, servers, members } = settings;
+    const { id, seen, servers, members, absent } = settings;
     const [host = ""] = [...seen.serving, ...servers, ...members];
-    const { nodes, uids, watch, undecryptable } = await ports.restore.settle(host, id, revisionBefore(id));
+    const { nodes, uids, watch, undecryptable } = await ports.restore.settle(host, id, revisionBefore(id), absent);
     const unknown = inventoryNodes(inventory).flatMap(({ name }) => (nodes.includes(name) ? [] : [name]));
     if (unknown.length > 0) progress.report(`${unknown.join(", ")} joined after the snapshot, and must register again`);
     await ports.restore.restoreNodes(host, id, unknown, (line) => progress.warn(line));
@@ -213,7 +223,16 @@ export const RESTORE: Action<RecoveryContext<RestoreSettings>> = {
     sequences: {
         restore: {
             lockstep: true,
-            away: [[stageData], [saveNodes], [stopApiServers], [installKeys], [stopEtcd], [swapData], [adoptObjects]],
+            away: [
+                [removeAbsentMembers],
+                [stageData],
+                [saveNodes],
+                [stopApiServers],
+                [installKeys],
+                [stopEtcd],
+                [swapData],
+                [adoptObjects],
+            ],
             change: startEtcd,
             back: [[startServers], [reconcile], [dropOtherKeys]],
             rollback: "before-change",

@@ -1,13 +1,12 @@
 import { ConfigError } from "../../../model/configError";
 import { layoutOf } from "../../../model/hostLayout";
-import { type ClusterInventory, inventoryMembers } from "../../../model/inventory";
+import { type ClusterInventory, hasMember, inventoryMembers } from "../../../model/inventory";
 import type { Remedies } from "../../../model/remedies";
 import { withSnapshotFile } from "../../adapters/host/snapshotFile";
-import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
 import type { EtcdReadings, EtcdView } from "../../cluster/etcd";
 import { lockableHosts, servingHosts } from "../../cluster/recoveryPorts";
-import { lockedCommand, type RestoreLock, type StoredRestoreState } from "../../cluster/restore";
+import { lockedCommand, type RestoreLock, type StoredRestoreState, withAbsentHosts } from "../../cluster/restore";
 import { restoreId, restoreIdsOf } from "../../cluster/restoreRevision";
 import { distributionOf, remediesFor } from "../../distributions/distribution";
 import type { LockState } from "../../engine/lock/hostLock";
@@ -18,6 +17,7 @@ import { refuseExpired } from "../../phases/etcd/preflight";
 import { hasNewData, type SwapSettings } from "../../phases/etcd/swapData";
 import type { RecoveryContext } from "../../phases/hostScope";
 import { restorePlanText } from "../../report/restoreText";
+import { absentPlanLines, findAbsentHosts } from "./absentHosts";
 import { inspectSnapshot, type SnapshotInspection } from "./inspectSnapshot";
 import { controlPlanes, RESTORE, type RestoreSettings } from "./phases";
 
@@ -64,8 +64,8 @@ export function undoRestoreJob(cluster: SshCluster, { identities }: RestoreReque
     distributionOf(cluster.inventory).restore.require(cluster.inventory);
     let planFormer: ReturnType<typeof restorePlanner> | undefined;
     return hostJob(cluster, { command: UNDO, needsConsent: true, takesOver: /^quorate restore / }, async (found) => {
-        requireAllHosts("rollback of the last restore", found, remediesFor(cluster.inventory));
-        if (found.interrupted !== undefined) return planRollback(cluster, found, found.interrupted);
+        const absent = await findAbsentHosts("rollback of the last restore", cluster, found, found.interrupted);
+        if (found.interrupted !== undefined) return planRollback(cluster, found, found.interrupted, absent);
         planFormer ??= restorePlanner(cluster, await snapshotOfFormer(cluster, found, identities), { identities });
         return planFormer(found);
     });
@@ -76,13 +76,13 @@ function restorePlanner(cluster: SshCluster, name: string, { fromCluster, ...key
     const { inventory, recovery: ports } = cluster;
     const subject = `restore of ${name}`;
     const command = `${RESTORE.command} ${name}`;
-    const { members, servers } = hostsOf(inventory);
     let inspected: SnapshotInspection | undefined;
     return async (found: LockState): Promise<HostProposal<RestoreSettings>> => {
-        requireAllHosts(subject, found, remediesFor(inventory));
-        await refuseExpired(subject, { inventory, ports });
         const resumed =
             found.interrupted && lockedCommand(found.interrupted) === command ? found.interrupted : undefined;
+        const absent = await findAbsentHosts(subject, cluster, found, resumed);
+        const { members, servers } = hostsOf(inventory, absent);
+        await refuseExpired(subject, { inventory, ports });
         if (resumed === undefined) await refuseUnknownMembers(subject, ports.etcd, remediesFor(inventory));
         const ids = (host: string) => restoreIdsOf(storedStateOf(found, host));
         const isStaged = resumed !== undefined && members.every((host) => ids(host).includes(resumed.id));
@@ -108,23 +108,24 @@ function restorePlanner(cluster: SshCluster, name: string, { fromCluster, ...key
             restoreId(ports.clock.now(), { ids: members.flatMap(ids), revision: inspected?.revision ?? 0 });
         const behind = members.filter((host) => !hasNewData(storedStateOf(found, host), id));
         const settings: RestoreSettings = {
-            ...{ id, members, servers, isResumed: resumed !== undefined, uids: inspected?.uids ?? {} },
+            ...{ id, members, servers, absent, isResumed: resumed !== undefined, uids: inspected?.uids ?? {} },
+            hasStaged: members.some((host) => ids(host).includes(id)),
             // If most members already have the new data, the restored cluster may have served clients, so they keep
             // running.
             stopping: behind.length < members.length / 2 ? behind : members,
             source: inspected && !isStaged ? { ...inspected, fromOther: inspected.other !== undefined } : undefined,
             adoptOn: inspected?.other && !isStaged ? controlPlanes({ members, servers })[0] : adopter(found, id),
-            seen: { serving: [], stoppedAt: 0, downtime: 0, problems: [] },
+            seen: { serving: [], stoppedAt: 0, downtime: 0, problems: [], advice: [] },
         };
+        const plan = inspected && { ...inspected.plan, hosts: members };
+        const text = plan ? restorePlanText(plan, ports.clock.now()) : `Would finish the interrupted ${subject}.`;
         return {
             action: RESTORE,
             settings,
             steps: [{ sequence: "restore", hosts: members, mode: resumed && "finish" }],
-            hostLock: { hosts: [...members, ...servers], id, command },
-            text: inspected
-                ? restorePlanText(inspected.plan, ports.clock.now())
-                : `Would finish the interrupted ${subject}.`,
-            ...(inspected && { data: inspected.plan }),
+            hostLock: { hosts: [...members, ...servers], id, command: withAbsentHosts(command, absent) },
+            text: [text, ...absentPlanLines(inventory, absent)].join("\n"),
+            ...(plan && { data: plan }),
             result: () => resultOf(inventory, name, settings, inspected?.hasOtherVersion),
         };
     };
@@ -147,7 +148,7 @@ function resultOf(
     const kept = `etcd's previous data is kept as ${[...directories].join(" or ")} on each member's host; delete it when you no longer need it`;
     const upgrade = `\nthe snapshot is of another Kubernetes version; ${remediesFor(inventory).updateAddons} to update kubeadm's configuration and the add-ons`;
     return {
-        text: `${inventory.clusterName} is restored from ${snapshot}; its API was down for ${data.awaySeconds} s\n${kept}${hasOtherVersion ? upgrade : ""}`,
+        text: `${inventory.clusterName} is restored from ${snapshot}; its API was down for ${data.awaySeconds} s\n${kept}${hasOtherVersion ? upgrade : ""}${seen.advice.map((line) => `\n${line}`).join("")}`,
         data,
     };
 }
@@ -161,9 +162,10 @@ async function planRollback(
     cluster: SshCluster,
     found: LockState,
     lock: RestoreLock,
+    absent: readonly string[],
 ): Promise<HostProposal<RestoreSettings>> {
     const { inventory, recovery: ports } = cluster;
-    const { members, servers } = hostsOf(inventory);
+    const { members, servers } = hostsOf(inventory, absent);
     const { id } = lock;
     const restored = members.filter((host) => hasNewData(storedStateOf(found, host), id));
     if (
@@ -176,13 +178,19 @@ async function planRollback(
             ["the restored cluster is serving already, and its clients would miss all changes after a rollback"],
             `nothing was changed; finish the restore with \`${RESUME}\`, then run \`${UNDO}\``,
         );
-    const seen = { serving: [], stoppedAt: 0, downtime: 0, problems: [] };
+    const seen = { serving: [], stoppedAt: 0, downtime: 0, problems: [], advice: [] };
+    const advice = absent.map(
+        (host) =>
+            `; when ${host} is back, run \`quorate undrain ${host}\`, or without a fence \`quorate etcd replace ${host}\``,
+    );
     return {
         action: RESTORE,
         settings: {
             id,
             members,
             servers,
+            absent,
+            hasStaged: true,
             stopping: members,
             uids: {},
             isResumed: true,
@@ -190,9 +198,9 @@ async function planRollback(
             adoptOn: adopter(found, id),
         },
         steps: [{ sequence: "restore", hosts: members, mode: "undo" }],
-        hostLock: { hosts: [...members, ...servers], id },
+        hostLock: { hosts: [...members, ...servers], id, command: withAbsentHosts(UNDO, absent) },
         text: `Would roll etcd of ${inventory.clusterName} back to the data that it had before restore ${id}; what was written since is lost.`,
-        result: () => ({ text: "the restore is rolled back; etcd has its previous data again" }),
+        result: () => ({ text: `the restore is rolled back; etcd has its previous data again${advice.join("")}` }),
     };
 }
 
@@ -222,9 +230,10 @@ async function snapshotOfFormer(
     return restore.snapshotOfFormer(host, id, () => undefined);
 }
 
-function hostsOf(inventory: ClusterInventory): Pick<SwapSettings, "members" | "servers"> {
-    const members = inventoryMembers(inventory).map(({ name }) => name);
-    return { members, servers: lockableHosts(inventory).filter((host) => !members.includes(host)) };
+function hostsOf(inventory: ClusterInventory, absent: readonly string[]): Pick<SwapSettings, "members" | "servers"> {
+    const hosts = lockableHosts(inventory).filter((host) => !absent.includes(host));
+    const members = hosts.filter((host) => hasMember(inventory, host));
+    return { members, servers: hosts.filter((host) => !members.includes(host)) };
 }
 
 /** A control plane that has saved this cluster's own objects, if the restore is of another cluster's snapshot. */
@@ -234,12 +243,6 @@ function adopter({ storedState }: LockState, id: string): string | undefined {
 
 function storedStateOf({ storedState }: LockState, host: string): StoredRestoreState {
     return storedState.get(host) ?? { claim: undefined, made: [], kept: [] };
-}
-
-/** A skipped member would keep the old data, and conflict with the restored cluster. */
-function requireAllHosts(subject: string, { failures }: LockState, remedies: Remedies): void {
-    const next = `nothing was changed; a restore needs every control plane and etcd host: bring them back, or ${remedies.replaceLostHosts}`;
-    if (failures.size > 0) throw new RefusedError(subject, [...failures.values()].map(errorLine), next);
 }
 
 /** Members on no host of the inventory keep their data. If they are the majority, they would serve the old cluster next to the restored one. */

@@ -67,7 +67,7 @@ export async function makeExternalData(
         unit: "quorate-make-data",
         script: makeDataScript(id, {
             own,
-            members: initialCluster(inventory),
+            members: initialCluster(inventory, source.absent),
             token,
             bump: revisionBump(id, snapshot.database.revision),
             sha256,

@@ -106,10 +106,10 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
         },
         ...serverChanges({ run, change }, inventory),
         startEtcd: (hosts, report) => startEtcd(remote, inventory, hosts, report),
-        async settle(host, id, revision) {
+        async settle(host, id, revision, absent) {
             const stdout = await run(
                 host,
-                settleScript(inventory, id, revision, on(host)),
+                settleScript(inventory, id, revision, on(host), absent),
                 "reconciling the restored cluster",
                 LONG,
             );
@@ -179,7 +179,7 @@ async function makeData(
     caller: SnapshotCaller,
     inventory: ClusterInventory,
     host: string,
-    { id, snapshot, place, identities, token, fromOther }: RestoreSource,
+    { id, snapshot, place, identities, token, fromOther, absent }: RestoreSource,
     report: Report,
 ): Promise<void> {
     const output = await withSnapshotOn(
@@ -189,7 +189,14 @@ async function makeData(
             const key = await openingKey(caller, { host, store }, snapshot, identities);
             const opened = ["prepare", store, snapshot.name, String(snapshot.database.totalSize), ...key];
             const bump = String(revisionBump(id, snapshot.database.revision));
-            const words = [...opened, id, token, initialCluster(inventory), bump, ...(fromOther ? ["other"] : [])];
+            const words = [
+                ...opened,
+                id,
+                token,
+                initialCluster(inventory, absent),
+                bump,
+                ...(fromOther ? ["other"] : []),
+            ];
             return caller.watch(host, words, report);
         },
     );

@@ -18,7 +18,7 @@ export function restoreCommand(io: Io): Command {
     const command = new Command("restore")
         .summary("restore the cluster from a snapshot")
         .description(
-            "Decrypts the snapshot and stages its data on every etcd member while the cluster keeps running. Then stops every API server and member, swaps the data directories, and starts them again; pods keep running. Needs only SSH, to every control plane and etcd host.\nExits with 4, before any member is touched, if the snapshot cannot be restored. Without a terminal it needs --yes. After an interruption, `quorate resume` or the same command finishes it from any machine, and `quorate abort` rolls it back.",
+            "Decrypts the snapshot and stages its data on every etcd member while the cluster keeps running. Then stops every API server and member, swaps the data directories, and starts them again; pods keep running. Needs only SSH, to every control plane and etcd host that is not fenced.\nExits with 4, before any member is touched, if the snapshot cannot be restored. Without a terminal it needs --yes. After an interruption, `quorate resume` or the same command finishes it from any machine, and `quorate abort` rolls it back.",
         )
         .argument("[snapshot]", "snapshot name from `quorate snapshot list`");
     addClusterOptions(command, { meaning: "timeout for each short request", value: "1m" });

@@ -20,6 +20,7 @@ import { resolveOneHost } from "../hostSelection";
 import { REFUSES } from "../matchClusterFile";
 import type { RunOptions } from "../options/runOptions";
 import { sessionOf, withCluster } from "../session";
+import { withMemberRejoined } from "./rejoinMember";
 
 /** The options of `quorate fence` and `quorate repair`. */
 export interface FenceOptions extends DeadHostRequest, RunOptions {
@@ -71,7 +72,11 @@ export async function repairHost(
                 `${signal}; ${host} stays off; run \`${sameCommand("repair", host, options)}\` again`,
             );
     }
-    const code = await run(returnJob(cluster, host, options, io), { ...session, yes: session.yes || isCycled });
+    const code = await withMemberRejoined(
+        cluster,
+        { verb: "repair", host, request: options, session: { ...session, yes: session.yes || isCycled } },
+        (last) => run(returnJob(cluster, host, options, io), last),
+    );
     if (options.dryRun || code === EXIT.interrupted) return code;
     const log = await kernelLogText(ports, host);
     if (log !== undefined) announce(log, options, io);

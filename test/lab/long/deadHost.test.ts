@@ -11,6 +11,7 @@ import { until } from "../../../lab/wait";
 import type { StatusReport } from "../../../maintenance/report/statusShape";
 import { Hardware, SharedDiskWriter } from "../cluster/deadHosts";
 import { kubectlOk } from "../cluster/pods";
+import { restoreWithoutFencedHost } from "../cluster/fencedRestore";
 import { bootIds, HOSTS, assertNoLeftovers } from "../cluster/traces";
 import { type ClusterLab, describeProfile, orSkip, suiteCluster, untilPrinted } from "../clusterLab";
 import { closeGaps, onEach } from "../existing/hosts";
@@ -176,6 +177,12 @@ describeProfile("default", 15 * 60_000, () => {
     });
 
     patchCases(lab, hardware, () => lab);
+
+    it("restore: a fenced control plane is left out, serves no old data when it boots, and rejoins by undrain", () =>
+        restoreWithoutFencedHost(lab, hardware, () => {
+            original = readFileSync(outputs, "utf8");
+            setPower();
+        }));
 });
 
 describeProfile("kubeadm", 15 * 60_000, () => {

@@ -105,6 +105,10 @@ export class EtcdWorld {
     /** Configuration drift on any host. A repair clears it, and starts the host's API server. */
     drift: Drift[] = [];
     isEndpointDown = false;
+    /** The record of drained hosts, which only a ready API server returns. */
+    drains = {};
+    /** Whether no API server becomes ready with the data from before a restore. */
+    isApiBroken = false;
     private hasRenewedSecrets = false;
     private readonly staged = new Map<string, Dataset>();
 
@@ -143,6 +147,30 @@ export class EtcdWorld {
     lose(...names: string[]): void {
         for (const name of names)
             Object.assign(this.host(name), { isReachable: false, etcdRuns: false, apiRuns: false });
+    }
+
+    /** Cuts a host's power, and records it as fenced. */
+    fence(name: string, stage = "off"): void {
+        this.lose(name);
+        this.drains[name] = { by: "ann", since: "then", reason: "", fence: { stage, method: "agent" } };
+    }
+
+    /** Turns a host on, with the data on its disk. */
+    boot(name: string): void {
+        const host = this.host(name);
+        Object.assign(host, { isReachable: true, etcdRuns: !host.isHeld && !!host.data, apiRuns: host.hasApi });
+    }
+
+    /** The names of the datasets that have quorum, and the hosts that serve each. */
+    get served(): Record<string, string[]> {
+        const sets = [...new Set([...this.hosts.values()].flatMap(({ data }) => data ?? []))];
+        const running = (data: Dataset) => [...data.members.keys()].filter((name) => this.runs(name, data));
+        const quorate = sets.filter((data) => running(data).length * 2 > data.members.size);
+        return Object.fromEntries(quorate.map((data) => [data.name, running(data)]));
+    }
+
+    private get isApiUp(): boolean {
+        return this.serving !== undefined && !(this.isApiBroken && this.serving.name === "own");
     }
 
     /** Asserts that every reachable host serves this cluster as a voter, and nothing of a run is left. */
@@ -211,7 +239,9 @@ export class EtcdWorld {
 
     private startMember(host: EtcdHost): void {
         if (host.isHeld || host.data === undefined) return;
-        const others = [...this.hosts.values()].filter(({ etcdRuns, data }) => etcdRuns && data !== host.data);
+        const others = [...this.hosts.values()].filter(
+            ({ name, etcdRuns, data }) => etcdRuns && data !== host.data && data?.members.has(name),
+        );
         this.forbid(others.length > 0, `${host.name} starts with other data than ${others[0]?.name} runs with`);
         host.etcdRuns = true;
     }
@@ -264,6 +294,8 @@ export class EtcdWorld {
         });
         const stage = (host: EtcdHost, id: string, name: string, members: readonly string[]) => {
             if (!this.staged.has(id)) this.staged.set(id, dataset(name, members));
+            const first = [...this.staged.get(id)!.members.keys()];
+            this.forbid(name === "snapshot" && `${first}` !== `${members}`, `${host.name} stages other members`);
             if (!host.kept.has(id)) host.made.set(id, this.staged.get(id)!);
         };
         const stopped = (host: EtcdHost) =>
@@ -294,7 +326,10 @@ export class EtcdWorld {
         const quota = 400 * 2 ** 20;
         return {
             clock: this.clock,
-            drains: () => Promise.resolve({}),
+            drains: async () => {
+                const isReady = [...this.hosts.values()].some(({ apiRuns }) => apiRuns) && this.isApiUp;
+                return isReady ? this.drains : {};
+            },
             lease: () => Promise.resolve(undefined),
             survey: async () => {
                 await reach(undefined);
@@ -307,7 +342,7 @@ export class EtcdWorld {
                     failures: new Map(down.map(({ name }) => [name, new UnreachableError(name, "no SSH")])),
                 };
             },
-            unreadyApiServer: read((host) => (host.apiRuns && this.serving && !host.hasExpired ? "" : "not ready")),
+            unreadyApiServer: read((host) => (host.apiRuns && this.isApiUp && !host.hasExpired ? "" : "not ready")),
             drift: {
                 compare: (name) =>
                     read(() => ({ drift: this.drift.filter(({ host }) => host === name), unknown: [] }))(name),
@@ -377,7 +412,7 @@ export class EtcdWorld {
                     if (this.leader !== name) return;
                     this.leader = followers()[0] ?? assert.fail("no healthy voter can take the leadership");
                 }),
-                removeMember: change("removeMember", ({ name }) => remove(name)),
+                removeMember: change("removeMember", ({ name }) => remove(name), false),
             },
             membership: {
                 leadership: read(() => ({ leader: this.leader, successors: followers() })),
@@ -483,9 +518,14 @@ export class EtcdWorld {
                     this.forbid(host.apiRuns || !host.hasStagedKeys, `${host.name} cannot install the other keys`);
                     host.hasOtherKeys = true;
                 }),
-                makeData: change("makeData", (host, { id, place }) => {
+                makeData: change("makeData", (host, { id, place, absent = [] }) => {
                     if (!host.hasApi) this.host(place.host).hasDatabase = true;
-                    stage(host, id, "snapshot", this.members);
+                    stage(
+                        host,
+                        id,
+                        "snapshot",
+                        this.members.filter((name) => !absent.includes(name)),
+                    );
                 }),
                 deleteDatabase: change("deleteDatabase", (host) => (host.hasDatabase = false)),
                 stop: change("stop", (host) => Object.assign(host, { etcdRuns: false, apiRuns: false })),

@@ -55,6 +55,13 @@ const SCENARIOS: readonly Scenario[] = [
         isDone: isRestored,
     },
     {
+        action: RESTORE,
+        variant: " without a fenced host",
+        setUp: (world) => world.fence(world.members[2]!),
+        job: (cluster) => restoreJob(cluster, SNAPSHOT, { identities: "key" }),
+        isDone: (world) => isRestored(world) && member(world, 2) === undefined,
+    },
+    {
         action: RECOVER,
         setUp(world) {
             world.lose(world.members[1]!);
