@@ -15,7 +15,7 @@ export const DOCTOR_TARGET = 5000;
 
 /** The most that ten times as many workloads may cost. */
 const GROWTH_TARGET = 12;
-const DEPLOYMENTS = 1000;
+const DEPLOYMENTS = 2000;
 
 const REPORT_USAGE = 'process.on("exit", () => console.error("usage", JSON.stringify(process.resourceUsage())));';
 
@@ -52,7 +52,7 @@ export async function doctorCost(api: ApiChild, script: string): Promise<Cost> {
 export function addDoctorCommand(program: Command): void {
     program
         .command("doctor")
-        .description("compare quorate doctor on 1,000 and 10,000 Deployments, PDBs and Services in one namespace")
+        .description("compare quorate doctor on 2,000 and 20,000 Deployments, PDBs and Services in one namespace")
         .action(async () => {
             const script = await buildScript();
             const small = await costInOneNamespace(DEPLOYMENTS, script);

@@ -35,6 +35,11 @@ export function printable(text: string): string {
     return text.replace(CONTROL, " ");
 }
 
+/** External text on one line, which can neither move the cursor, nor start a line of its own, nor reverse what follows. */
+export function oneLine(text: string): string {
+    return printable(text).replace(/[\s\p{Bidi_Control}]+/gu, " ");
+}
+
 function letterWidth(letter: string): number {
     if (WITHOUT_WIDTH.test(letter)) return 0;
     return WIDE.test(letter) ? 2 : 1;

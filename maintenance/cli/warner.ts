@@ -1,5 +1,5 @@
 import type { Io } from "../base/io";
-import { printable } from "../base/textWidth";
+import { oneLine } from "../base/textWidth";
 
 const MAX_WARNINGS = 20;
 
@@ -7,7 +7,7 @@ const MAX_WARNINGS = 20;
 export function warner({ stderr }: Io): (message: string) => void {
     let count = 0;
     return (message) => {
-        if (++count <= MAX_WARNINGS) stderr.write(`quorate: ${printable(message)}\n`);
+        if (++count <= MAX_WARNINGS) stderr.write(`quorate: ${oneLine(message)}\n`);
         else if (count === MAX_WARNINGS + 1) stderr.write("quorate: further warnings are not shown\n");
     };
 }

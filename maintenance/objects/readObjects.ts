@@ -3,6 +3,7 @@ import { readdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { ConfigError, type ConfigProblem } from "../../model/configError";
 import { readBytes, readTextFile } from "../base/textFile";
+import { oneLine } from "../base/textWidth";
 import type { ApiObject } from "./apiObject";
 import { MARKER, readMarker } from "./exportFolder";
 import { type Leniency, NotAManifestError, parseManifests } from "./parseManifests";
@@ -36,7 +37,7 @@ export async function readObjects(
         } catch (error) {
             const message = (error instanceof ConfigError ? error.problems[0] : (error as Error))?.message ?? "";
             if (isTree && isForeign(file, error)) warn(`skipped ${file}: ${message}`);
-            else problems.push({ path: name, message });
+            else problems.push({ path: oneLine(name), message: oneLine(message) });
         }
     }
     if (problems.length === 0) return objects.flat();

@@ -1,6 +1,6 @@
 import { disposableLines, isDisposable } from "../../../model/disposable";
 import type { ClusterInventory } from "../../../model/inventory";
-import { printable } from "../../base/textWidth";
+import { oneLine } from "../../base/textWidth";
 import { ownerLabel } from "../../cluster/awaitedOwners";
 import type { EvictablePod, PodObstacle } from "../../cluster/pods";
 import { remediesFor } from "../../distributions/distribution";
@@ -119,9 +119,4 @@ export function consentAdvice(
     ]
         .filter(Boolean)
         .join("; ");
-}
-
-/** A mount path or an API server's message must not move the cursor, or add to the lines that the operator pastes. */
-export function oneLine(text: string): string {
-    return printable(text).replace(/\s+/g, " ");
 }

@@ -1,10 +1,11 @@
 import { groupBy } from "../../../model/groupBy";
 import { DeferredError } from "../../base/deferredError";
 import { RefusedError } from "../../base/refusedError";
+import { oneLine } from "../../base/textWidth";
 import { blocker, findingLines } from "../../checks/check";
 import { fitTogether, type FitFacts } from "../../checks/disruption/fitTogether";
 import { replacementsAdmitted } from "../../checks/disruption/impact";
-import { type Consent, isAccepted, type LossFinding, lossesOf, oneLine } from "../../checks/disruption/losses";
+import { type Consent, isAccepted, type LossFinding, lossesOf } from "../../checks/disruption/losses";
 import { ownerLabel } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/evictionQueues";
 import type { ReplacementResult } from "../../cluster/impact";
