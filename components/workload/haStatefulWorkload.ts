@@ -1,6 +1,7 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { objectsFor } from "./objectsFor";
+import { podPrerequisites, serviceNameProperty } from "./sharedResources";
 import { type HaStatefulWorkloadArgs, STATEFUL_READER } from "./statefulArgs";
 import { statefulObjects } from "./statefulObjects";
 
@@ -16,8 +17,8 @@ export type { HaStatefulWorkloadArgs };
 export class HaStatefulWorkload extends pulumi.ComponentResource {
     /** Name of the StatefulSet. Its pods have this name and an ordinal. */
     readonly statefulSetName: pulumi.Output<string>;
-    /** Name of the Service for clients. */
-    readonly serviceName: pulumi.Output<string>;
+    /** Name of the Service for clients. Reading it throws for a worker, which has none. */
+    declare readonly serviceName: pulumi.Output<string>;
     /** Name of the headless Service that gives each pod a DNS name. */
     readonly peerServiceName: pulumi.Output<string>;
     /** Resolves when all replicas are ready. */
@@ -28,27 +29,19 @@ export class HaStatefulWorkload extends pulumi.ComponentResource {
         super("quorate:index:HaStatefulWorkload", name, {}, options);
         const below = { parent: this };
         const peers = new kubernetes.core.v1.Service(`${name}-peers`, objects.peers, below);
-        // The API rejects pods whose ServiceAccount or PriorityClass is missing, and the controller then retries with a
-        // backoff.
-        const needed = [
-            new kubernetes.core.v1.ServiceAccount(`${name}-account`, objects.serviceAccount, below),
-            new kubernetes.policy.v1.PodDisruptionBudget(`${name}-budget`, objects.budget, below),
-            ...(objects.priorityClass === undefined
-                ? []
-                : [new kubernetes.scheduling.v1.PriorityClass(`${name}-priority`, objects.priorityClass, below)]),
-        ];
+        const needed = podPrerequisites(name, objects, below);
         const statefulSet = new kubernetes.apps.v1.StatefulSet(`${name}-set`, objects.statefulSet, {
             ...below,
             dependsOn: needed,
         });
-        const service = new kubernetes.core.v1.Service(`${name}-service`, objects.service, below);
+        const service = objects.service && new kubernetes.core.v1.Service(`${name}-service`, objects.service, below);
         this.statefulSetName = statefulSet.metadata.name;
-        this.serviceName = service.metadata.name;
+        Object.defineProperty(this, "serviceName", serviceNameProperty(name, service));
         this.peerServiceName = peers.metadata.name;
         this.ready = statefulSet;
         this.registerOutputs({
             statefulSetName: this.statefulSetName,
-            serviceName: this.serviceName,
+            ...(service && { serviceName: this.serviceName }),
             peerServiceName: this.peerServiceName,
         });
     }

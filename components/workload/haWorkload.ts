@@ -1,13 +1,14 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { objectsFor } from "./objectsFor";
+import { podPrerequisites, serviceNameProperty } from "./sharedResources";
 import { type HaWorkloadArgs, WORKLOAD_READER } from "./workloadArgs";
 import { workloadObjects } from "./workloadObjects";
 
 export type { HaWorkloadArgs };
 
 /**
- * A web application that can be drained without dropping a request: replicas on different nodes, a PDB that limits
+ * An application that can be drained without dropping a request: replicas on different nodes, a PDB that limits
  * evictions, a preStop delay, and readiness, liveness and startup probes (TRAPS 31, 32, 65).
  * @throws ConfigError with every problem of the plain arguments at once. Outputs are validated when they resolve,
  * before any object is created
@@ -15,8 +16,8 @@ export type { HaWorkloadArgs };
 export class HaWorkload extends pulumi.ComponentResource {
     /** Name of the Deployment. */
     readonly deploymentName: pulumi.Output<string>;
-    /** Name of the Service for clients. */
-    readonly serviceName: pulumi.Output<string>;
+    /** Name of the Service for clients. Reading it throws for a worker, which has none. */
+    declare readonly serviceName: pulumi.Output<string>;
     /** Resolves when all replicas are available. */
     readonly ready: pulumi.Resource;
 
@@ -24,20 +25,12 @@ export class HaWorkload extends pulumi.ComponentResource {
         const objects = objectsFor(WORKLOAD_READER, workloadObjects, name, args);
         super("quorate:index:HaWorkload", name, {}, options);
         const below = { parent: this };
-        // The API rejects pods whose ServiceAccount or PriorityClass is missing, and the controller then retries with a
-        // backoff.
-        const needed = [
-            new kubernetes.core.v1.ServiceAccount(`${name}-account`, objects.serviceAccount, below),
-            new kubernetes.policy.v1.PodDisruptionBudget(`${name}-budget`, objects.budget, below),
-            ...(objects.priorityClass === undefined
-                ? []
-                : [new kubernetes.scheduling.v1.PriorityClass(`${name}-priority`, objects.priorityClass, below)]),
-        ];
+        const needed = podPrerequisites(name, objects, below);
         const deployment = new kubernetes.apps.v1.Deployment(`${name}-deployment`, objects.deployment, {
             ...below,
             dependsOn: needed,
         });
-        const service = new kubernetes.core.v1.Service(`${name}-service`, objects.service, below);
+        const service = objects.service && new kubernetes.core.v1.Service(`${name}-service`, objects.service, below);
         if (objects.autoscaler !== undefined) {
             new kubernetes.autoscaling.v2.HorizontalPodAutoscaler(`${name}-autoscaler`, objects.autoscaler, below);
         }
@@ -45,8 +38,11 @@ export class HaWorkload extends pulumi.ComponentResource {
             new kubernetes.networking.v1.Ingress(`${name}-ingress`, objects.ingress, below);
         }
         this.deploymentName = deployment.metadata.name;
-        this.serviceName = service.metadata.name;
+        Object.defineProperty(this, "serviceName", serviceNameProperty(name, service));
         this.ready = deployment;
-        this.registerOutputs({ deploymentName: this.deploymentName, serviceName: this.serviceName });
+        this.registerOutputs({
+            deploymentName: this.deploymentName,
+            ...(service && { serviceName: this.serviceName }),
+        });
     }
 }

@@ -12,7 +12,7 @@ import {
     withValues,
 } from "../inputs";
 import { programError } from "../programError";
-import { type ArgsReader, inputAwareRule, problemsIn, withStandIns } from "./argsWithInputs";
+import { type ArgsReader, inputAwareRule, omissionProblems, problemsIn, withStandIns } from "./argsWithInputs";
 import { standInsFor } from "./standIns";
 
 // Lets components render their Kubernetes objects from plain values, although their arguments may contain Pulumi
@@ -64,6 +64,8 @@ export function objectsFor<Args, Parsed, Objects>(
     const resolved = resolveInputs(found).then((inputs) => {
         const values = withStandIns(fields, args, inputs);
         try {
+            const omitted = omissionProblems(inputs, reader.plainIfOmitted ?? []);
+            if (omitted.length > 0) throw new ConfigError(`${component} ${name}`, omitted);
             const objects = render(validated(values, inputs));
             const variants = inputs.flatMap((input) =>
                 alternatives(standInsFor(fields, input.keys), input, values)

@@ -1,7 +1,7 @@
 import type { types } from "@pulumi/kubernetes";
 import { z } from "zod";
 import { repeated } from "../../model/repeated";
-import { requiredBecause, portName, portNumber } from "./fields";
+import { portName, portNumber } from "./fields";
 import { type Identity, metadataOf, selectorOf } from "./labels";
 import type { Rule } from "./rules";
 
@@ -13,29 +13,45 @@ const portSchema = z
         containerPort: portNumber,
         /** Port of the Service; defaults to `containerPort`. */
         servicePort: portNumber.optional(),
+        /** Defaults to TCP. */
+        protocol: z.enum(["TCP", "UDP", "SCTP"]).optional(),
+        /** The Service port's `appProtocol`, for example `kubernetes.io/h2c` for gRPC without TLS. */
+        appProtocol: z.string().min(1).optional(),
     })
     .transform(({ servicePort, ...port }) => ({ ...port, servicePort: servicePort ?? port.containerPort }));
 
 /** A workload's ports. Probes and the Ingress default to the first. */
 export const portsSchema = z
-    .array(portSchema, { error: requiredBecause("write at least one port that the application serves") })
-    .min(1, { error: "is empty; write at least one port that the application serves" });
+    .array(portSchema)
+    .min(1, { error: "is empty; write at least one port that the application serves, or omit it for a worker" });
 export type Ports = z.output<typeof portsSchema>;
 
-/** Port names and numbers must be unique. */
-export const portsDiffer: Rule<{ readonly ports: Ports }> = ({ ports }) => [
-    ...repeated("ports", ports, "name"),
-    ...repeated("ports", ports, "containerPort"),
-    ...repeated("ports", ports, "servicePort"),
-];
+/** Arguments whose ports are undefined for a worker. */
+interface WithPorts {
+    readonly ports?: Ports | undefined;
+}
+
+/** Port names must be unique, and numbers within a protocol. */
+export const portsDiffer: Rule<WithPorts> = ({ ports = [] }) => {
+    const numbers = ports.map(({ containerPort, servicePort, protocol = "TCP" }) => {
+        const suffix = protocol === "TCP" ? "" : `/${protocol}`;
+        return { containerPort: `${containerPort}${suffix}`, servicePort: `${servicePort}${suffix}` };
+    });
+    return [
+        ...repeated("ports", ports, "name"),
+        ...repeated("ports", numbers, "containerPort"),
+        ...repeated("ports", numbers, "servicePort"),
+    ];
+};
 
 /** The ports of the container. */
 export function containerPorts(ports: Ports) {
-    return ports.map(({ name, containerPort }) => ({ name, containerPort }));
+    return ports.map(({ name, containerPort, protocol }) => ({ name, containerPort, ...(protocol && { protocol }) }));
 }
 
-/** The Service that routes to the ready pods. */
-export function clientService(args: Identity & { readonly ports: Ports }) {
+/** The Service that routes to the ready pods; undefined for a worker. */
+export function clientService(args: Identity & WithPorts) {
+    if (args.ports === undefined) return undefined;
     return {
         metadata: metadataOf(args),
         spec: { type: "ClusterIP", selector: selectorOf(args.name), ports: servicePorts(args.ports) },
@@ -44,5 +60,11 @@ export function clientService(args: Identity & { readonly ports: Ports }) {
 
 /** A Service's ports, each targeting the container port of the same name. */
 export function servicePorts(ports: Ports) {
-    return ports.map(({ name, servicePort }) => ({ name, port: servicePort, targetPort: name }));
+    return ports.map(({ name, servicePort, protocol, appProtocol }) => ({
+        name,
+        port: servicePort,
+        targetPort: name,
+        ...(protocol && { protocol }),
+        ...(appProtocol && { appProtocol }),
+    }));
 }

@@ -1,26 +1,33 @@
 import type { types } from "@pulumi/kubernetes";
 import { z } from "zod";
 import { type Spread, spreadRules } from "../../model/spread";
+import { CONTAINER_RULES } from "./containerRules";
+import { defined, podContainers } from "./containers";
 import { budgetBelowReplicas, maxUnavailableSchema, moreThanOneReplica, type ReplicaCount } from "./disruptionBudget";
-import { drainSchema, graceOutlastsDrain, gracePeriod, pauseBeforeStop } from "./drain";
+import { drainSchema, graceOutlastsDrain, gracePeriod } from "./drain";
 import { namespaceSchema, secondsWithDefault, wholeNumber } from "./fields";
+import { kubernetesFields } from "./kubernetesFields";
 import { type Identity, selectorOf } from "./labels";
-import { container, podBasics, podFields, podMetadata } from "./podTemplate";
-import { containerPorts, portsDiffer, portsSchema } from "./ports";
+import { podBasics, podFields, podMetadata, serviceAccount } from "./podTemplate";
+import { portsDiffer, portsSchema } from "./ports";
 import { priorityFields, priorityClassIsAllowed } from "./priority";
-import { containerProbes, livenessOutlastsReadiness, probedPortsExist, probesSchema } from "./probes";
+import { livenessOutlastsReadiness, probesSchema } from "./probes";
 import { burstableExceedsRequests } from "./resources";
 import type { Rule } from "./rules";
 import { rootMatchesUser } from "./security";
 
-/** The arguments of workloads whose replicas serve behind a Service. */
+/** The arguments of workloads with several replicas. */
 export const replicatedFields = {
     /** Namespace of the objects. It must exist: the component does not create it. */
     namespace: namespaceSchema,
     ...podFields,
     ...priorityFields,
-    /** TCP ports that the application serves, at least one. The Service exposes all of them. */
-    ports: portsSchema,
+    ...kubernetesFields,
+    /**
+     * Ports that the Service exposes. A sidecar serves a port if it declares the same name. Omit `ports` for a worker,
+     * which gets no Service and no preStop delay.
+     */
+    ports: portsSchema.optional(),
     /** The container's probes. Durations are whole seconds, such as `10s`. */
     probes: probesSchema,
     /**
@@ -41,6 +48,9 @@ export const replicatedFields = {
     apiToken: z.boolean().default(false),
 };
 
+/** Without `ports` there is no Service, and without `pod.serviceAccountName` there is a ServiceAccount. */
+export const PLAIN_IF_OMITTED: readonly string[] = ["ports", "pod.serviceAccountName"];
+
 /** The validated arguments, with defaults. */
 export type Replicated = Identity &
     z.output<z.ZodObject<typeof replicatedFields>> &
@@ -53,7 +63,7 @@ export const REPLICATED_RULES: readonly Rule<Replicated>[] = [
     graceOutlastsDrain,
     livenessOutlastsReadiness,
     portsDiffer,
-    probedPortsExist,
+    ...CONTAINER_RULES,
     burstableExceedsRequests,
     rootMatchesUser,
     priorityClassIsAllowed,
@@ -69,22 +79,29 @@ export interface PodKind {
 
 /** The pod template: spread across nodes, with three probes and graceful termination. */
 export function replicatedPod(args: Replicated, { revisionLabels, labels = {}, volumeMounts = [] }: PodKind) {
-    const [firstPort] = args.ports;
+    const { containers: _, initContainers: _initContainers, affinity, securityContext, ...rest } = args.pod ?? {};
+    const basics = podBasics(args, { token: args.apiToken });
+    const spread = spreadRules(args.spread, selectorOf(args.name), revisionLabels);
+    const preferred = "preferredDuringSchedulingIgnoredDuringExecution";
+    const apart = [...spread.affinity.podAntiAffinity[preferred], ...(affinity?.podAntiAffinity?.[preferred] ?? [])];
     return {
         metadata: podMetadata(args, labels),
         spec: {
-            ...podBasics(args, { token: args.apiToken }),
-            ...spreadRules(args.spread, selectorOf(args.name), revisionLabels),
+            ...basics,
+            ...spread,
+            ...defined(rest),
+            securityContext: { ...basics.securityContext, ...defined(securityContext) },
+            affinity: {
+                ...defined(affinity),
+                podAntiAffinity: { ...defined(affinity?.podAntiAffinity), [preferred]: apart },
+            },
             terminationGracePeriodSeconds: gracePeriod(args.drain).wholeSeconds,
-            containers: [
-                {
-                    ...container(args),
-                    ports: containerPorts(args.ports),
-                    ...containerProbes(args.probes, firstPort?.name ?? ""),
-                    lifecycle: pauseBeforeStop(args.drain),
-                    ...(volumeMounts.length > 0 && { volumeMounts: [...volumeMounts] }),
-                },
-            ],
-        },
+            ...podContainers(args, volumeMounts),
+        } as types.input.core.v1.PodSpec,
     } satisfies types.input.core.v1.PodTemplateSpec;
+}
+
+/** The workload's ServiceAccount; undefined if its pods use another. */
+export function ownServiceAccount(args: Replicated) {
+    return args.pod?.serviceAccountName === undefined ? serviceAccount(args, { token: args.apiToken }) : undefined;
 }

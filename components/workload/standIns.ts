@@ -36,8 +36,15 @@ function membersOf(schema: z.core.$ZodType, key: string | number): z.core.$ZodTy
     if (def.type === "union") return def.options.flatMap((option) => membersOf(option, key));
     if (def.type === "array") return [def.element];
     if (def.type === "record") return [def.valueType];
+    if (def.type === "unknown") return [schema];
     if (def.type !== "object") return [];
-    return Object.entries(def.shape).flatMap(([name, member]) => (name === key ? [member] : []));
+    const member = Object.entries(def.shape).find(([name]) => name === key)?.[1];
+    return member ? [member] : isLoose(def) ? [z.unknown()] : [];
+}
+
+/** Whether an object takes keys that it does not list. */
+function isLoose({ catchall }: z.core.$ZodObjectDef): boolean {
+    return catchall !== undefined && definitionOf(catchall).type === "unknown";
 }
 
 function examplesOf(schema: z.core.$ZodType): unknown[] {
@@ -48,7 +55,9 @@ function examplesOf(schema: z.core.$ZodType): unknown[] {
     if (def.type === "array") return listsOf(def.element);
     if (def.type === "record")
         return listsOf(def.valueType).map((list) => Object.fromEntries(list.map((item, at) => [`key${at}`, item])));
-    if (def.type === "object") return objectsOf(def.shape);
+    if (def.type === "object")
+        return [...objectsOf(def.shape), ...(isLoose(def) ? [{ ...objectsOf(def.shape)[0], other: true }] : [])];
+    if (def.type === "never") return [];
     const valid = SCALARS.filter((value) => z.safeParse(schema, value).success);
     if (valid.length < 2) throw new Error("an argument has a format without stand-ins; add two to SCALARS");
     return valid.slice(0, 2);
@@ -60,12 +69,12 @@ function listsOf(item: z.core.$ZodType): unknown[][] {
 }
 
 /** Enough objects for each member to have each of its examples, and to be omitted if it is optional. */
-function objectsOf(shape: z.core.$ZodShape): unknown[] {
+function objectsOf(shape: z.core.$ZodShape): object[] {
     const members = Object.entries(shape).map(([key, member]) => ({
         key,
         values: [...examplesOf(member), ...(z.safeParse(member, undefined).success ? [undefined] : [])],
     }));
-    return Array.from({ length: Math.max(...members.map(({ values }) => values.length)) }, (_, index) =>
+    return Array.from({ length: Math.max(1, ...members.map(({ values }) => values.length)) }, (_, index) =>
         Object.fromEntries(members.map(({ key, values }) => [key, values[index % values.length]])),
     );
 }

@@ -5,8 +5,10 @@ import { memorySchema } from "../../model/quantity";
 import { repeated } from "../../model/repeated";
 import { spreadSchema } from "../../model/spread";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
+import { volumeProblems } from "./containerRules";
 import { requiredBecause, objectName, otherObject, type WithoutName } from "./fields";
-import { REPLICATED_RULES, replicatedFields } from "./replicated";
+import { type KubernetesArgs, misplacedKeyAdvice } from "./kubernetesFields";
+import { PLAIN_IF_OMITTED, REPLICATED_RULES, replicatedFields } from "./replicated";
 import { type Rule, withRules } from "./rules";
 
 const volumeSchema = z.strictObject({
@@ -42,7 +44,11 @@ const fields = z.strictObject({
     podManagement: z.enum(["OrderedReady", "Parallel"]).default("OrderedReady"),
 });
 
-const RULES: readonly Rule<StatefulWorkload>[] = [...REPLICATED_RULES, volumesDiffer];
+const RULES: readonly Rule<StatefulWorkload>[] = [
+    ...REPLICATED_RULES,
+    volumesDiffer,
+    (args) => volumeProblems(args, () => args.volumes.map(({ name }) => name)),
+];
 
 /** The validated arguments of a stateful workload, with defaults. */
 export type StatefulWorkload = z.output<typeof fields>;
@@ -53,10 +59,14 @@ export interface PlainStatefulArgs extends WithoutName<z.input<typeof fields>> {
     readonly name?: string;
 }
 
-const PLAIN = ["priorityClass"] as const;
+const PLAIN = ["pod", "priorityClass"] as const;
 
 /** The arguments of {@link HaStatefulWorkload}. Each may be an Output, unless it decides which resources are created. */
-export type HaStatefulWorkloadArgs = ArgsWithInputs<PlainStatefulArgs, (typeof PLAIN)[number]>;
+export type HaStatefulWorkloadArgs = ArgsWithInputs<
+    Omit<PlainStatefulArgs, keyof KubernetesArgs>,
+    (typeof PLAIN)[number]
+> &
+    KubernetesArgs;
 
 /** How {@link HaStatefulWorkload} reads its arguments. */
 export const STATEFUL_READER: ArgsReader<PlainStatefulArgs, StatefulWorkload> = {
@@ -64,6 +74,7 @@ export const STATEFUL_READER: ArgsReader<PlainStatefulArgs, StatefulWorkload> = 
     fields,
     rules: RULES,
     plain: PLAIN,
+    plainIfOmitted: PLAIN_IF_OMITTED,
     parse: parseStatefulWorkload,
 };
 
@@ -73,7 +84,7 @@ export const STATEFUL_READER: ArgsReader<PlainStatefulArgs, StatefulWorkload> = 
  */
 export function parseStatefulWorkload(componentName: string, args: PlainStatefulArgs, rules = RULES): StatefulWorkload {
     const subject = `HaStatefulWorkload ${componentName}`;
-    return parseConfig(withRules(fields, rules), { name: componentName, ...args }, subject);
+    return parseConfig(withRules(fields, rules), { name: componentName, ...args }, subject, misplacedKeyAdvice);
 }
 
 function volumesDiffer({ volumes }: StatefulWorkload) {

@@ -2,16 +2,15 @@ import type { types } from "@pulumi/kubernetes";
 import { DRAIN_LABEL, STORAGE_FIRST } from "../../model/drainLabel";
 import { DEFAULT_REPLICAS, disruptionBudget } from "./disruptionBudget";
 import { metadataOf, selectorOf } from "./labels";
-import { serviceAccount } from "./podTemplate";
 import { clientService, servicePorts } from "./ports";
 import { ownPriorityClass } from "./priority";
-import { replicatedPod } from "./replicated";
+import { ownServiceAccount, replicatedPod } from "./replicated";
 import type { StatefulWorkload } from "./statefulArgs";
 
 /** The Kubernetes manifests of a stateful workload. Optional ones are undefined unless requested. */
 export function statefulObjects(args: StatefulWorkload) {
     return {
-        serviceAccount: serviceAccount(args, { token: args.apiToken }),
+        serviceAccount: ownServiceAccount(args),
         priorityClass: ownPriorityClass(args),
         budget: disruptionBudget(args),
         peers: peers(args),
@@ -30,7 +29,7 @@ function peers(args: StatefulWorkload) {
             clusterIP: "None",
             publishNotReadyAddresses: true,
             selector: selectorOf(args.name),
-            ports: servicePorts(args.ports),
+            ...(args.ports && { ports: servicePorts(args.ports) }),
         },
     } satisfies types.input.core.v1.Service;
 }

@@ -4,8 +4,10 @@ import { parseConfig } from "../../model/parseConfig";
 import { spreadSchema } from "../../model/spread";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import { type AutoscalingArgs, autoscalingSchema, metricsHaveSources, needsRequests } from "./autoscaling";
+import { volumeProblems } from "./containerRules";
 import { annotationsSchema, requiredBecause, objectName, otherObject, portName, type WithoutName } from "./fields";
-import { REPLICATED_RULES, replicatedFields } from "./replicated";
+import { type KubernetesArgs, misplacedKeyAdvice } from "./kubernetesFields";
+import { PLAIN_IF_OMITTED, REPLICATED_RULES, replicatedFields } from "./replicated";
 import { type Rule, problemIf, withRules } from "./rules";
 
 const ingressSchema = z.strictObject({
@@ -52,6 +54,7 @@ const RULES: readonly Rule<Workload>[] = [
     autoscalerCanWork,
     metricsHaveSources,
     ingressPortExists,
+    (args) => volumeProblems(args, () => []),
 ];
 
 /** The validated arguments of a workload, with defaults. */
@@ -63,12 +66,16 @@ export interface PlainWorkloadArgs extends WithoutName<z.input<typeof fields>> {
     readonly name?: string;
 }
 
-const PLAIN = ["autoscaling", "ingress", "priorityClass"] as const;
+const PLAIN = ["autoscaling", "ingress", "pod", "priorityClass"] as const;
 
 /** The arguments of {@link HaWorkload}. Each may be an Output, unless it decides which resources are created. */
-export type HaWorkloadArgs = ArgsWithInputs<Omit<PlainWorkloadArgs, "autoscaling">, (typeof PLAIN)[number]> & {
-    autoscaling?: AutoscalingArgs | undefined;
-};
+export type HaWorkloadArgs = ArgsWithInputs<
+    Omit<PlainWorkloadArgs, "autoscaling" | keyof KubernetesArgs>,
+    (typeof PLAIN)[number]
+> &
+    KubernetesArgs & {
+        autoscaling?: AutoscalingArgs | undefined;
+    };
 
 /** How {@link HaWorkload} reads its arguments. */
 export const WORKLOAD_READER: ArgsReader<PlainWorkloadArgs, Workload> = {
@@ -76,6 +83,7 @@ export const WORKLOAD_READER: ArgsReader<PlainWorkloadArgs, Workload> = {
     fields,
     rules: RULES,
     plain: PLAIN,
+    plainIfOmitted: PLAIN_IF_OMITTED,
     parse: parseWorkload,
 };
 
@@ -84,7 +92,8 @@ export const WORKLOAD_READER: ArgsReader<PlainWorkloadArgs, Workload> = {
  * @throws ConfigError with every problem at once, each with its key path, the reason and the fix
  */
 export function parseWorkload(componentName: string, args: PlainWorkloadArgs, rules = RULES): Workload {
-    return parseConfig(withRules(fields, rules), { name: componentName, ...args }, `HaWorkload ${componentName}`);
+    const subject = `HaWorkload ${componentName}`;
+    return parseConfig(withRules(fields, rules), { name: componentName, ...args }, subject, misplacedKeyAdvice);
 }
 
 function replicasOrAutoscaling({ replicas, autoscaling }: Workload) {
@@ -110,6 +119,8 @@ function autoscalerCanWork({ autoscaling, resources }: Workload) {
 }
 
 function ingressPortExists({ ingress, ports }: Workload) {
+    if (ports === undefined)
+        return problemIf(ingress !== undefined, "ports", "is missing; write the port that the Ingress routes to");
     const names = ports.map(({ name }) => name);
     return problemIf(
         ingress?.port !== undefined && !names.includes(ingress.port),

@@ -2,10 +2,9 @@ import type { types } from "@pulumi/kubernetes";
 import { metricsOf } from "./autoscaling";
 import { DEFAULT_REPLICAS, disruptionBudget } from "./disruptionBudget";
 import { metadataOf, selectorOf } from "./labels";
-import { serviceAccount } from "./podTemplate";
 import { clientService } from "./ports";
 import { ownPriorityClass } from "./priority";
-import { replicatedPod } from "./replicated";
+import { ownServiceAccount, replicatedPod } from "./replicated";
 import type { Workload } from "./workloadArgs";
 
 /** The label that Kubernetes sets to tell the pods of ReplicaSets apart. */
@@ -14,7 +13,7 @@ const REVISION_LABEL = "pod-template-hash";
 /** The Kubernetes manifests of a workload. Optional ones are undefined unless requested. */
 export function workloadObjects(args: Workload) {
     return {
-        serviceAccount: serviceAccount(args, { token: args.apiToken }),
+        serviceAccount: ownServiceAccount(args),
         priorityClass: ownPriorityClass(args),
         budget: disruptionBudget(args),
         deployment: deployment(args),
@@ -62,7 +61,7 @@ function ingress(args: Workload) {
     if (args.ingress === undefined) return undefined;
     const { host, path, className, port, tlsSecret, annotations, awaitAddress } = args.ingress;
     const metadata = metadataOf(args);
-    const backend = { service: { name: args.name, port: { name: port ?? args.ports[0]?.name ?? "" } } };
+    const backend = { service: { name: args.name, port: { name: port ?? args.ports?.[0]?.name ?? "" } } };
     return {
         metadata: {
             ...metadata,

@@ -17,6 +17,12 @@ const COMPONENTS = [
 
 const FLAGS = ts.NodeBuilderFlags.NoTruncation | ts.NodeBuilderFlags.InTypeAlias;
 
+/** The arguments whose types derive from those of Kubernetes, which are not loaded. */
+const KUBERNETES_TYPES: Readonly<Record<string, string>> = {
+    container: "types.input.core.v1.Container",
+    pod: "types.input.core.v1.PodSpec",
+};
+
 /** Loads only the arguments' types, without Kubernetes' large ones. */
 function argumentProgram(): ts.Program {
     const { config } = ts.readConfigFile("tsconfig.json", ts.sys.readFile) as { config: { compilerOptions: object } };
@@ -60,9 +66,13 @@ function rows(checker: ts.TypeChecker, type: ts.Type, prefix: string): string[][
         const given = checker.getNonNullableType(checker.getTypeOfSymbol(argument));
         const item = checker.isArrayType(given) ? checker.getTypeArguments(given as ts.TypeReference)[0] : undefined;
         const inner = item ?? given;
-        const below = isPlain(inner) ? rows(checker, inner, `${path}${item === undefined ? "." : "[]."}`) : [];
+        const below =
+            isPlain(inner) && isDescribed(checker, inner)
+                ? rows(checker, inner, `${path}${item === undefined ? "." : "[]."}`)
+                : [];
         const words = ts.displayPartsToString(argument.getDocumentationComment(checker));
-        const shown = below.length > 0 ? "" : code(checker.typeToString(given, undefined, FLAGS));
+        const shown =
+            below.length > 0 ? "" : code(KUBERNETES_TYPES[path] ?? checker.typeToString(given, undefined, FLAGS));
         return [[code(path), isOptional(argument) ? "" : "yes", shown, words], ...below];
     });
 }
@@ -70,6 +80,11 @@ function rows(checker: ts.TypeChecker, type: ts.Type, prefix: string): string[][
 /** Whether a type is an object with fixed keys, rather than a class or a map. */
 function isPlain(type: ts.Type): boolean {
     return (type.flags & ts.TypeFlags.Object) !== 0 && type.getStringIndexType() === undefined && !type.isClass();
+}
+
+/** Whether an object's keys have comments. One without any is a type of Kubernetes, and takes a single row. */
+function isDescribed(checker: ts.TypeChecker, type: ts.Type): boolean {
+    return checker.getPropertiesOfType(type).some((key) => key.getDocumentationComment(checker).length > 0);
 }
 
 function outputs(component: string, file: string): string {

@@ -41,11 +41,16 @@ describe("the guide to workloads", () => {
         ]);
         const rows = codeRows(PAGE).map(({ codes: [key = ""], cells: [byDefault = ""] }) => ({ key, byDefault }));
         const required = rows.filter(({ byDefault }) => byDefault === "required").map(({ key }) => key);
-        assert.deepEqual(required, ["autoscaling.min", "probes.readiness.path", "resources"]);
+        assert.deepEqual(required, ["autoscaling.min", "probes.readiness", "resources"]);
         assert.deepEqual(
             rows.filter(({ key, byDefault }) => !required.includes(key) && !statesDefault(byDefault, filled.get(key))),
             [],
         );
+    });
+
+    it("shows Kubernetes' own fields that are accepted", () => {
+        const shown = new Function(`return {${fenced(PAGE, "kubernetes-fields")}}`)();
+        assert.deepEqual(parseWorkload("shop", { ...workloadArgs(), ...shown }).pod, shown.pod);
     });
 
     for (const page of [PAGE, "README.md"])

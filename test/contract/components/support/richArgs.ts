@@ -83,6 +83,48 @@ export const RICH: readonly { Component: Changeable; args: Changeable; plain: re
         },
     },
     {
+        Component: HaWorkload,
+        plain: ["pod"],
+        args: {
+            namespace: "retail",
+            image: pod.image,
+            resources: pod.resources,
+            ports: [
+                { name: "rpc", containerPort: 8080, protocol: "TCP", appProtocol: "kubernetes.io/h2c" },
+                { name: "front", containerPort: 8443 },
+            ],
+            probes: {
+                readiness: { grpc: { service: "checkout" } },
+                liveness: { exec: { command: ["/bin/is-alive"] } },
+            },
+            container: {
+                env: [{ name: "DSN", value: "postgres://hunter3" }],
+                envFrom: [{ secretRef: { name: "all-tokens" } }],
+                volumeMounts: [{ name: "keys", mountPath: "/etc/private" }],
+                resources: { limits: { "example.org/gpu": "17" } },
+                securityContext: { runAsGroup: 1003 },
+                lifecycle: { postStart: { exec: { command: ["/bin/register"] } } },
+            },
+            pod: {
+                serviceAccountName: "shared-identity",
+                nodeSelector: { pool: "accelerated" },
+                volumes: [{ name: "keys", secret: { secretName: "signing" } }],
+                securityContext: { supplementalGroups: [1004] },
+                affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 7 }] } },
+                initContainers: [{ name: "migrate", image: "registry.example/schema:5", args: ["--key=hunter4"] }],
+                containers: [
+                    {
+                        name: "gateway",
+                        image: "registry.example/tls:6",
+                        ports: [{ name: "front", containerPort: 8443 }],
+                        resources: { requests: { cpu: "13m" } },
+                        securityContext: { capabilities: { add: ["NET_RAW"] } },
+                    },
+                ],
+            },
+        },
+    },
+    {
         Component: HaIngress,
         plain: ["admission"],
         args: {

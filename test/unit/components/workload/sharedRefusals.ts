@@ -39,7 +39,7 @@ export const REPLICATED_REFUSALS: readonly Refusal[] = [
         "drain.preStop",
         /is not a duration; write for example 10s/,
     ],
-    ["missing probes", (a) => delete a.probes, "probes", /without a readiness path/],
+    ["missing probes", (a) => delete a.probes, "probes.readiness", /without a readiness path/],
     ["a missing readiness probe", (a) => (a.probes = {}), "probes.readiness", /without a readiness path/],
     ["a missing readiness path", (a) => (a.probes.readiness = {}), "probes.readiness.path", /without a readiness path/],
     [
