@@ -40,6 +40,8 @@ require("@pulumi/pulumi/vendor/ts-node@7.0.1").register({
     compilerOptions: { target: "ES2020", module: "commonjs", moduleResolution: "node", sourceMap: "true" },
 });
 require("./others");
+// The example reads its configuration at once, after it has been type-checked.
+require("node:assert").throws(() => require("./application"), /Missing required configuration variable/);
 console.log(typeof require("./index"));
 `;
 
@@ -137,8 +139,12 @@ describe("the package, installed into an empty directory", function () {
         }
     });
 
-    it("has types with which Pulumi's built-in TypeScript loads the guide's program", () => {
-        installed.write({ "builtIn/index.ts": guidesProgram(), "builtIn/others.ts": OTHER_COMPONENTS });
+    it("has types with which Pulumi's built-in TypeScript loads the guide's program and the example", () => {
+        installed.write({
+            "builtIn/index.ts": guidesProgram(),
+            "builtIn/others.ts": OTHER_COMPONENTS,
+            "builtIn/application.ts": readFileSync(join(checkout, "examples/application/index.ts"), "utf8"),
+        });
         const { status, stdout, stderr } = run(
             process.execPath,
             ["-e", AS_PULUMI_LOADS],

@@ -1,3 +1,4 @@
+import { exampleApplicationCases } from "../application/cases";
 import { awkwardPodCases } from "../cluster/awkward";
 import { drainedPodCases } from "../cluster/emptied";
 import { rebootUnderLoadCases } from "../cluster/rebooted";
@@ -17,6 +18,7 @@ describe("maintenance of a cluster that is in use", function () {
         describe("a certificate renewal", () => renewalCases(lab, RATE.full));
     });
     describe("with a StatefulSet", () => drainedPodCases(lab));
+    describe("with the example application", () => exampleApplicationCases(lab));
     describe("with storage operators like Rook, Longhorn and Strimzi", () => storageOperatorCases(lab));
     describe("with awkward pods", () => awkwardPodCases(lab));
 });

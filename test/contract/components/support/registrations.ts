@@ -19,12 +19,14 @@ export class Source<T> extends pulumi.CustomResource {
     }
 }
 
+const sourceState = ({ inputs }: pulumi.runtime.MockResourceArgs): object => ({ value: inputs.given });
+
 /** Runs a program under mocks. Returns its Kubernetes objects, and the distinct errors that Pulumi would report. */
-export async function registrations(program: () => unknown, { preview = false } = {}) {
+export async function registrations(program: () => unknown, { preview = false, state = sourceState } = {}) {
     await pulumi.runtime.setMocks(
         {
             call: () => ({}),
-            newResource: ({ name, inputs }) => ({ id: name, state: preview ? {} : { value: inputs.given } }),
+            newResource: (resource) => ({ id: resource.name, state: preview ? {} : state(resource) }),
         },
         "quorate",
         "test",

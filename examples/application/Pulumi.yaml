@@ -1,0 +1,3 @@
+name: application
+description: A web application with a migration, a Secret, a worker and Redis, behind TLS
+runtime: nodejs
