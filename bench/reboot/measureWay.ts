@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { AppsV1Api, CoreV1Api } from "@kubernetes/client-node";
+import type { V1DaemonSet, V1Pod } from "@kubernetes/client-node";
 import { outputsPath } from "../../lab/cluster/cluster";
 import { type Application, ORDINARY } from "../../lab/cluster/ordinaryApplication";
 import { PROBE_BODY_FILE } from "../../lab/cluster/quorate";
@@ -8,6 +8,7 @@ import { labCaPath } from "../../lab/cluster/tls";
 import { applicationHost, applicationUrl } from "../../lab/cluster/workloadsConfig";
 import type { Detail } from "../../lab/progress";
 import { STATEFUL_RATE, underWrites } from "../../lab/stateful/measure";
+import { listPages } from "../../maintenance/adapters/kubernetes/listPages";
 import type { Prober } from "../../maintenance/engine/prober";
 import type { RunOptions } from "../../maintenance/cli/options/runOptions";
 import { startProber } from "../../maintenance/cli/proberProcess";
@@ -37,7 +38,10 @@ const HTTPS_RATE = 32;
 const PROBE_TIMEOUT = Duration.seconds(5);
 
 const WEB: Application = { namespace: "default", name: "web", host: applicationHost };
-const WEB_PODS = { namespace: WEB.namespace, labelSelector: "quorate.dev/workload=web" };
+const WEB_PODS = {
+    path: `/api/v1/namespaces/${WEB.namespace}/pods`,
+    query: { labelSelector: "quorate.dev/workload=web" },
+};
 const PROBED_URL = applicationUrl("https");
 
 export interface WayRun {
@@ -82,7 +86,7 @@ export async function measureWay(run: WayRun): Promise<Figures> {
  * a new generation, and restarts no pod.
  */
 async function resetDaemonSetBackoff({ api, kubectl }: LabCluster): Promise<void> {
-    const { items } = await api.call(AppsV1Api, (apps, o) => apps.listDaemonSetForAllNamespaces({}, o));
+    const items = await listPages<V1DaemonSet>(api, { path: "/apis/apps/v1/daemonsets" });
     for (const { metadata, spec } of items) {
         const patch = ["patch", `daemonset/${metadata?.name}`, `--namespace=${metadata?.namespace}`, "--patch"];
         const limit = spec?.revisionHistoryLimit ?? 0;
@@ -195,7 +199,7 @@ export function proberOptions(host: string): RunOptions {
 }
 
 async function podsOf({ api }: LabCluster): Promise<SeenPod[]> {
-    const { items } = await api.call(CoreV1Api, (core, o) => core.listNamespacedPod(WEB_PODS, o));
+    const items = await listPages<V1Pod>(api, WEB_PODS);
     return items.map(({ metadata, spec }) => ({ uid: metadata?.uid ?? "", node: spec?.nodeName ?? "" }));
 }
 

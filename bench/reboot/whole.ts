@@ -1,7 +1,8 @@
-import { AppsV1Api, type V1Deployment } from "@kubernetes/client-node";
+import type { V1Deployment } from "@kubernetes/client-node";
 import { isHealthy } from "../../lab/cluster/health";
 import type { Application } from "../../lab/cluster/ordinaryApplication";
 import { LabError } from "../../lab/errors";
+import { readJson } from "../../maintenance/adapters/kubernetes/apiRead";
 import type { NodeView } from "../../maintenance/cluster/nodes";
 import { exchange } from "../../maintenance/probe/httpExchange";
 import { errorLine } from "../../maintenance/base/errorLine";
@@ -29,7 +30,7 @@ export function awaitApplication(cluster: LabCluster, application: Application, 
     const { namespace, name } = application;
     return awaitNothingMissing(`application ${name} to answer`, clock, async () => {
         const missing = missingOfDeployment(
-            await cluster.api.call(AppsV1Api, (apps, o) => apps.readNamespacedDeployment({ namespace, name }, o)),
+            await readJson<V1Deployment>(cluster.api, `/apis/apps/v1/namespaces/${namespace}/deployments/${name}`),
         );
         return missing.length > 0 ? missing : badAnswers(cluster.inventory.endpoint.address, application);
     });

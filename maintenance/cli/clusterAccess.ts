@@ -2,11 +2,12 @@ import { ConfigError } from "../../model/configError";
 import { Duration } from "../../model/duration";
 import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
 import { keyHashes } from "../adapters/host/keyHashes";
-import type { Dial } from "../adapters/kubernetes/dial";
-import { readKubeconfig, type ClusterAccess } from "../adapters/kubernetes/kubeconfig";
+import { type Dial, dialDirectly, proxyDial } from "../adapters/kubernetes/dial";
+import { readKubeconfig, requireAuthority, type ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import { connects, type Relays, withSshFallback } from "../adapters/kubernetes/sshFallback";
 import type { StackOutputs } from "../adapters/pulumi/stackOutputs";
 import type { Tunnels } from "../adapters/ssh/remote";
+import { proxyFor } from "../adapters/webhook/proxyFor";
 import { distributionOf } from "../distributions/distribution";
 import { kubeconfigSource, userKubeconfig } from "./clusterSource";
 import type { ClusterOptions } from "./options/commonOptions";
@@ -27,6 +28,7 @@ export function accessTo(
         ? kubeconfigSource(options, outputs, environment)
         : userKubeconfig(options, environment, outputs.context);
     const read = readKubeconfig(source);
+    requireAuthority(source, read);
     const access = tunnels ? { ...read, dial: clusterDial(read.dial, outputs.inventory, { tunnels, report }) } : read;
     const { caHash, clusterName } = outputs.inventory;
     if (caHash === "") return access;
@@ -37,6 +39,21 @@ export function accessTo(
             ? "is not a PEM certificate; it may be truncated, so save the kubeconfig again"
             : `is not the authority of ${clusterName}, so this kubeconfig is another cluster's; write that of ${clusterName} after --kubeconfig`;
     throw new ConfigError(source.subject, [{ path: "certificate-authority-data", message }]);
+}
+
+/**
+ * The API access of a command that needs only a kubeconfig, and so works on any cluster that kubectl reaches. As in
+ * kubectl, `https_proxy` applies unless the kubeconfig has a `proxy-url`.
+ * @throws ConfigError
+ */
+export function kubectlAccess(
+    options: Pick<ClusterOptions, "kubeconfig" | "context" | "naming">,
+    environment: NodeJS.ProcessEnv,
+): ClusterAccess & { readonly context: string } {
+    const source = userKubeconfig(options, environment);
+    const access = { ...readKubeconfig(source, environment), context: source.context ?? "" };
+    const proxy = access.dial === dialDirectly ? proxyFor(new URL(access.server), environment) : undefined;
+    return proxy === undefined ? access : { ...access, dial: proxyDial(proxy) };
 }
 
 const ROUTE_TIMEOUT = Duration.seconds(2);

@@ -1,10 +1,10 @@
 import { apiServers } from "../adapters/kubernetes/apiUrls";
 import { openApiCaller, type ApiCaller } from "../adapters/kubernetes/apiCaller";
-import { readKubeconfig, type ClusterAccess } from "../adapters/kubernetes/kubeconfig";
+import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
 import type { Remote, Tunnels } from "../adapters/ssh/remote";
-import { accessTo } from "./clusterAccess";
-import { kubeconfigSource, outputsSource } from "./clusterSource";
+import { accessTo, kubectlAccess } from "./clusterAccess";
+import { outputsSource } from "./clusterSource";
 import { openRemote } from "./openRemote";
 import type { ClusterOptions } from "./options/commonOptions";
 import type { Io } from "../base/io";
@@ -27,7 +27,7 @@ export async function withClusterApi<T>(
     const { environment } = io;
     const described = options.cluster ?? options.outputs ?? options.stack;
     if ((options.kubeconfig ?? options.context) !== undefined && described === undefined) {
-        const access = readKubeconfig(kubeconfigSource(options, { kubeconfig: undefined }, environment));
+        const access = kubectlAccess(options, environment);
         return work(open(access, [access.server], options));
     }
     const outputs = await readStackOutputs(outputsSource(options));
@@ -46,7 +46,6 @@ export async function withClusterApi<T>(
 }
 
 function open(access: ClusterAccess, servers: readonly string[], { timeout }: ClusterOptions): ClusterApi {
-    const config = access.configFor(access.server);
-    const defaultNamespace = config.getContextObject(config.currentContext)?.namespace;
+    const defaultNamespace = access.namespace;
     return { ...openApiCaller(access, servers, timeout), ...(defaultNamespace && { defaultNamespace }) };
 }

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { delimiter, dirname } from "node:path";
+import { dirname } from "node:path";
 import { ConfigError } from "../../model/configError";
 import { privateKeyProblem } from "../../model/privateKey";
 import { KUBEADM_REMEDIES } from "../../model/remedies";
@@ -45,15 +45,16 @@ export function sshIdentity(options: Pick<ClusterOptions, "identity">, environme
 }
 
 /**
- * `--kubeconfig`, else the stack's own, else the first file of `$KUBECONFIG`. With `--context`, the first of the stack's and the user's
- * kubeconfigs that has that context.
+ * `--kubeconfig`, else the stack's own, else the files of `$KUBECONFIG` merged. With `--context`, the stack's if it has that
+ * context, and otherwise the user's.
  * @throws ConfigError when there is none
  */
 export function kubeconfigSource(
-    { kubeconfig, context, naming }: ClusterOptions,
+    options: ClusterOptions,
     outputs: Pick<StackOutputs, "kubeconfig" | "whyHidden">,
     environment: NodeJS.ProcessEnv,
 ): KubeconfigSource {
+    const { kubeconfig, context, naming } = options;
     if (kubeconfig !== undefined) return { ...file(kubeconfig, "--kubeconfig"), context };
     const own =
         outputs.kubeconfig === undefined ? undefined : { subject: "stack output kubeconfig", text: outputs.kubeconfig };
@@ -67,11 +68,7 @@ export function kubeconfigSource(
         );
         return found;
     }
-    const [first] = (environment.KUBECONFIG ?? "").split(delimiter).filter((path) => path !== "");
-    if (first !== undefined) {
-        naming?.use({ files: [first], context });
-        return file(first, "$KUBECONFIG");
-    }
+    if (environment.KUBECONFIG) return { ...userKubeconfig(options, environment), remedies: undefined };
     const message =
         outputs.whyHidden === undefined
             ? "the outputs hide theirs; write --kubeconfig FILE, or make the outputs with --show-secrets"
@@ -89,17 +86,13 @@ export function userKubeconfig(
     environment: NodeJS.ProcessEnv,
     preferred?: string,
 ): KubeconfigSource {
-    const paths = kubeconfigPaths(environment);
-    const sources =
-        kubeconfig === undefined
-            ? paths.filter((path) => existsSync(path)).map((path) => file(path, "kubeconfig"))
-            : [file(kubeconfig, "--kubeconfig")];
-    if (sources.length === 0) {
-        const message = `no kubeconfig at ${paths.join(", ")}; write --kubeconfig FILE, or set $KUBECONFIG`;
+    const remedies = KUBEADM_REMEDIES;
+    const found = kubeconfig === undefined ? defaultKubeconfig(environment) : file(kubeconfig, "--kubeconfig");
+    if (found === undefined) {
+        const message = `no kubeconfig at ${kubeconfigPaths(environment).join(", ")}; write --kubeconfig FILE, or set $KUBECONFIG`;
         throw new ConfigError("command line", [{ path: "--kubeconfig", message }]);
     }
-    const remedies = KUBEADM_REMEDIES;
-    const source = { ...combinedKubeconfig(sources.map((each) => ({ ...each, remedies }))), remedies };
+    const source = { ...found, remedies };
     const data = parseKubeconfig(source);
     const names = entriesOf(data, "contexts").map(({ name }) => name);
     const chosen = [preferred, data["current-context"]].map((wanted) => names.find((name) => name === wanted));
@@ -108,20 +101,27 @@ export function userKubeconfig(
     return { ...source, context: used };
 }
 
+/** The files of `$KUBECONFIG` merged, else `~/.kube/config`. Undefined if none of them exists. */
+function defaultKubeconfig(environment: NodeJS.ProcessEnv): KubeconfigSource | undefined {
+    const paths = kubeconfigPaths(environment).filter((path) => existsSync(path));
+    const sources = paths.map((path) => ({ ...file(path, "kubeconfig"), remedies: KUBEADM_REMEDIES }));
+    return sources.length === 0 ? undefined : combinedKubeconfig(sources);
+}
+
 function withContext(
     context: string,
     own: KubeconfigSource | undefined,
     environment: NodeJS.ProcessEnv,
 ): KubeconfigSource {
-    const paths = kubeconfigPaths(environment);
     const known: string[] = [];
-    for (const candidate of [...(own === undefined ? [] : [own]), ...paths.filter((path) => existsSync(path))]) {
-        const source = typeof candidate === "string" ? file(candidate, "kubeconfig") : candidate;
+    for (const open of [() => own, () => defaultKubeconfig(environment)]) {
+        const source = open();
+        if (source === undefined) continue;
         known.push(...entriesOf(parseKubeconfig(source), "contexts").map(({ name }) => name));
         if (known.includes(context)) return { ...source, context };
     }
     const next = known.length === 0 ? "write --kubeconfig FILE" : `write one of ${known.join(", ")}`;
-    const message = `no such context in the stack's kubeconfig or in ${paths.join(", ")}; ${next}`;
+    const message = `no such context in the stack's kubeconfig or in ${kubeconfigPaths(environment).join(", ")}; ${next}`;
     throw new ConfigError("command line", [{ path: `--context ${context}`, message }]);
 }
 

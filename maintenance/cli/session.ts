@@ -1,12 +1,10 @@
-// Imported eagerly: loading it at first use would delay requests in flight.
-import "@kubernetes/client-node";
 import * as actions from "../actions/actions";
 import { Duration } from "../../model/duration";
 import type { CertsRequest } from "../actions/certs/certs";
 import { CERTS_DRAINED } from "../actions/certs/renewDrained";
 import type { RebootRequest } from "../actions/reboot/reboot";
 import type { UpgradeRequest } from "../actions/upgrade/upgrade";
-import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
+import { type ClusterAccess, logIn } from "../adapters/kubernetes/kubeconfig";
 import { isRelayed } from "../adapters/kubernetes/sshFallback";
 import { openNodeEvents } from "../ports/openNodeEvents";
 import { ownCertificates } from "../adapters/kubernetes/ownCertificates";
@@ -62,6 +60,9 @@ export async function withCluster<T>(
     const access = () => (opened ??= accessTo(outputs, options, io.environment, ssh));
     const ssh = await openRemote(options, io, inventory);
     try {
+        // Printed commands name only a kubeconfig that the command has used.
+        const { naming, ...unnamed } = options;
+        await logIn(() => accessTo(outputs, unnamed, io.environment));
         const remote = await matchedRemote(outputs, ssh, options, io, refuses);
         return await work({
             inventory,

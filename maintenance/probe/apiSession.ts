@@ -1,8 +1,5 @@
-import type { RequestOptions } from "node:https";
-import { createSecureContext } from "node:tls";
 import { ConfigError } from "../../model/configError";
 import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
-import { trusting } from "../base/trust";
 import { fixedLookup } from "./fixedLookup";
 import type { HttpRequest } from "./httpExchange";
 
@@ -27,17 +24,16 @@ export async function apiSession(access: ClusterAccess, server = access.server):
             { path: "clusters[].cluster.server", message: `${server} is not an https:// URL; use the endpoint's URL` },
         ]);
     }
-    const options = await requestOptions(access, server);
-    const { servername, rejectUnauthorized } = options;
+    const { serverName: servername, skipsVerification } = access;
     const host = url.hostname.replace(/^\[|\]$/g, "");
     return {
         secure: true,
         host,
         port: Number(url.port || 443),
-        ...credentials(options),
+        ...(await credentialsOf(access)),
         ...(servername !== undefined && { servername }),
         lookup: await fixedLookup(host),
-        ...(rejectUnauthorized === false && { rejectUnauthorized }),
+        ...(skipsVerification && { rejectUnauthorized: false }),
     };
 }
 
@@ -46,30 +42,10 @@ export async function apiSession(access: ClusterAccess, server = access.server):
  */
 export async function renewCredentials(session: ApiSession, access: ClusterAccess): Promise<void> {
     access.dropCredential?.();
-    const options = await requestOptions(access, access.server).catch(() => undefined);
-    if (options !== undefined) Object.assign(session, credentials(options));
+    Object.assign(session, await credentialsOf(access).catch(() => undefined));
 }
 
-async function requestOptions(access: ClusterAccess, server: string): Promise<RequestOptions> {
-    const options: RequestOptions = {};
-    await access.configFor(server).applyToHTTPSOptions(options);
-    return options;
-}
-
-function credentials(options: RequestOptions): Credentials {
-    const { ca, cert, key } = options;
-    return {
-        headers: stringHeaders(options),
-        secureContext: createSecureContext({ ...trusting(ca?.toString()), cert, key }),
-    };
-}
-
-function stringHeaders({ headers, auth }: RequestOptions): Record<string, string> {
-    const basic = auth ? { authorization: `Basic ${Buffer.from(auth).toString("base64")}` } : {};
-    const given = Object.entries((headers ?? {}) as Record<string, unknown>);
-    return {
-        accept: "application/json",
-        ...Object.fromEntries(given.map(([name, value]) => [name, String(value)])),
-        ...basic,
-    };
+async function credentialsOf(access: ClusterAccess): Promise<Credentials> {
+    const { headers, secureContext } = await access.credentials();
+    return { headers: { accept: "application/json", ...headers }, secureContext };
 }

@@ -52,7 +52,7 @@ export interface HttpEndpoint {
     /** Default: GET. */
     readonly method?: Method;
     readonly body?: string | Buffer | undefined;
-    readonly headers: Readonly<Record<string, string>>;
+    readonly headers: Readonly<Record<string, string | string[]> & { host?: string }>;
     /** The name that the certificate must have. Default: `host`. */
     readonly servername?: string;
     /** Default: the system's resolver. */

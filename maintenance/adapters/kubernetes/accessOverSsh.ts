@@ -37,8 +37,7 @@ export async function openAccessOverSsh(
     return {
         ...access,
         dial: dialDirectly,
-        configFor: (server) => access.configFor(server, CERTIFICATE_NAME),
-        authenticationFor: (server) => access.authenticationFor(server, CERTIFICATE_NAME),
+        serverName: CERTIFICATE_NAME,
         forwards: forwards.map(({ port }) => `https://127.0.0.1:${port}`),
         close: () => forwards.forEach((forward) => forward.close()),
     };

@@ -1,19 +1,13 @@
-import type { Agent } from "node:http";
 import { setTimeout } from "node:timers/promises";
-import type { ApiConstructor, ApiType, ConfigurationOptions } from "@kubernetes/client-node";
-// Not from the client's index, which is slow to load.
-import { ApiException } from "@kubernetes/client-node/dist/gen/apis/exception.js";
-import { createConfiguration } from "@kubernetes/client-node/dist/gen/configuration.js";
-import { Observable } from "@kubernetes/client-node/dist/gen/rxjsStub.js";
-import { ServerConfiguration } from "@kubernetes/client-node/dist/gen/servers.js";
 import { Duration } from "../../../model/duration";
 import { verifyLock } from "../../base/fence";
+import { InterruptedError } from "../../base/interruptedError";
 import { verbatim } from "../../base/verbatim";
-import { useDial } from "./dial";
-import { KeepAlivePool, type Connection } from "./keepAlivePool";
+import { ApiConnections, type ApiRequest, type ApiResponse } from "./apiConnections";
 import type { ClusterAccess } from "./kubeconfig";
+import type { Credentials } from "./kubeconfigUser";
 import { expiredCertificateHint } from "./ownCertificates";
-import { checkListModel } from "./listResponse";
+import { type Patience, RetryPauses } from "./retryPauses";
 
 /** One entry of an error's `details.causes`. */
 export interface ApiCause {
@@ -92,11 +86,10 @@ export async function orUndefined<T>(request: Promise<T>): Promise<T | undefined
 /** Options for one request. */
 export interface CallOptions {
     /**
-     * Whether to try another API server if one does not respond. Set it to false for a request that must not be applied
-     * twice.
+     * Whether the request may be sent again, also to another API server, if it gets no response. Set it to false for a
+     * request that must not be applied twice.
      */
     readonly failOver?: boolean;
-    readonly contentType?: string;
     /**
      * Whether the request passes through admission, and so needs a longer timeout: an unresponsive webhook delays it,
      * even with `failurePolicy: Ignore`.
@@ -109,22 +102,21 @@ export interface CallOptions {
  * first.
  */
 export interface ApiCaller {
-    /** @throws ApiError for an error response; NoAnswerError if no server responds */
-    call<A extends ApiType, T>(
-        api: ApiConstructor<A>,
-        request: (client: A, options: ConfigurationOptions) => Promise<T>,
-        options?: CallOptions,
-    ): Promise<T>;
+    /**
+     * Returns the response's body. apiRead.ts builds the requests.
+     * @throws ApiError for an error response; NoAnswerError if no server responds
+     */
+    call(request: ApiRequest, options?: CallOptions): Promise<Buffer>;
 }
 
 /** Statuses of a server that is stopping or starting, so that another server may succeed. */
 const UNAVAILABLE = [502, 503, 504];
 
-/**
- * The `Retry-After` of a busy server, and how often it is honoured, as client-go does. This also outlasts an etcd
- * election.
- */
-const BUSY = { pauseMilliseconds: 1000, pauses: 4 };
+/** OK, Created and Accepted. */
+const SUCCESS = [200, 201, 202];
+
+/** The errors of a request on a connection that the server has closed. */
+const CLOSED: readonly unknown[] = ["ECONNRESET", "EPIPE"];
 
 /** The longest that an API server waits for a webhook (admissionregistration/v1, `timeoutSeconds`). */
 const WEBHOOK = Duration.seconds(30);
@@ -134,117 +126,91 @@ const WEBHOOK = Duration.seconds(30);
  * down for a while, including the one behind the endpoint.
  * @param servers URLs of the same cluster's API, the endpoint first
  */
-export function openApiCaller(access: ClusterAccess, servers: readonly string[], timeout: Duration): ApiCaller {
-    const configs = servers.map((server) =>
-        createConfiguration({
-            baseServer: new ServerConfiguration(server, {}),
-            authMethods: { default: access.authenticationFor(server) },
-        }),
-    );
-    const connections = new KeepAlivePool();
-    const route = (agent: Agent | undefined) => useDial(agent, access.dial, timeout);
+export function openApiCaller(
+    access: ClusterAccess,
+    servers: readonly string[],
+    timeout: Duration,
+    patience: Patience = "as asked",
+): ApiCaller {
+    const connections = new ApiConnections(access, timeout);
     let preferred = 0;
     return {
-        async call(api, request, { failOver = true, contentType, isAdmitted = false } = {}) {
+        async call(request, { failOver = true, isAdmitted = false } = {}) {
             const limit = isAdmitted ? timeout.plus(WEBHOOK) : timeout;
             const failures: string[] = [];
             const refusals: ApiError[] = [];
             let last: Error | undefined;
-            const first = preferred;
             let { dropCredential } = access;
-            let pauses = BUSY.pauses;
-            let connection: Connection | undefined = connections.forRequest();
-            for (let attempt = 0; attempt < (failOver ? configs.length : 1); attempt++) {
-                const index = (first + attempt) % configs.length;
-                const config = configs[index];
-                if (config === undefined) break;
-                await verifyLock();
-                try {
-                    const options = requestOptions(limit, contentType, connection, route);
-                    const result = await request(new api(config), options);
-                    checkListModel(result);
+            const pauses = new RetryPauses(patience, failOver);
+            let isShared = failOver || request.method === "GET" || request.query?.["dryRun"] === "All";
+            const order = servers
+                .map((_, offset) => (preferred + offset) % servers.length)
+                .slice(0, failOver ? undefined : 1);
+            for (let index = order[0]; index !== undefined; index = order[failures.length]) {
+                const server = servers[index] ?? "";
+                const response = await send(access, (credentials) =>
+                    connections.send(request, { server, credentials, isShared, limit }),
+                );
+                if (response instanceof Error) {
+                    if (isShared && CLOSED.includes((response as NodeJS.ErrnoException).code)) {
+                        // A closed keep-alive connection says nothing about the server, so retry on a new connection.
+                        isShared = false;
+                        continue;
+                    }
+                    last = response;
+                } else if (SUCCESS.includes(response.status)) {
                     preferred = index;
-                    return result;
-                } catch (error) {
-                    if (connection?.wasClosed(error) === true) {
-                        // A closed keep-alive connection says nothing about the server, so retry it on a new
-                        // connection.
-                        connection = undefined;
-                        attempt--;
+                    return response.body;
+                } else {
+                    const error = apiError(response);
+                    const hasAlternative = failures.length + 1 < order.length;
+                    // An API server that is shutting down responds with 429, and closes the connection.
+                    const isStopping = error.isBusy && isShared && response.headers.connection === "close";
+                    const isUnavailable = UNAVAILABLE.includes(error.code) || (isStopping && hasAlternative);
+                    const pause = pauses.next(error, response.headers["retry-after"], isUnavailable && hasAlternative);
+                    if (pause !== undefined) {
+                        await setTimeout(pause.milliseconds);
                         continue;
                     }
-                    const failure = toError(error, limit);
-                    const isTransient =
-                        failure instanceof ApiError && (failure.isBusy || (failOver && failure.isOfElection));
-                    if (isTransient && pauses-- > 0) {
-                        await setTimeout(BUSY.pauseMilliseconds);
-                        attempt--;
-                        continue;
-                    }
-                    const isRejected =
-                        failure instanceof ApiError && failure.code === UNAUTHORIZED && !failure.isDenial;
-                    if (isRejected && dropCredential !== undefined) {
+                    if (error.code === UNAUTHORIZED && !error.isDenial) {
+                        if (dropCredential === undefined) throw unauthorized(access);
                         dropCredential();
                         dropCredential = undefined;
-                        attempt--;
                         continue;
                     }
-                    // The Kubernetes client keeps only the status code of this response.
-                    if (isRejected)
-                        throw new ApiError(
-                            failure.code,
-                            `Unauthorized${expiredCertificateHint(access, new Date())}`,
-                            [],
-                        );
-                    if (failure instanceof ApiError && !UNAVAILABLE.includes(failure.code)) throw failure;
-                    if (failure instanceof ApiError) refusals.push(failure);
-                    last = failure;
-                    failures.push(`${servers[index]}: ${failure.message}`);
-                    // Calls run concurrently. Only the first one that fails on this server changes the preferred
-                    // server.
-                    if (preferred === index) preferred = (index + 1) % configs.length;
+                    if (!isUnavailable) throw error;
+                    if (!error.isBusy) refusals.push(error);
+                    last = error;
                 }
+                failures.push(`${server}: ${last.message}`);
+                // Calls run concurrently. Only the first one that fails on this server changes the preferred server.
+                if (preferred === index) preferred = (index + 1) % servers.length;
             }
             throw new NoAnswerError(failures, refusals, last);
         },
     };
 }
 
-/** Requests to one server. Throws that server's own error, without waiting for an etcd election. */
+/** Requests to one server. Throws that server's own error, without waiting for an etcd election or a long `Retry-After`. */
 export function openServerCaller(access: ClusterAccess, server: string, timeout: Duration): ApiCaller {
-    const api = openApiCaller(access, [server], timeout);
+    const api = openApiCaller(access, [server], timeout, "brief");
     const unwrap = (error: unknown) => Promise.reject(error instanceof NoAnswerError ? error.cause : error);
-    return { call: (type, request, options) => api.call(type, request, { ...options, failOver: false }).catch(unwrap) };
+    return { call: (request, options) => api.call(request, { ...options, failOver: false }).catch(unwrap) };
 }
 
-/** Aborts a request after `timeout`. The Kubernetes client has no timeout of its own. */
-function requestOptions(
-    timeout: Duration,
-    contentType: string | undefined,
-    connection: Connection | undefined,
-    route: (agent: Agent | undefined) => void,
-): ConfigurationOptions {
-    return {
-        middlewareMergeStrategy: "append",
-        middleware: [
-            {
-                pre(context) {
-                    context.setSignal(AbortSignal.timeout(timeout.milliseconds));
-                    connection?.take(context);
-                    route(context.getAgent());
-                    if (contentType !== undefined) context.setHeaderParam("Content-Type", contentType);
-                    return new Observable(Promise.resolve(context));
-                },
-                post: (context) => new Observable(Promise.resolve(context)),
-            },
-        ],
-    };
+/** Returns the failure of a request. The lock is verified after a credential plugin, which can take minutes. */
+async function send(
+    access: ClusterAccess,
+    sendWith: (credentials: Credentials) => Promise<ApiResponse>,
+): Promise<ApiResponse | Error> {
+    const credentials = await access.credentials().catch((error: Error) => error);
+    if (credentials instanceof InterruptedError) throw credentials;
+    await verifyLock();
+    return credentials instanceof Error ? credentials : sendWith(credentials).catch((error: Error) => error);
 }
 
-function toError(error: unknown, timeout: Duration): Error {
-    if (error instanceof ApiException) return apiError(error.code, error.body);
-    if ((error as Error).name === "AbortError") return new Error(`no response within ${timeout}`);
-    return error instanceof Error ? error : new Error(String(error));
+function unauthorized(access: ClusterAccess): ApiError {
+    return new ApiError(UNAUTHORIZED, `Unauthorized${expiredCertificateHint(access, new Date())}`, []);
 }
 
 interface StatusBody {
@@ -252,9 +218,9 @@ interface StatusBody {
     readonly details?: { readonly causes?: readonly Partial<ApiCause>[] };
 }
 
-/** The body may be parsed JSON, text, or missing. */
-function apiError(code: number, body: unknown): ApiError {
-    const text = typeof body === "string" ? body : JSON.stringify(body ?? "");
+/** The body may be JSON, text, or missing. */
+function apiError({ status: code, body }: ApiResponse): ApiError {
+    const text = body.toString();
     let status: StatusBody | null = null;
     try {
         status = JSON.parse(text) as StatusBody | null;

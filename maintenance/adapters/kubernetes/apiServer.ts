@@ -20,9 +20,8 @@ export async function readReadiness(access: ClusterAccess, timeout: Duration, pa
 
 async function authenticated({ address, port, identity }: ApiServerPath, access: ClusterAccess, timeout: Duration) {
     // No certificate names a load balancer's own address, but each of kubeadm's has this name.
-    const name = address === identity ? undefined : "kubernetes";
-    const authenticationFor = (server: string) => access.authenticationFor(server, name);
-    const api = openApiCaller({ ...access, authenticationFor }, [`https://${address}:${port}`], timeout);
+    const serverName = address === identity ? access.serverName : "kubernetes";
+    const api = openApiCaller({ ...access, serverName }, [`https://${address}:${port}`], timeout, "brief");
     try {
         return { status: 200, answer: (await readBody(api, { path: "/readyz", accept: "*/*" })).toString() };
     } catch (error) {

@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import type { KubeconfigSource } from "./kubeconfig";
 import { entriesOf, type KubeconfigEntry, LISTS, parseKubeconfig } from "./kubeconfigFile";
 
-const FILE_KEYS = ["certificate-authority", "client-certificate", "client-key", "tokenFile", "token-file"];
+const FILE_KEYS = ["certificate-authority", "client-certificate", "client-key", "tokenFile"];
 
 /**
  * One or more kubeconfigs as one, by kubectl's rules: the first entry of a name and the first current context count, and a relative
@@ -15,13 +15,13 @@ export function combinedKubeconfig(sources: readonly KubeconfigSource[]): Kubeco
     const files = sources.map((source) => ({ directory: source.directory ?? "", data: parseKubeconfig(source) }));
     const lists = (Object.keys(LISTS) as (keyof typeof LISTS)[]).map((list) => [
         list,
-        // Duplicate names may stay in the list, because the first entry wins when it is read.
-        files.flatMap(({ data, directory }) =>
-            entriesOf(data, list).map(({ name, settings }) => ({
-                name,
-                [LISTS[list]]: withAbsolutePaths(settings, directory),
-            })),
-        ),
+        files.flatMap(({ data, directory }, index) => {
+            const earlier = files.slice(0, index).flatMap((file) => entriesOf(file.data, list));
+            const taken = new Set(earlier.map(({ name }) => name));
+            return entriesOf(data, list)
+                .filter(({ name }) => !taken.has(name))
+                .map(({ name, settings }) => ({ name, [LISTS[list]]: withAbsolutePaths(settings, directory) }));
+        }),
     ]);
     const current = files.map(({ data }) => data["current-context"]).find(Boolean);
     return {
@@ -30,7 +30,11 @@ export function combinedKubeconfig(sources: readonly KubeconfigSource[]): Kubeco
     };
 }
 
-function withAbsolutePaths(settings: KubeconfigEntry["settings"], directory: string): KubeconfigEntry["settings"] {
+/** An entry's settings with its files, and the path of its credential plugin, resolved from the kubeconfig's directory. */
+export function withAbsolutePaths(
+    settings: KubeconfigEntry["settings"],
+    directory: string,
+): KubeconfigEntry["settings"] {
     const anchor = (key: string, value: unknown): unknown => {
         if (key === "exec" && value instanceof Object) return withAbsolutePaths({ ...value }, directory);
         if (typeof value !== "string" || value === "") return value;

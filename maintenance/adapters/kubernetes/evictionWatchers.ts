@@ -1,6 +1,12 @@
-import type { V1RuleWithOperations } from "@kubernetes/client-node";
+import type { V1RuleWithOperations, V1ValidatingAdmissionPolicy } from "@kubernetes/client-node";
 import { orUndefined, type ApiCaller } from "./apiCaller";
-import { k8s } from "./client";
+import { listPages } from "./listPages";
+
+const GROUP = "/apis/admissionregistration.k8s.io/v1";
+
+interface WebhookConfiguration {
+    readonly webhooks?: readonly { readonly rules?: readonly Rule[] }[];
+}
 
 /**
  * Whether an admission webhook or policy matches evictions. Only then can an eviction be rejected for a reason that the
@@ -8,24 +14,15 @@ import { k8s } from "./client";
  */
 export async function evictionsAreWatched(api: ApiCaller): Promise<boolean> {
     const [validating, mutating, policies] = await Promise.all([
-        api.call(k8s().AdmissionregistrationV1Api, (admission, o) =>
-            admission.listValidatingWebhookConfiguration({}, o),
-        ),
-        api.call(k8s().AdmissionregistrationV1Api, (admission, o) => admission.listMutatingWebhookConfiguration({}, o)),
+        listPages<WebhookConfiguration>(api, { path: `${GROUP}/validatingwebhookconfigurations` }),
+        listPages<WebhookConfiguration>(api, { path: `${GROUP}/mutatingwebhookconfigurations` }),
         // Since Kubernetes 1.30.
-        orUndefined(
-            api.call(k8s().AdmissionregistrationV1Api, (admission, o) =>
-                admission.listValidatingAdmissionPolicy({}, o),
-            ),
-        ),
+        orUndefined(listPages<V1ValidatingAdmissionPolicy>(api, { path: `${GROUP}/validatingadmissionpolicies` })),
     ]);
-    const hooks = [
-        ...validating.items.flatMap(({ webhooks = [] }) => webhooks),
-        ...mutating.items.flatMap(({ webhooks = [] }) => webhooks),
-    ];
+    const hooks = [...validating, ...mutating].flatMap(({ webhooks = [] }) => webhooks);
     const rules = [
         ...hooks.flatMap((hook) => hook.rules ?? []),
-        ...(policies?.items ?? []).flatMap(({ spec }) => spec?.matchConstraints?.resourceRules ?? []),
+        ...(policies ?? []).flatMap(({ spec }) => spec?.matchConstraints?.resourceRules ?? []),
     ];
     return rules.some(matchesEvictions);
 }

@@ -11,6 +11,9 @@ export const KUBECONFIG_MAX_MIB = 16;
 /** The lists of a kubeconfig, each with the key that holds an entry's settings. */
 export const LISTS = { clusters: "cluster", users: "user", contexts: "context" } as const;
 
+/** Parser options: kubectl reads only the first document, and the last of two equal keys. */
+export const AS_KUBECTL = { merge: true, uniqueKeys: false, logLevel: "silent" } as const;
+
 /** The top level of a kubeconfig. */
 export type KubeconfigData = Readonly<Record<string, unknown>>;
 
@@ -35,7 +38,7 @@ export function parseKubeconfig({ subject, text, remedies = QUORATE_REMEDIES }: 
     if (text.trim() === "[secret]") {
         throw refuse("is Pulumi's placeholder for a secret; save it with `quorate kubeconfig`, or add --show-secrets");
     }
-    const document = parseDocument(text, { merge: true, logLevel: "error" });
+    const document = parseDocument(text, AS_KUBECTL);
     const [error] = document.errors;
     if (error !== undefined) {
         const cause = error.code.toLowerCase().replaceAll("_", " ");
@@ -60,7 +63,8 @@ export function parseKubeconfig({ subject, text, remedies = QUORATE_REMEDIES }: 
     }
     for (const list of Object.keys(LISTS)) {
         const entries = data[list] ?? [];
-        if (!Array.isArray(entries) || !entries.every(isMap)) throw refuse(`has a malformed entry in ${list}; fix it`);
+        if (!Array.isArray(entries) || !entries.every((entry) => entry === null || isMap(entry)))
+            throw refuse(`has a malformed entry in ${list}; fix it`);
     }
     return data;
 }
@@ -69,7 +73,7 @@ const TOP_LEVEL = ["apiVersion", "kind", "preferences", "current-context", ...Ob
 
 /** The entries of one list of what {@link parseKubeconfig} returned. */
 export function entriesOf(data: KubeconfigData, list: keyof typeof LISTS): readonly KubeconfigEntry[] {
-    return ((data[list] ?? []) as readonly KubeconfigData[]).map(({ name, [LISTS[list]]: settings }) => ({
+    return ((data[list] ?? []) as readonly unknown[]).filter(isMap).map(({ name, [LISTS[list]]: settings }) => ({
         name: String(name),
         settings: isMap(settings) ? settings : {},
     }));

@@ -1,15 +1,16 @@
 import { createHash } from "node:crypto";
-import type { CertificatesV1Api, ConfigurationOptions, V1CertificateSigningRequest } from "@kubernetes/client-node";
+import type { V1CertificateSigningRequest } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
 import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
 import { until } from "../../base/until";
 import { ApiError, CONFLICT, NoAnswerError, type ApiCaller } from "./apiCaller";
+import { readJson, writeJson } from "./apiRead";
 import { retryOnConflict } from "./retryOnConflict";
-import { k8s } from "./client";
 
 /** The controller manager signs the request, and may first have to elect a new leader. */
 const DEADLINE = Duration.seconds(90);
+const REQUESTS = "/apis/certificates.k8s.io/v1/certificatesigningrequests";
 
 /**
  * Asks the cluster to sign a kubelet's CSR for a client certificate, as for a joining node
@@ -20,8 +21,8 @@ const DEADLINE = Duration.seconds(90);
 export async function signKubeletRequest(api: ApiCaller, host: string, request: string, clock: Clock): Promise<string> {
     const name = `quorate-${host}-${createHash("sha256").update(request).digest("hex").slice(0, 16)}`;
     await createOrFind(api, name, request);
-    const read = () =>
-        api.call(k8s().CertificatesV1Api, (client, options) => client.readCertificateSigningRequest({ name }, options));
+    const path = `${REQUESTS}/${name}`;
+    const read = () => readJson<V1CertificateSigningRequest>(api, path);
     await retryOnConflict(async () => approve(api, await read()));
     const { certificate } = await until({
         what: `a certificate for the kubelet of ${host}`,
@@ -32,9 +33,7 @@ export async function signKubeletRequest(api: ApiCaller, host: string, request: 
         describe: ({ why }) => why,
     });
     // Best effort: the cluster garbage-collects old CSRs anyway.
-    const deleteRequest = (client: CertificatesV1Api, options: ConfigurationOptions) =>
-        client.deleteCertificateSigningRequest({ name }, options);
-    await api.call(k8s().CertificatesV1Api, deleteRequest).catch(tolerateApiError);
+    await writeJson(api, "DELETE", { path }).catch(tolerateApiError);
     return Buffer.from(certificate, "base64").toString("utf8");
 }
 
@@ -69,9 +68,7 @@ async function createOrFind(api: ApiCaller, name: string, request: string): Prom
         },
     };
     try {
-        await api.call(k8s().CertificatesV1Api, (client, options) =>
-            client.createCertificateSigningRequest({ body }, options),
-        );
+        await writeJson(api, "POST", { path: REQUESTS, object: body });
     } catch (error) {
         if (!(error instanceof ApiError && error.code === CONFLICT)) throw error;
     }
@@ -87,8 +84,5 @@ async function approve(api: ApiCaller, found: V1CertificateSigningRequest): Prom
         message: "Requested on the host by quorate certs renew",
     };
     const body = { ...found, status: { ...found.status, conditions: [...conditions, approved] } };
-    const name = found.metadata?.name ?? "";
-    await api.call(k8s().CertificatesV1Api, (client, options) =>
-        client.replaceCertificateSigningRequestApproval({ name, body }, options),
-    );
+    await writeJson(api, "PUT", { path: `${REQUESTS}/${found.metadata?.name}/approval`, object: body });
 }

@@ -8,7 +8,8 @@ const PAGE = 500;
 /** 410 Gone: the continue token has expired. */
 const EXPIRED = 410;
 
-interface Page<T> {
+/** One response to a list request. */
+export interface Page<T> {
     readonly metadata?: { readonly continue?: string };
     readonly items: readonly T[];
 }
@@ -26,10 +27,8 @@ export async function listPages<T>(
     request: GetRequest,
     parse: (body: Buffer) => unknown = parseLean,
 ): Promise<readonly T[]> {
-    const read = async (query: GetRequest["query"]): Promise<Page<T>> => {
-        const page = parse(await readBody(api, { ...request, query: { ...request.query, ...query } }));
-        return { ...(page as object), items: listedIn<T>(page, request.path) };
-    };
+    const read = (query: GetRequest["query"]) =>
+        readPage<T>(api, { ...request, query: { ...request.query, ...query } }, parse);
     const pages: (readonly T[])[] = [];
     let next = "";
     do {
@@ -43,4 +42,14 @@ export async function listPages<T>(
         }
     } while (next !== "");
     return pages.flat();
+}
+
+/** One page of a list, for a caller that may not need the rest. @throws Error if the response is not a list */
+export async function readPage<T>(
+    api: ApiCaller,
+    request: GetRequest,
+    parse: (body: Buffer) => unknown = parseLean,
+): Promise<Page<T>> {
+    const page = parse(await readBody(api, request));
+    return { ...(page as object), items: listedIn<T>(page, request.path) };
 }

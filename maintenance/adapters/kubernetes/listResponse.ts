@@ -33,9 +33,3 @@ export function listedIn<T>(response: unknown, what: string, key = "items"): rea
     if (entries === null || (entries === undefined && typeof kind === "string" && kind.endsWith("List"))) return [];
     throw new Error(`the response for ${what} is not a list; ${NEXT}`);
 }
-
-/** Checks a result of the generated client, which makes one of its list classes from any JSON. @throws Error */
-export function checkListModel(result: unknown): void {
-    const model = (result as object | undefined)?.constructor as { attributeTypeMap?: { name: string }[] } | undefined;
-    if (model?.attributeTypeMap?.some(({ name }) => name === "items")) listedIn(result, "a list request");
-}

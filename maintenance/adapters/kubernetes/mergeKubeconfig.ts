@@ -58,7 +58,14 @@ const withoutNumbers = (tags: Tags): Tags =>
  * @param select whether the context becomes the current one
  */
 export function merged(text: string, entries: ClusterEntries, select: boolean): string {
-    const document = parseDocument(text, { customTags: withoutNumbers });
+    const document = parseDocument(text, { customTags: withoutNumbers, logLevel: "silent" });
+    const [duplicate] = document.errors;
+    if (duplicate !== undefined) {
+        const message = `has a key twice, at line ${duplicate.linePos?.[0].line}; remove the first, which kubectl ignores`;
+        throw new ConfigError("kubeconfig", [{ path: "(whole)", message }]);
+    }
+    // kubectl ignores further documents.
+    const rest = text.slice(document.range[2]);
     // Quoted wherever kubectl, which reads YAML 1.1, would see another type.
     const node = (value: unknown) => parseDocument(stringify(value, { compat: "yaml-1.1", lineWidth: 0 })).contents;
     if (!isMap(document.contents)) document.contents = node({ apiVersion: "v1" });
@@ -82,5 +89,5 @@ export function merged(text: string, entries: ClusterEntries, select: boolean): 
     }
     if (select) document.set("current-context", node(entries.contexts.name));
     if (text.trimStart().startsWith("{")) return `${JSON.stringify(document, null, 2)}\n`;
-    return document.toString({ lineWidth: 0, indentSeq: !/^- /m.test(text) });
+    return document.toString({ lineWidth: 0, indentSeq: !/^- /m.test(text) }) + rest;
 }

@@ -1,9 +1,11 @@
 import { ownerLabel } from "../../cluster/awaitedOwners";
 import type { Workload } from "../../cluster/pods";
 import type { ApiCaller } from "./apiCaller";
-import { k8s } from "./client";
 import { freshReads } from "./clusterReads";
 import { selectorText } from "./labelSelector";
+import { listPages } from "./listPages";
+import type { Pod } from "./pod";
+import { podPath } from "./podDeletion";
 import { readOwner, requiredPods, shortage } from "./podOwners";
 import { serves } from "./podView";
 
@@ -17,8 +19,8 @@ export async function missingReplicas(api: ApiCaller, pod: Workload): Promise<st
     const reported = shortage(found, pod);
     if (reported.length > 0) return reported;
     const wanted = found.spec?.replicas ?? 1;
-    const query = { namespace: pod.namespace, labelSelector: selectorText(found.spec?.selector) };
-    const { items } = await api.call(k8s().CoreV1Api, (core, options) => core.listNamespacedPod(query, options));
+    const path = podPath(pod.namespace);
+    const items = await listPages<Pod>(api, { path, query: { labelSelector: selectorText(found.spec?.selector) } });
     const serving = items.filter(serves).length;
     return serving < requiredPods(wanted, pod) ? [`${ownerLabel(pod)} has ${serving} of ${wanted} pods ready`] : [];
 }

@@ -12,8 +12,7 @@ import {
 import { orUndefined, type ApiCaller } from "./apiCaller";
 import { attachedVolumes } from "./attachedVolumes";
 import { retryOnConflict } from "./retryOnConflict";
-import { readJson } from "./apiRead";
-import { k8s } from "./client";
+import { patchBody, readJson, writeJson } from "./apiRead";
 import { freshReads, type ClusterReads, METADATA_ONLY, type MetadataOnly } from "./clusterReads";
 import { listPages } from "./listPages";
 import { missingLocalPods, nodeLocalPods, unreadyLocalPods, localPodKey } from "./nodeWork";
@@ -75,8 +74,7 @@ const DEFAULT_MAX_PODS = 110;
 /** Nodes that are patched concurrently. */
 const PARALLEL = 20;
 
-/** The request options for a JSON merge patch. */
-export const MERGE_PATCH = { contentType: "application/merge-patch+json", isAdmitted: true };
+const nodePath = (name: string): string => `/api/v1/nodes/${encodeURIComponent(name)}`;
 
 /** Nodes over the Kubernetes API. @param reads the source of reads, which may be cached */
 export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads(api)): NodeControl {
@@ -86,11 +84,11 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
      */
     const patch = (name: string, change: (node: V1Node) => object | undefined): Promise<void> =>
         retryOnConflict(async () => {
-            const node = await readJson<V1Node>(api, `/api/v1/nodes/${encodeURIComponent(name)}`);
+            const node = await readJson<V1Node>(api, nodePath(name));
             const wanted = change(node);
             if (wanted === undefined) return;
             const body = { ...wanted, metadata: { ...metadataOf(wanted), resourceVersion: resourceVersion(node) } };
-            await api.call(k8s().CoreV1Api, (core, o) => core.patchNode({ name, body }, o), MERGE_PATCH);
+            await patchBody(api, "merge", { path: nodePath(name), object: body });
         });
     /** Like `patch`, but ignores a deleted node, which has nothing to roll back. */
     const patchIfExists = (...args: Parameters<typeof patch>) => orUndefined(patch(...args));
@@ -138,7 +136,7 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
             return pods.map((pod) => `${pod.namespace}/${pod.name}`);
         },
         async remove(name) {
-            await orUndefined(api.call(k8s().CoreV1Api, (core, options) => core.deleteNode({ name }, options)));
+            await orUndefined(writeJson(api, "DELETE", { path: nodePath(name) }));
         },
         rebooters: () => readRebooters(api, reads),
         remediators: () => readRemediators(api, reads),

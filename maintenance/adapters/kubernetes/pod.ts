@@ -24,7 +24,7 @@ export interface ObjectIdentity {
 
 /** The metadata fields that quorate uses. */
 export interface ObjectMetadata extends ObjectIdentity {
-    /** A string in raw responses; the generated client converts it to a Date. */
+    /** A string in responses, although the API's types say Date. */
     readonly deletionTimestamp?: string | Date;
     readonly labels?: Readonly<Record<string, string>>;
     readonly annotations?: Readonly<Record<string, string>>;

@@ -1,5 +1,5 @@
 import { ApiError, CONFLICT, NOT_FOUND, type ApiCaller } from "./apiCaller";
-import { k8s } from "./client";
+import { writeJson } from "./apiRead";
 
 /** Distinguishes a pod from a later one with the same name. */
 export interface PodIdentity {
@@ -8,11 +8,16 @@ export interface PodIdentity {
     readonly uid: string;
 }
 
+/** The API path of a pod, or without a name, of a namespace's pods. */
+export function podPath(namespace: string, name?: string): string {
+    const pods = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods`;
+    return name === undefined ? pods : `${pods}/${encodeURIComponent(name)}`;
+}
+
 /** Deletes this pod, but never a newer one with the same name. Succeeds if it is already gone. */
 export async function deletePod(api: ApiCaller, { namespace, name, uid }: PodIdentity): Promise<void> {
-    const body = { preconditions: { uid } };
     try {
-        await api.call(k8s().CoreV1Api, (core, o) => core.deleteNamespacedPod({ namespace, name, body }, o));
+        await writeJson(api, "DELETE", { path: podPath(namespace, name), object: { preconditions: { uid } } });
     } catch (error) {
         if (!isGone(error)) throw error;
     }

@@ -1,13 +1,11 @@
 import { createHash } from "node:crypto";
-import type { AppsV1Api, ConfigurationOptions } from "@kubernetes/client-node";
 import { ownerKey } from "../../cluster/evictionQueues";
 import type { RolloutChanges } from "../../cluster/rollouts";
 import { type ApiCaller, ApiError, CONFLICT, NoAnswerError, orUndefined } from "./apiCaller";
-import { k8s } from "./client";
+import { patchBody } from "./apiRead";
 import { freshReads } from "./clusterReads";
 import { type Deployment, RESTARTED_AT, restartedAt } from "./deployment";
 import { listPages } from "./listPages";
-import { MERGE_PATCH } from "./nodeControl";
 import { retryOnConflict } from "./retryOnConflict";
 import { deploymentOf, isStaying, lacking } from "./rolloutStatus";
 
@@ -107,9 +105,8 @@ async function patch(
     const { namespace = "", name = "", resourceVersion } = metadata ?? {};
     // A dry run may be made from a cached read.
     const body = { metadata: { labels, ...(!dryRun && { resourceVersion }) }, spec };
-    const request = (apps: AppsV1Api, options: ConfigurationOptions) =>
-        apps.patchNamespacedDeployment({ namespace, name, body, ...(dryRun && { dryRun: "All" }) }, options);
-    await orUndefined(api.call(k8s().AppsV1Api, request, MERGE_PATCH));
+    const path = `/apis/apps/v1/namespaces/${encodeURIComponent(namespace)}/deployments/${encodeURIComponent(name)}`;
+    await orUndefined(patchBody(api, "merge", { path, query: dryRun ? { dryRun: "All" } : {}, object: body }));
 }
 
 /** Forbidden, and invalid. */

@@ -1,5 +1,4 @@
 import type { V1ConfigMap, V1Lease } from "@kubernetes/client-node";
-import { V1MicroTime } from "@kubernetes/client-node/dist/types.js";
 import { refuseNewerFormat, STORED_FORMATS, StoredFormatError } from "../../../model/storedFormat";
 import { drainRecordSchema, type DrainStore } from "../../cluster/drains";
 import { faultRecordSchema, type FaultStore } from "../../cluster/faultRecord";
@@ -143,11 +142,16 @@ function leaseOf(record: Omit<LeaseRecord, "resourceVersion">, resourceVersion?:
         spec: {
             // The API takes "" for "no holder", as client-go's leader election writes it on release.
             holderIdentity: record.holder,
-            acquireTime: new V1MicroTime(record.acquiredAt),
-            renewTime: new V1MicroTime(record.renewedAt),
+            acquireTime: microTime(record.acquiredAt),
+            renewTime: microTime(record.renewedAt),
             leaseDurationSeconds: record.durationSeconds,
         },
     };
+}
+
+/** The API requires six decimals. Its types say Date for what is text on the wire. */
+function microTime(time: Date): Date {
+    return time.toISOString().replace("Z", "000Z") as unknown as Date;
 }
 
 function versionAnnotation(format: "lease" | ConfigMapFormat): Record<string, string> {

@@ -1,6 +1,6 @@
-import { existsSync } from "node:fs";
-import { rootCertificates } from "node:tls";
-import type { Cluster } from "@kubernetes/client-node";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { certificatesIn } from "../../../model/caCertificates";
 
 /** The CA bundles of Debian, Red Hat, SUSE, and Alpine or macOS. */
 const BUNDLES = [
@@ -10,8 +10,26 @@ const BUNDLES = [
     "/etc/ssl/cert.pem",
 ];
 
-/** The CAs that kubectl trusts if its kubeconfig names none: those of `$SSL_CERT_FILE`, else the operating system's. */
-export function systemAuthorities({ SSL_CERT_FILE }: NodeJS.ProcessEnv): Pick<Cluster, "caFile" | "caData"> {
-    const caFile = SSL_CERT_FILE || BUNDLES.find((path) => existsSync(path));
-    return caFile ? { caFile } : { caData: Buffer.from(rootCertificates.join("\n")).toString("base64") };
+/**
+ * The CAs that kubectl trusts if its kubeconfig names none, in PEM: those of `$SSL_CERT_FILE`, else the operating
+ * system's, and those in `$SSL_CERT_DIR`. Empty if there are none.
+ */
+export function systemAuthorities({ SSL_CERT_FILE, SSL_CERT_DIR = "" }: NodeJS.ProcessEnv): string {
+    const bundle = SSL_CERT_FILE || BUNDLES.find((path) => existsSync(path));
+    const others = SSL_CERT_DIR.split(delimiter).flatMap((directory) =>
+        ifReadable(() => readdirSync(directory).map((name) => join(directory, name))),
+    );
+    const files = [...(bundle ? [bundle] : []), ...others];
+    return [...new Set(files.flatMap((path) => ifReadable(() => certificatesIn(readFileSync(path, "utf8")))))].join(
+        "\n",
+    );
+}
+
+/** Like Go, skips what is missing, forbidden or a directory. */
+function ifReadable(read: () => readonly string[]): readonly string[] {
+    try {
+        return read();
+    } catch {
+        return [];
+    }
 }

@@ -1,7 +1,6 @@
 import type { V1Ingress } from "@kubernetes/client-node";
 import type { IngressRoute } from "../../cluster/hosts";
 import type { ApiCaller } from "../kubernetes/apiCaller";
-import { k8s } from "../kubernetes/client";
 import { listPages } from "../kubernetes/listPages";
 
 /** A route of an Ingress or HTTPRoute, with what its object says about reaching it. */
@@ -14,6 +13,8 @@ export interface DeclaredRoute extends IngressRoute {
     readonly addresses: readonly string[];
 }
 
+const INGRESSES = { path: "/apis/networking.k8s.io/v1/ingresses" };
+
 /**
  * Enough to find a working route among those of other controllers and dead paths, and few enough to probe in seconds.
  */
@@ -24,15 +25,12 @@ const MAX_ROUTES = 20;
  * can be a regular expression.
  */
 export async function ingressRoutes(api: ApiCaller): Promise<IngressRoute[]> {
-    const list = await api.call(k8s().NetworkingV1Api, (networking, o) =>
-        networking.listIngressForAllNamespaces({}, o),
-    );
-    return selectRoutes(list.items.map(routesOf));
+    return selectRoutes((await listPages<V1Ingress>(api, INGRESSES)).map(routesOf));
 }
 
 /** The routes of each Ingress, including that of its default backend. */
 export async function declaredIngressRoutes(api: ApiCaller): Promise<DeclaredRoute[][]> {
-    const ingresses = await listPages<V1Ingress>(api, { path: "/apis/networking.k8s.io/v1/ingresses" });
+    const ingresses = await listPages<V1Ingress>(api, INGRESSES);
     return ingresses.map(({ spec = {}, ...ingress }) => {
         const fallback = spec.defaultBackend ? [{}] : [];
         return routesOf({ ...ingress, spec: { ...spec, rules: spec.rules?.length ? spec.rules : fallback } });

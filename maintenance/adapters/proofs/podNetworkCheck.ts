@@ -1,10 +1,12 @@
-import type { V1Pod } from "@kubernetes/client-node";
+import type { V1Pod, V1Service } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
 import { type ClusterInventory, dnsServiceName } from "../../../model/inventory";
 import type { CheckResult, Reachable } from "../../cluster/hosts";
 import { orUndefined, type ApiCaller } from "../kubernetes/apiCaller";
 import { networkScript, ROUNDS, type NetworkTarget } from "../../../steps/proofs/networkScript";
-import { k8s } from "../kubernetes/client";
+import { readJson } from "../kubernetes/apiRead";
+import { readPage } from "../kubernetes/listPages";
+import { podPath } from "../kubernetes/podDeletion";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { isFinished, isReady } from "../kubernetes/podView";
 import { isProbePod } from "../kubernetes/probePod";
@@ -14,7 +16,7 @@ import { isolatedNamespaces, probeFromPod } from "./probeFromPod";
 /** Pods to probe, each on another node: enough to test routes and tunnels, and few enough for hundreds of nodes. */
 const MAX_TARGETS = 8;
 /** Pods per page of a list. */
-const PAGE = 100;
+const PAGE = { limit: "100" };
 const TIMEOUT = Duration.seconds(30);
 /** For a pod that declares no port. It refuses the connection, which also shows that it is reachable. */
 const ANY_PORT = 1;
@@ -96,11 +98,8 @@ async function probe(
 }
 
 async function dnsService(inventory: ClusterInventory, api: ApiCaller): Promise<string | undefined> {
-    const service = await orUndefined(
-        api.call(k8s().CoreV1Api, (core, options) =>
-            core.readNamespacedService({ namespace: "kube-system", name: dnsServiceName(inventory) }, options),
-        ),
-    );
+    const path = `/api/v1/namespaces/kube-system/services/${encodeURIComponent(dnsServiceName(inventory))}`;
+    const service = await orUndefined(readJson<V1Service>(api, path));
     return service?.spec?.clusterIP;
 }
 
@@ -115,9 +114,7 @@ async function remainingTargets(
     const pods = await Promise.all(
         before.pods.map(async (pod) => {
             const [namespace = "", name = ""] = pod.split("/");
-            const same = await orUndefined(
-                api.call(k8s().CoreV1Api, (core, options) => core.readNamespacedPod({ namespace, name }, options)),
-            );
+            const same = await orUndefined(readJson<V1Pod>(api, podPath(namespace, name)));
             return same === undefined ? siblingsOf(api, namespace, name) : [same];
         }),
     );
@@ -129,9 +126,7 @@ async function remainingTargets(
 
 /** Pods of the same controller, among the first of the namespace. They have its labels, so the same policies select them. */
 async function siblingsOf(api: ApiCaller, namespace: string, name: string): Promise<V1Pod[]> {
-    const { items } = await api.call(k8s().CoreV1Api, (core, options) =>
-        core.listNamespacedPod({ namespace, limit: PAGE }, options),
-    );
+    const { items } = await readPage<V1Pod>(api, { path: podPath(namespace), query: PAGE });
     // The API server appends five characters to a generateName.
     return items.filter(({ metadata }) => metadata?.generateName === name.slice(0, -5));
 }
@@ -148,12 +143,12 @@ async function targetsFor(api: ApiCaller, host: string, outOfService: readonly s
     const isolated = await isolatedNamespaces(api);
     const pods: V1Pod[] = [];
     for (let next: string | undefined; ;) {
-        const query = { limit: PAGE, ...(next ? { _continue: next } : {}) };
-        const page = await api.call(k8s().CoreV1Api, (core, options) => core.listPodForAllNamespaces(query, options));
+        const query = { ...PAGE, ...(next ? { continue: next } : {}) };
+        const page = await readPage<V1Pod>(api, { path: "/api/v1/pods", query });
         const inService = page.items.filter(({ spec }) => !outOfService.includes(spec?.nodeName ?? ""));
         pods.push(...inService.filter(({ metadata }) => !isolated.has(metadata?.namespace)));
         const targets = networkTargets(pods, host);
-        next = page.metadata?._continue;
+        next = page.metadata?.continue;
         if (targets.length === MAX_TARGETS || !next) return targets;
     }
 }

@@ -1,11 +1,12 @@
-import type { V1Pod } from "@kubernetes/client-node";
+import type { V1Node, V1Pod } from "@kubernetes/client-node";
 import { hasOwnCni } from "../../../model/cluster/network";
 import { Duration } from "../../../model/duration";
 import { inService, inventoryNodes } from "../../../model/inventory";
 import { inPodScript } from "../../../steps/proofs/podScripts";
 import type { CheckResult } from "../../cluster/hosts";
 import { type ApiCaller, orUndefined } from "../kubernetes/apiCaller";
-import { k8s } from "../kubernetes/client";
+import type { MetadataOnly } from "../kubernetes/clusterReads";
+import { listPages } from "../kubernetes/listPages";
 import { controllerOf, isReady } from "../kubernetes/podView";
 import { canProbeFrom, isProbePod } from "../kubernetes/probePod";
 import { inventoryHost } from "../ssh/inventoryHost";
@@ -43,11 +44,9 @@ export async function probeFromPod(context: ProbeContext, probes: HostProbes): P
 /** The namespaces that have a NetworkPolicy. */
 export async function isolatedNamespaces(api: ApiCaller): Promise<ReadonlySet<string | undefined>> {
     const policies = await orUndefined(
-        api.call(k8s().NetworkingV1Api, (networking, options) =>
-            networking.listNetworkPolicyForAllNamespaces({}, options),
-        ),
+        listPages<MetadataOnly>(api, { path: "/apis/networking.k8s.io/v1/networkpolicies" }),
     );
-    return new Set(policies?.items.map(({ metadata }) => metadata?.namespace));
+    return new Set(policies?.map(({ metadata }) => metadata?.namespace));
 }
 
 async function verify(context: ProbeContext, { script, targets }: HostProbes): Promise<CheckResult> {
@@ -118,9 +117,7 @@ async function sourcePod(context: ProbeContext, isolated: ReadonlySet<string | u
 
 async function podsOn({ api }: ProbeContext, node: string): Promise<V1Pod[]> {
     const fieldSelector = `spec.nodeName=${node}`;
-    const { items } = await api.call(k8s().CoreV1Api, (core, options) =>
-        core.listPodForAllNamespaces({ fieldSelector }, options),
-    );
+    const items = await listPages<V1Pod>(api, { path: "/api/v1/pods", query: { fieldSelector } });
     return items.filter(canProbeFrom);
 }
 
@@ -130,7 +127,7 @@ async function podsOn({ api }: ProbeContext, node: string): Promise<V1Pod[]> {
  */
 async function runOnOtherNodes(context: ProbeContext, like: V1Pod, script: string): Promise<string[]> {
     const { api, inventory, host } = context;
-    const { items } = await api.call(k8s().CoreV1Api, (core, options) => core.listNode({}, options));
+    const items = await listPages<V1Node>(api, { path: "/api/v1/nodes" });
     const ready = new Set(
         items.filter((node) => isReady(node) && !node.spec?.unschedulable).map(({ metadata }) => metadata?.name),
     );

@@ -6,7 +6,9 @@ import { SHOW_SANDBOX_IMAGE } from "../../../steps/proofs/podScripts";
 import { systemClock } from "../../base/clock";
 import { until } from "../../base/until";
 import { type ApiCaller, ApiError, CONFLICT, NoAnswerError, orUndefined } from "../kubernetes/apiCaller";
-import { k8s } from "../kubernetes/client";
+import { createBody, readJson, writeJson } from "../kubernetes/apiRead";
+import { listPages } from "../kubernetes/listPages";
+import { podPath } from "../kubernetes/podDeletion";
 import { isFinished } from "../kubernetes/podView";
 import { PROBE_LABEL, probePod } from "../kubernetes/probePod";
 import { inventoryHost } from "../ssh/inventoryHost";
@@ -42,8 +44,7 @@ const shortHash = (text: string): string => createHash("sha256").update(text).di
 export async function startProbePod(context: ProbeContext, node: string, namespace: string): Promise<V1Pod | string> {
     const { api } = context;
     const name = `quorate-network-probe-${shortHash(`${checkName(context)} ${node}`)}`;
-    const read = () =>
-        api.call(k8s().CoreV1Api, (core, options) => core.readNamespacedPod({ namespace, name }, options));
+    const read = () => readJson<V1Pod>(api, podPath(namespace, name));
     if ((await orUndefined(read())) === undefined) {
         const refusal = await create(context, node, namespace, name);
         if (refusal !== "") return refusal;
@@ -71,9 +72,7 @@ async function create(context: ProbeContext, node: string, namespace: string, na
     const image = (await execOk(remote, inventoryHost(inventory, node), SHOW_SANDBOX_IMAGE, listing)).trim();
     const body = probePod(name, shortHash(checkName(context)), node, image || DEFAULT_IMAGE);
     try {
-        await api.call(k8s().CoreV1Api, (core, options) => core.createNamespacedPod({ namespace, body }, options), {
-            isAdmitted: true,
-        });
+        await createBody(api, { path: podPath(namespace), object: body });
         return "";
     } catch (error) {
         const response = error instanceof NoAnswerError ? error.refusals[0] : error;
@@ -90,18 +89,14 @@ async function create(context: ProbeContext, node: string, namespace: string, na
 export async function removeProbePods(context: ProbeContext, keptOn?: string): Promise<void> {
     const { api } = context;
     const labelSelector = `${PROBE_LABEL}=${shortHash(checkName(context))}`;
-    const { items } = await api.call(k8s().CoreV1Api, (core, options) =>
-        core.listPodForAllNamespaces({ labelSelector }, options),
-    );
+    const items = await listPages<V1Pod>(api, { path: "/api/v1/pods", query: { labelSelector } });
     await Promise.all(items.filter(({ spec }) => spec?.nodeName !== keptOn).map((pod) => remove(api, pod)));
 }
 
 /** A pod whose deletion is forbidden stops at its deadline. */
 async function remove(api: ApiCaller, { metadata: { namespace = "", name = "" } = {} }: V1Pod): Promise<void> {
     try {
-        await api.call(k8s().CoreV1Api, (core, options) => core.deleteNamespacedPod({ namespace, name }, options), {
-            isAdmitted: true,
-        });
+        await writeJson(api, "DELETE", { path: podPath(namespace, name) }, { isAdmitted: true });
     } catch (error) {
         if (!(error instanceof ApiError && (error.isDenial || [403, 404].includes(error.code)))) throw error;
     }

@@ -5,7 +5,7 @@ import { parseConfig } from "../../../model/parseConfig";
 import { storedUser } from "../../../model/storedValues";
 import { shellQuote } from "../../../steps/shellQuote";
 import { ApiError, NoAnswerError, openApiCaller } from "../../adapters/kubernetes/apiCaller";
-import { readKubeconfig } from "../../adapters/kubernetes/kubeconfig";
+import { logIn, readKubeconfig, requireAuthority } from "../../adapters/kubernetes/kubeconfig";
 import { withSshFallback } from "../../adapters/kubernetes/sshFallback";
 import type { Tunnels } from "../../adapters/ssh/remote";
 import type { Io } from "../../base/io";
@@ -94,9 +94,11 @@ function throughApi(
     const { name, balancer: balancers, timeout } = options;
     const source = userKubeconfig(options, io.environment, previous.context);
     const access = readKubeconfig(source);
+    requireAuthority(source, access);
     const context = options.context ?? previous.context ?? source.context;
     io.stderr.write(`quorate: reading the cluster of context ${source.context} and its hosts; nothing is changed\n`);
-    return (login, tunnels) => {
+    return async (login, tunnels) => {
+        await logIn(() => access);
         const report = (line: string) => io.stderr.write(`quorate: ${line}\n`);
         const dial = withSshFallback(access.dial, {
             tunnels,

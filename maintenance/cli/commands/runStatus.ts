@@ -11,7 +11,7 @@ import { querySucceeded } from "../../facts/queryResult";
 import { gatherFacts } from "../../facts/gatherFacts";
 import { requiredReboots } from "../../facts/requiredReboots";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
-import type { ClusterAccess } from "../../adapters/kubernetes/kubeconfig";
+import { type ClusterAccess, logIn } from "../../adapters/kubernetes/kubeconfig";
 import type { Remote, Tunnels } from "../../adapters/ssh/remote";
 import type { StackOutputs } from "../../adapters/pulumi/stackOutputs";
 import { dataText } from "../../report/dataText";
@@ -64,6 +64,7 @@ export async function withStatus<T>(
     // The kubeconfig is read first, so that a mistake in it shows before any password prompt.
     const tunnels: Tunnels = { connect: (...target) => remote.connect(...target) };
     const access = accessTo(outputs, options, io.environment, tunnels, (line) => io.stderr.write(`quorate: ${line}\n`));
+    await logIn(() => access);
     const dialTimeout = options.timeout.times(DIAL_SHARE);
     const remote = await openRemote({ ...options, dialTimeout }, io, outputs.inventory);
     try {

@@ -110,6 +110,16 @@ describe("a kubeconfig that works with kubectl", function () {
         assert.equal(calls().length, 2);
     });
 
+    it("rereads a tokenFile when its token is rejected, and keeps the token while the file is missing", async () => {
+        writeFileSync(join(directory, "token"), "t1");
+        const caller = openApiCaller(open({}, { tokenFile: "token" }), [api.url], timeout);
+        rmSync(join(directory, "token"));
+        await assert.rejects(readJson(caller, "/revoked"), /401/);
+        writeFileSync(join(directory, "token"), "t2");
+        await readJson(caller, "/revoked");
+        assert.equal(api.authorizations.at(-1), "Bearer t2");
+    });
+
     it("runs its plugin again when the token has expired", async () => {
         const read = plugin({}, '"expirationTimestamp":"2020-01-01T00:00:00Z",');
         await read();
@@ -132,7 +142,7 @@ describe("a kubeconfig that works with kubectl", function () {
         const exec = { command: "sh", args: ["-c", prompt], interactiveMode: "Always" };
         const source = require.resolve("../../../maintenance/adapters/kubernetes/credentialPlugin");
         const program = `const plugin = require(${JSON.stringify(source)}).credentialPlugin(${JSON.stringify(exec)}, {});
-            const options = {}; plugin.login(); plugin.apply(options).then(() => console.log(options.headers.Authorization));`;
+            plugin.current().then(({ authorization }) => console.log(authorization));`;
         const command = [process.execPath, ...TYPESCRIPT, "--eval", program].map(shellQuote).join(" ");
         assert.match(
             execFileSync("script", ["-qec", command, "/dev/null"], { input: "1234\n" }).toString(),

@@ -8,11 +8,11 @@ export function apiWith(...objects) {
     };
     const read = async ({ path }) =>
         JSON.stringify(objects[indexOf(path)]) ?? Promise.reject(new ApiError(404, "not found", []));
-    const send = async (method, { path, object }) => {
+    const send = async ({ method, path, body }) => {
+        if (method === "GET") return read({ path });
         if (method === "PUT") await read({ path });
-        objects[method === "PUT" ? indexOf(path) : objects.length] = object;
-        return JSON.stringify(object);
+        objects[method === "PUT" ? indexOf(path) : objects.length] = JSON.parse(body);
+        return body;
     };
-    const client = { read, send };
-    return { api: { call: (_, request) => request(client, {}) } as unknown as ApiCaller, objects };
+    return { api: { call: send } as unknown as ApiCaller, objects };
 }

@@ -64,7 +64,7 @@ function createCommand(io: Io): Command {
     ]).forEach((option) => command.addOption(option));
     return command.action(async (options: CreateSnapshotOptions) => {
         const { runSnapshotCreate } = require("./runSnapshotCreate") as typeof import("./runSnapshotCreate");
-        // The Kubernetes client is slow to load, and only the selector needs it.
+        // The session loads every action, and only the selector needs it.
         const session = () => require("../../session") as typeof import("../../session");
         const { host: named, selector } = options;
         const host = selector === undefined ? named : await session().selectedHost(named, options, io);

@@ -36,7 +36,7 @@ async function found({
         pod(component, node, { state, lastState: { terminated: { exitCode: 1, finishedAt: ago(20), ...exit } } }),
     ]);
     const read = async ({ path }) => Buffer.from(path.endsWith("/log") ? log : JSON.stringify({ items }));
-    return findings(querySucceeded(await componentCrashes({ call: (_, request) => request({ read }) })));
+    return findings(querySucceeded(await componentCrashes({ call: read })));
 }
 
 describe("a crash loop behind a renewed Lease", () => {

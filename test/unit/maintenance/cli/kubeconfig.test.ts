@@ -62,6 +62,22 @@ describe("quorate kubeconfig", () => {
         });
     });
 
+    for (const rest of ["---\n", "---\nnotes: mine\n"]) {
+        it(`merges into the first document, and keeps ${JSON.stringify(rest)} after it`, async () => {
+            fs.writeFileSync(config, admin("other", "Qg==", "theirs") + rest);
+            assert.equal((await quorate(["--merge"])).code, 0);
+            assert.ok(text().endsWith(rest), text());
+            assert.equal(parse(text().slice(0, -rest.length)).contexts.length, 2);
+        });
+    }
+
+    it("does not merge into a file that has a key twice", async () => {
+        const before = `${admin("other", "Qg==", "theirs")}users: []\n`;
+        fs.writeFileSync(config, before);
+        assert.match((await quorate(["--merge"])).err, /has a key twice, at line \d+/);
+        assert.equal(text(), before);
+    });
+
     it("keeps other clusters, comments, values, the current context and a symbolic link", async () => {
         const before = `# mine\n${admin("other", "Qg==", "theirs")}account: 012345678901\n`;
         fs.writeFileSync(join(home, "real"), before);

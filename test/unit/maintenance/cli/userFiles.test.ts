@@ -41,8 +41,8 @@ describe("the files that a user supplies", () => {
         const credentials = { "client-certificate-data": base64(client.cert), "client-key-data": base64(client.key) };
         const config = {
             "current-context": name,
-            clusters: [{ name: "c", cluster: { ...ca, ...cluster } }],
-            contexts: [{ name, context: { cluster: "c", user: "u" } }],
+            clusters: [{ name, cluster: { ...ca, ...cluster } }],
+            contexts: [{ name, context: { cluster: name, user: "u" } }],
             users: [{ name: "u", user: { ...credentials, ...user } }],
         };
         return stringify({ ...config, ...top }, { lineWidth: 0 });
@@ -102,7 +102,10 @@ describe("the files that a user supplies", () => {
         ["is the outputs file", () => JSON.stringify({ inventory, kubeconfig: kubeconfig() }), /--outputs/],
         ["is a key", () => client.key, /is not a kubeconfig/],
         ["has a YAML error", () => kubeconfig().replace("  client-key", "\tclient-key"), /not valid YAML at line \d+/],
-        ["has an empty entry", () => kubeconfig({ top: { users: [null] } }), /malformed entry/],
+        ["has a name as an entry", () => kubeconfig({ top: { users: ["u"] } }), /malformed entry/],
+        ["has a wrong type", () => kubeconfig({ user: { token: ["LS0t"] } }), /users\.u\.token: .* wrong type/],
+        ["has no CA", () => kubeconfig({ cluster: { "certificate-authority-data": undefined } }), /be identified/],
+        ["has no TLS", () => kubeconfig({ cluster: { server: "http://x:8001" } }), /be identified/],
         ["has no current context", () => kubeconfig({ top: { "current-context": "" } }), /is not set.*--context.* x$/],
         ["lacks its context", () => kubeconfig({ top: { "current-context": "y" } }), /no context "y".* x$/],
         ["lacks its user", () => kubeconfig({ top: { users: [] } }), /no user "u"/],
@@ -132,7 +135,7 @@ describe("the files that a user supplies", () => {
         });
     }
 
-    it("--context selects a context, from the first kubeconfig that has it", async () => {
+    it("--context selects a context, from the stack's kubeconfig or the user's", async () => {
         const [a, b] = ["a", "b"].map((name) => file(name, kubeconfig({ name, top: { "current-context": "" } })));
         const KUBECONFIG = [join(directory, "none"), a, b].join(":");
         assert.equal(access({ kubeconfig: a, context: "a" }).server, "https://a:6443");
@@ -144,7 +147,7 @@ describe("the files that a user supplies", () => {
         assert.equal(access({ context: "home" }, { HOME: directory }).server, "https://home:6443");
         const { io, printed } = fakeIo({ environment: { KUBECONFIG } });
         await run(["export", join(directory, "out"), "--context", "z"], io);
-        assert.match(printed().err, /--context z: /, "a context alone names the cluster to export");
+        assert.match(printed().err, /no context "z"/, "a context alone names the cluster to export");
     });
 
     const ec = generateKeyPairSync("ec", { namedCurve: "P-256" });

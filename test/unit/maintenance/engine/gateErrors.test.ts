@@ -62,7 +62,7 @@ describe("a gate that cannot be evaluated", () => {
                 if (found === undefined) throw new ApiError(403, "forbidden", []);
                 return Buffer.from(JSON.stringify(found[1]));
             };
-            const [api, warnings] = [{ call: (_, work) => work({ read }) }, []];
+            const [api, warnings] = [{ call: read }, []];
             const server = { service: "monitoring/prometheus:9090" };
             const [first] = await serverReaders(api, server, TIMEOUT, (line) => warnings.push(line));
             assert.equal(await first("/"), '"through the Service"');

@@ -20,18 +20,16 @@ function cluster(mode, silent) {
     const inventory = { ...sampleInventory(), network: { ...sampleInventory().network, mode } };
     const state = { silent, pods: [pod("db", "w2"), pod("web", "w3")] };
     const core = {
-        listNetworkPolicyForAllNamespaces: () => ({ items: [] }),
-        listPodForAllNamespaces: () => ({ items: state.pods }),
-        listNamespacedPod: () => ({ items: state.pods }),
-        readNamespacedService: () => ({ spec: { clusterIP: "10.96.0.10" } }),
-        readNamespacedPod({ name }) {
+        networkpolicies: () => ({ items: [] }),
+        pods: () => ({ items: state.pods }),
+        "services/name": () => ({ spec: { clusterIP: "10.96.0.10" } }),
+        "pods/name"({ name }) {
             const found = state.pods.find(({ metadata }) => metadata.name === name);
             if (found === undefined) throw new ApiError(NOT_FOUND, "not found", []);
             return found;
         },
     };
-    const probed = withProbePods(core);
-    const api = { call: async (_api, request) => request(probed, {}) };
+    const api = withProbePods(core);
     const failures = (script) =>
         state.silent.flatMap((name) => {
             if (name === "dns") return /^dns=10/m.test(script) ? ["DNS at 10.96.0.10 does not resolve"] : [];

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { RequestOptions } from "node:https";
 import { apiSession, renewCredentials } from "../../../../maintenance/probe/apiSession";
 import { keptWrites } from "../../../../maintenance/probe/keptWrites";
 import { readLane, writeLane, type Api } from "../../../../maintenance/probe/runLanes";
@@ -11,12 +10,11 @@ import type { ClusterAccess } from "../../../../maintenance/adapters/kubernetes/
 /** A credential plugin whose tokens are `t1`, `t2` and so on, and which can be made to fail. */
 function countingAccess() {
     const plugin = { token: 0, fails: false };
-    const applyToHTTPSOptions = (options: RequestOptions) => {
+    const credentials = () => {
         if (plugin.fails) return Promise.reject(new Error("the plugin failed"));
-        options.headers = { Authorization: `Bearer t${(plugin.token += 1)}` };
-        return Promise.resolve();
+        return Promise.resolve({ headers: { authorization: `Bearer t${(plugin.token += 1)}` } });
     };
-    const access = { server: "https://127.0.0.1:6443", configFor: () => ({ applyToHTTPSOptions }) };
+    const access = { server: "https://127.0.0.1:6443", credentials };
     return { plugin, access: access as unknown as ClusterAccess };
 }
 

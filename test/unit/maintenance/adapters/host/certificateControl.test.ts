@@ -21,16 +21,23 @@ class Signer {
     refuses = false;
     forgets = () => Promise.resolve({});
 
-    readonly api: ApiCaller = { call: (_api, request) => request(this.client as never, {} as never) };
+    readonly api: ApiCaller = {
+        call: async ({ method, path, body = "{}" }) => {
+            const name =
+                method === "POST" ? "" : `/${this.request?.metadata?.name}${method === "PUT" ? "/approval" : ""}`;
+            assert.equal(path, `/apis/certificates.k8s.io/v1/certificatesigningrequests${name}`);
+            return Buffer.from(JSON.stringify(await this.client[method]({ body: JSON.parse(body) })));
+        },
+    };
 
     private readonly client = {
-        createCertificateSigningRequest: ({ body }: { readonly body: V1CertificateSigningRequest }) => {
+        POST: ({ body }: { readonly body: V1CertificateSigningRequest }) => {
             if (this.request !== undefined) return Promise.reject(new ApiError(409, "already exists", []));
             this.done.push("create");
             return Promise.resolve((this.request = body));
         },
-        readCertificateSigningRequest: () => Promise.resolve(this.request),
-        replaceCertificateSigningRequestApproval: ({ body }: { readonly body: V1CertificateSigningRequest }) => {
+        GET: () => Promise.resolve(this.request),
+        PUT: ({ body }: { readonly body: V1CertificateSigningRequest }) => {
             this.done.push("approve");
             // The cluster's CSR approver has handled it concurrently.
             if (this.done.filter((what) => what === "approve").length === 1)
@@ -40,7 +47,7 @@ class Signer {
             const status = this.refuses ? { conditions: denied } : { ...body.status, certificate };
             return Promise.resolve((this.request = { ...body, status }));
         },
-        deleteCertificateSigningRequest: () => {
+        DELETE: () => {
             this.done.push("delete");
             return this.forgets();
         },

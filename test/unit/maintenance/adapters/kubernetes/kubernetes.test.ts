@@ -14,7 +14,7 @@ import { testCa, type TestCa } from "../../../../fakes/testCertificates";
 const TIMEOUT = Duration.seconds(20);
 const SHORT = Duration.milliseconds(600);
 
-function kubeconfig(ca: string | undefined): string {
+function kubeconfig(ca: string): string {
     return JSON.stringify({
         apiVersion: "v1",
         kind: "Config",
@@ -23,7 +23,7 @@ function kubeconfig(ca: string | undefined): string {
                 name: "c",
                 cluster: {
                     server: "https://192.0.2.1:6443",
-                    ...(ca && { "certificate-authority-data": Buffer.from(ca).toString("base64") }),
+                    "certificate-authority-data": Buffer.from(ca).toString("base64"),
                 },
             },
         ],
@@ -230,7 +230,6 @@ describe("a kubeconfig", () => {
     for (const [what, text, expected] of [
         ["is not a kubeconfig", "::: nonsense", /test: 1 problem/],
         ["has no cluster", "{}", /current-context: names no cluster|is no kubeconfig/],
-        ["has no CA", kubeconfig(undefined), /clusters\.c: has no certificate-authority-data/],
     ] as const) {
         it(`is refused when it ${what}`, () => {
             assert.throws(

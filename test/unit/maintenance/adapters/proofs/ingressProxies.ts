@@ -90,13 +90,11 @@ export const LOCAL_SHELL: Remote = {
 
 /** An API with these Ingresses. @param gatewayApi the Gateway API's objects by resource, or the status that lists of them get */
 export function apiWith(items: readonly V1Ingress[], gatewayApi: Record<string, object[]> | number = 404) {
-    const client = {
-        listIngressForAllNamespaces: async () => ({ items }),
-        async read({ path }) {
-            if (typeof gatewayApi === "number") throw new ApiError(gatewayApi, "refused", []);
-            const resource = path.replace("/apis/gateway.networking.k8s.io/v1/", "");
-            return Buffer.from(JSON.stringify({ items: gatewayApi[resource] ?? [] }));
-        },
+    const call: ApiCaller["call"] = async ({ path }) => {
+        if (path === "/apis/networking.k8s.io/v1/ingresses") return Buffer.from(JSON.stringify({ items }));
+        if (typeof gatewayApi === "number") throw new ApiError(gatewayApi, "refused", []);
+        const resource = path.replace("/apis/gateway.networking.k8s.io/v1/", "");
+        return Buffer.from(JSON.stringify({ items: gatewayApi[resource] ?? [] }));
     };
-    return { call: (_, request) => request(client, {}) } as unknown as ApiCaller;
+    return { call };
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { V1Pod } from "@kubernetes/client-node";
-import { ApiError, NOT_FOUND, type ApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import { ApiError, NOT_FOUND } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
 import { podNetworkCheck } from "../../../../../maintenance/adapters/proofs/podNetworkCheck";
 import { FakeRemote } from "../../../../fakes/fakeRemote";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
@@ -25,17 +25,16 @@ interface Case {
 
 async function verify({ pods = [inHostNetwork], dns, silent = "", isolated = [] }: Case) {
     const core = {
-        listNetworkPolicyForAllNamespaces: () => ({
+        networkpolicies: () => ({
             items: isolated.map((namespace) => ({ metadata: { namespace } })),
         }),
-        listPodForAllNamespaces: () => ({ items: pods }),
-        readNamespacedService() {
+        pods: () => ({ items: pods }),
+        "services/name"() {
             if (dns === undefined) throw new ApiError(NOT_FOUND, "not found", []);
             return { spec: { clusterIP: dns } };
         },
     };
-    const probed = withProbePods(core);
-    const call: ApiCaller["call"] = async (_api, request) => request(probed as never, {} as never);
+    const { call } = withProbePods(core);
     const remote = new FakeRemote({ sandbox: {}, ask_all: { stdout: silent } });
     return { proof: await podNetworkCheck(remote, sampleInventory(), { call }, "w1"), remote };
 }
@@ -72,17 +71,16 @@ describe("the pod network check of a host", () => {
         );
         let read = 0;
         const core = {
-            listNetworkPolicyForAllNamespaces: () => ({ items: [] }),
-            listPodForAllNamespaces({ limit, _continue = "0" }: { limit: number; _continue?: string }) {
+            networkpolicies: () => ({ items: [] }),
+            pods({ limit, continue: page = "0" }) {
                 assert.ok(limit > 0);
                 read += 1;
-                const next = Number(_continue) + 1;
-                return { metadata: { _continue: String(next) }, items: pages[next - 1] };
+                const next = Number(page) + 1;
+                return { metadata: { continue: String(next) }, items: pages[next - 1] };
             },
-            readNamespacedService: () => ({ spec: { clusterIP: "10.96.0.10" } }),
+            "services/name": () => ({ spec: { clusterIP: "10.96.0.10" } }),
         };
-        const probed = withProbePods(core);
-        const call: ApiCaller["call"] = async (_api, request) => request(probed as never, {} as never);
+        const { call } = withProbePods(core);
         const result = await podNetworkCheck(
             new FakeRemote({ sandbox: {}, ask_all: {} }),
             sampleInventory(),

@@ -22,18 +22,18 @@ function cluster({ mode = "host-gw", fromPods = {}, isolated = [], pods = [agent
     const inventory = { ...sampleInventory(), network: { ...sampleInventory().network, mode } };
     const probes = [];
     const reads = {
-        listNetworkPolicyForAllNamespaces: () => ({
+        networkpolicies: () => ({
             items: isolated.map((namespace) => ({ metadata: { namespace } })),
         }),
-        listPodForAllNamespaces: ({ fieldSelector }) => ({
+        pods: ({ fieldSelector }) => ({
             items: pods.filter(({ spec }) => fieldSelector?.endsWith(spec.nodeName) ?? true),
         }),
-        listNode: () => ({
+        nodes: () => ({
             items: inventory.hosts.map(({ name }) => ({ metadata: { name }, status: { conditions } })),
         }),
-        readNamespacedService: () => ({ spec: { clusterIP: "10.96.0.10" } }),
+        "services/name": () => ({ spec: { clusterIP: "10.96.0.10" } }),
     };
-    const api = { call: async (_api, request) => request(withProbePods(reads, probes, admit), {}) };
+    const api = withProbePods(reads, probes, admit);
     async function exec({ name }, script) {
         const outputs = { "in-pod": fromPods[name], "show-sandbox-image": "mirror.test/pause:3.9\n" };
         const stdout = outputs[/^# quorate: (.*)/.exec(script)[1]] ?? "";

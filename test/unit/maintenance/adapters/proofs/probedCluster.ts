@@ -1,22 +1,25 @@
 import { ApiError, NOT_FOUND } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
 
-/** Adds to a fake CoreV1Api what probe pods need. `admit` may throw, or return the new pod's status. */
-export function withProbePods(core, probes = [], admit = (_pod) => undefined) {
-    const index = ({ namespace, name }) =>
-        probes.findIndex(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
-    return {
-        ...core,
-        createNamespacedPod({ namespace, body }) {
-            const pod = { ...body, metadata: { ...body.metadata, namespace } };
+/**
+ * An API that stores probe pods, and leaves other reads to `reads`: a function for each resource (`pods`), or for one
+ * object of it (`pods/name`), which gets the query, the namespace and the name.
+ * @param admit may throw, or return the new pod's status
+ */
+export function withProbePods(reads, probes = [], admit = (_pod) => undefined) {
+    function respond({ method, path, query = {}, body }) {
+        const [, namespace, resource, name] = /\/v1(?:\/namespaces\/([^/]+))?\/([^/]+)(?:\/([^/]+))?$/.exec(path);
+        const index = probes.findIndex(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
+        if (method === "POST") {
+            const sent = JSON.parse(body);
+            const pod = { ...sent, metadata: { ...sent.metadata, namespace } };
             probes.push({ ...pod, status: admit(pod) ?? { phase: "Running", podIP: "10.244.9.9" } });
-        },
-        readNamespacedPod(request) {
-            if (!request.name.startsWith("quorate-network-probe")) return core.readNamespacedPod(request);
-            if (index(request) < 0) throw new ApiError(NOT_FOUND, "not found", []);
-            return probes[index(request)];
-        },
-        deleteNamespacedPod: (request) => probes.splice(index(request), 1),
-        listPodForAllNamespaces: (request) =>
-            request.labelSelector ? { items: [...probes] } : core.listPodForAllNamespaces(request),
-    };
+            return pod;
+        }
+        if (query.labelSelector) return { items: probes };
+        if (!name?.startsWith("quorate-network-probe"))
+            return reads[name ? `${resource}/name` : resource]({ ...query, namespace, name });
+        if (index < 0) throw new ApiError(NOT_FOUND, "not found", []);
+        return method === "DELETE" ? probes.splice(index, 1)[0] : probes[index];
+    }
+    return { call: async (request) => Buffer.from(JSON.stringify(respond(request))) };
 }

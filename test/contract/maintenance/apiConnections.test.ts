@@ -2,9 +2,8 @@ import assert from "node:assert/strict";
 import type { IncomingMessage } from "node:http";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
-import { CoreV1Api } from "@kubernetes/client-node";
 import { NoAnswerError, openApiCaller, type ApiCaller } from "../../../maintenance/adapters/kubernetes/apiCaller";
-import { readBody } from "../../../maintenance/adapters/kubernetes/apiRead";
+import { applyBody, createBody, readBody, writeJson } from "../../../maintenance/adapters/kubernetes/apiRead";
 import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/kubeconfig";
 import { fenced } from "../../../maintenance/base/fence";
 import { Duration } from "../../../model/duration";
@@ -63,14 +62,12 @@ describe("connections to the Kubernetes API", () => {
         return `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
     }
 
-    const create = (api: ApiCaller, query: { readonly dryRun?: string } = {}) =>
-        api.call(CoreV1Api, (core, options) => core.createNode({ body: {}, ...query }, options));
-
-    it("are shared by consecutive reads, through any client", async () => {
+    it("are shared by consecutive reads and writes", async () => {
         const api = await start();
         await readBody(api, QUERY);
-        await api.call(CoreV1Api, (core, options) => core.listNode({}, options));
-        await create(api, { dryRun: "All" });
+        await applyBody(api, { ...QUERY, query: {}, object: {} });
+        await createBody(api, { ...QUERY, query: {}, object: {} });
+        await writeJson(api, "DELETE", { ...QUERY, object: {} });
         assert.equal(connections.length, 1);
     });
 
@@ -102,11 +99,11 @@ describe("connections to the Kubernetes API", () => {
         assert.equal(requests.length, 2);
     });
 
-    it("are not reused for a write, which is not resent if the server closes without a response", async () => {
+    it("are not reused for a write that must not be applied twice, which is not resent without a response", async () => {
         const api = await start();
         await readBody(api, QUERY);
         behaviour = () => "closes";
-        await assert.rejects(create(api), NoAnswerError);
+        await assert.rejects(writeJson(api, "POST", { ...QUERY, object: {} }, { failOver: false }), NoAnswerError);
         assert.deepEqual(requests, ["GET 0", "POST 0"]);
         assert.equal(connections.length, 2);
     });
