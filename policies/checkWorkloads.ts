@@ -1,33 +1,16 @@
+import { groupBy } from "../model/groupBy";
 import type { LiveFacts } from "./graph/live";
-import type { GraphResource } from "./graph/resource";
-import { type Value, at, text } from "./graph/value";
-import type { RuleConfiguration } from "./rules/configuration";
-import { findingsOf } from "./rules/rule";
-import { RULES } from "./rules/rules";
+import { type ObjectName, liveResource, objectNameOf, resourcesOf } from "./graph/objects";
+import { type GraphResource, controllerOf, kindOf } from "./graph/resource";
+import { at, text } from "./graph/value";
+import { isOperated } from "./graph/workloads";
+import type { RuleConfiguration, RuleEntry } from "./rules/configuration";
+import { EFFECTS, type Effect, type Finding } from "./rules/finding";
+import { type Check, type WorkloadText, evaluate } from "./rules/rule";
+import { LIVE_RULES, PLAN_RULES, WORKLOAD_RULES } from "./rules/workloadRules";
 
-/** What `kubectl drain` does to a workload, worst first. `risk`: no drain is known to fail because of it. */
-export const EFFECTS = [
-    "blocks-drain",
-    "not-replaced",
-    "loses-data",
-    "loses-work",
-    "down",
-    "fails-requests",
-    "degraded",
-    "unknown",
-    "risk",
-] as const;
-
-/** One of {@link EFFECTS}. */
-export type Effect = (typeof EFFECTS)[number];
-
-/** A Kubernetes object's identity in a result. */
-export interface ObjectName {
-    /** Empty for a Node. */
-    readonly namespace: string;
-    /** `Kind/name`. */
-    readonly workload: string;
-}
+export type { ObjectName } from "./graph/objects";
+export { EFFECTS, type Effect } from "./rules/finding";
 
 /** One violation of one rule by one object. */
 export interface WorkloadFinding extends ObjectName {
@@ -38,6 +21,8 @@ export interface WorkloadFinding extends ObjectName {
     readonly effect: Effect;
     /** The effect in a few words, without a full stop. */
     readonly heading: string;
+    /** It is less likely than others with this effect. */
+    readonly isGuess?: true;
     /** Empty without live facts. */
     readonly pods: readonly { readonly name: string; readonly node: string }[];
     readonly detail: string;
@@ -68,30 +53,97 @@ export interface WorkloadOptions {
     readonly unreadKinds?: readonly string[] | undefined;
 }
 
+type WorkloadRule = Check & WorkloadText;
+
 /**
  * Evaluates the workload rules. Pure, and loads no Pulumi package.
  * @param objects Kubernetes objects of any kinds, each with `apiVersion` and `kind`
  */
-export function checkWorkloads(objects: readonly object[], _options: WorkloadOptions = {}): WorkloadResult {
-    const resources = objects.map(resourceOf);
-    const findings = RULES.flatMap((rule) =>
-        findingsOf(rule, resources).map(({ resource, message }): WorkloadFinding => {
-            const [, detail = message, fix = rule.advice] = /^\S+ \S+ (.*); (.*)$/.exec(message) ?? [];
+export function checkWorkloads(objects: readonly object[], options: WorkloadOptions = {}): WorkloadResult {
+    const { live, configuration = {}, unreadKinds } = options;
+    const resources = resourcesOf(objects, live, unreadKinds);
+    const explained = new Map<string, Set<GraphResource>>();
+    const results = [...WORKLOAD_RULES, ...(live === undefined ? [] : LIVE_RULES)].flatMap((rule) => {
+        const entry = entryOf(rule.name, configuration);
+        const { findings, exempted, skipped } = evaluate(rule, resources, entry);
+        // Also if the rule is disabled or the object exempt: a live rule must not report the same problem instead.
+        if (rule.alias !== undefined) explain(explained, rule.alias, [...findings, ...exempted]);
+        if (entry.enforcementLevel === "disabled") return [];
+        const level = (entry.enforcementLevel ?? rule.level) === "advisory" ? "advisory" : "mandatory";
+        const describe = (all: readonly Finding[]): WorkloadFinding[] =>
+            merged(
+                rule,
+                all.filter(({ resource }) => !explained.get(rule.name)?.has(resource)),
+            ).map(({ handled, ...rest }) => ({ ...rest, level, ...(handled && !live?.isUnmaintained && { handled }) }));
+        const notChecked = skipped.map(({ resource, why }) => ({ rule: rule.name, ...objectNameOf(resource), why }));
+        return { findings: describe(findings), exempted: describe(exempted), notChecked };
+    });
+    return {
+        findings: worstFirst(results.flatMap(({ findings }) => findings)),
+        exempted: worstFirst(results.flatMap(({ exempted }) => exempted)),
+        notChecked: results.flatMap(({ notChecked }) => notChecked),
+    };
+}
+
+/**
+ * What a quorate run does to these pods, by rule and then in the order of the workloads. Exemptions do not apply,
+ * because a plan must announce every loss and outage. Pure.
+ */
+export function checkPlannedDrain({ workloads }: LiveFacts): WorkloadFinding[] {
+    const resources = workloads.map((workload) => liveResource(workload));
+    return PLAN_RULES.flatMap((rule) => merged(rule, evaluate(rule, resources).findings));
+}
+
+function entryOf(name: string, configuration: RuleConfiguration): RuleEntry {
+    const [all, own] = [configuration["all"], configuration[name]].map((entry) =>
+        typeof entry === "string" ? { enforcementLevel: entry } : entry,
+    );
+    return { ...all, ...own };
+}
+
+function explain(explained: Map<string, Set<GraphResource>>, check: string, findings: readonly Finding[]): void {
+    const known = explained.get(check) ?? new Set();
+    // Many PDBs can share one list.
+    for (const list of new Set(findings.map(({ resource, explains }) => explains ?? [resource])))
+        for (const resource of list) known.add(resource);
+    explained.set(check, known);
+}
+
+/** One finding for each object and fix. */
+function merged(rule: WorkloadRule, findings: readonly Finding[]): WorkloadFinding[] {
+    const alike = [...groupBy(findings, ({ resource }) => resource).values()].flatMap((own) => [
+        ...groupBy(own, ({ fix }) => fix).values(),
+    ]);
+    return alike.flatMap((same) =>
+        same.slice(0, 1).map(({ resource, consequence = rule.consequence, fix = "", handled }) => {
+            const pods = new Set(same.flatMap((each) => each.pods ?? resource.live?.pods ?? []));
             return {
-                ...{ rule: rule.name, check: rule.name, level: rule.level, effect: "risk", heading: rule.wants },
-                namespace: text(at(resource.properties, "metadata", "namespace")) ?? "default",
-                workload: `${resource.type.split(":").at(-1)}/${resource.name}`,
-                ...{ pods: [], detail, fix },
+                ...{ rule: rule.name, check: rule.alias ?? rule.name, level: rule.level, ...consequence },
+                ...objectNameOf(resource),
+                pods: [...pods].map(({ name, node }) => ({ name, node })),
+                detail: [...new Set(same.map(({ detail }) => detail))].join("; "),
+                fix: WORKLOAD_RULES.some((each) => each === rule) ? throughOwner(resource, fix) : fix,
+                ...(handled !== undefined && { handled }),
             };
         }),
     );
-    return { findings, exempted: [], notChecked: [] };
 }
 
-function resourceOf(object: object, index: number): GraphResource {
-    const properties = object as Value;
-    const version = text(at(properties, "apiVersion")) ?? "";
-    const type = `kubernetes:${version.includes("/") ? "" : "core/"}${version}:${text(at(properties, "kind"))}`;
-    const name = text(at(properties, "metadata", "name")) ?? "";
-    return { urn: String(index), type, name, properties, protect: false, deleteBeforeReplace: false };
+/** An operator reverts a change to an object that it owns. */
+function throughOwner(resource: GraphResource, fix: string): string {
+    const owner = text(at(controllerOf(resource.properties), "kind"));
+    const hasOwner = owner !== undefined && owner !== "CronJob";
+    const kind = isOperated(resource) && at(resource.properties, "spec", "replicas") ? kindOf(resource) : undefined;
+    return hasOwner || kind ? `${fix} (in the ${kind ?? owner} that manages it)` : fix;
+}
+
+/** Within one effect, first what is certain, what a run does not handle, what is mandatory, and what has state. */
+function worstFirst(findings: readonly WorkloadFinding[]): WorkloadFinding[] {
+    const rank = ({ effect, handled, level, workload, isGuess }: WorkloadFinding): number =>
+        EFFECTS.indexOf(effect) * 16 +
+        (isGuess ? 8 : 0) +
+        (handled === undefined ? 0 : 4) +
+        (level === "mandatory" ? 0 : 2) +
+        (/^(?:Deployment|ReplicaSet|Job)\//.test(workload) ? 1 : 0);
+    return findings.toSorted((one, other) => rank(one) - rank(other));
 }

@@ -1,5 +1,6 @@
+import { groupBy } from "../../model/groupBy";
+import { PLAN_RULES } from "../../policies/rules/workloadRules";
 import { cutTo, printable } from "../base/textWidth";
-import { IMPACT_RULES } from "../checks/disruption/impactRules";
 import { ownerLabel } from "../cluster/awaitedOwners";
 import type { Impact } from "../cluster/impact";
 
@@ -13,11 +14,14 @@ const COLUMNS = { summary: 120, wrapped: 360 };
  * @param jsonOptions the options that print all of it
  */
 export function impactText(impact: readonly Impact[], title: string, jsonOptions: string): string {
-    const sections = IMPACT_RULES.map((rule) => ({
-        rule,
-        all: impact.filter(({ check }) => check === rule.name),
-        shown: 0,
-    })).filter(({ all }) => all.length > 0);
+    const sections = PLAN_RULES.flatMap(({ name, consequence }) => {
+        const own = impact.filter(({ check }) => check === name);
+        return [...groupBy(own, ({ fix }) => fix)].map(([fix, all]) => ({
+            rule: { ...consequence, fix },
+            all,
+            shown: 0,
+        }));
+    });
     if (sections.length === 0) return "";
     const isSummary = sections.length + impact.length > MAX_LINES;
     let free = MAX_LINES - sections.length;

@@ -72,11 +72,14 @@ function stdinOf(resource: GraphResource): { readonly script?: string; readonly 
     return stdin === undefined ? undefined : (readInput(stdin) ?? { stdin });
 }
 
+/** The properties with the texts that it sends when it is created or updated. */
+export function sentValues({ properties }: GraphResource): readonly Value[] {
+    return [["create"], ["update"], ["stdin"], ["source", "text"]].map((place) => at(properties, ...place));
+}
+
 /** Whether it sends a text that is unknown during the preview. */
-export function sendsUnknownText({ properties }: GraphResource): boolean {
-    return [["create"], ["update"], ["stdin"], ["source", "text"]].some(
-        (place) => at(properties, ...place) === UNKNOWN,
-    );
+export function sendsUnknownText(resource: GraphResource): boolean {
+    return sentValues(resource).includes(UNKNOWN);
 }
 
 /** A hop of an SSH connection without a pinned host key. */

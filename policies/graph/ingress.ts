@@ -1,39 +1,53 @@
+import { NAME, NAMESPACE, type Relation, equals, relate } from "./matching";
 import type { GraphResource, Typed } from "./resource";
-import { isEqual, isService, selects } from "./selectors";
-import { type Value, at, items } from "./value";
-import { type Workload, namespaceOf } from "./workloads";
+import { isService } from "./selectors";
+import { type Value, at, isAbsent, mayBe, possibleItems } from "./value";
+import { namespaceOf } from "./workloads";
 
 const INGRESS = "kubernetes:networking.k8s.io/v1:Ingress";
+const GATEWAY_ROUTE = /^kubernetes:gateway\.networking\.k8s\.io\/\w+:(?:HTTP|GRPC|TLS|TCP|UDP)Route$/;
 
-/** Whether a resource is needed to follow an Ingress to its pods. */
+/** Whether a resource is needed to follow an Ingress, or a route of the Gateway API, to its pods. */
 export function leadsToPods(resource: Typed): boolean {
-    return resource.type === INGRESS || isService(resource);
+    return isRoute(resource) || isService(resource);
 }
 
-/** A route from an Ingress to pods. */
-export interface IngressPath {
-    readonly ingress: GraphResource;
-    readonly service: GraphResource;
+/** A reference of an Ingress or a route to a Service. */
+export interface Backend {
+    readonly route: GraphResource;
+    readonly namespace: Value;
+    readonly name: Value;
 }
 
-/** The Ingresses that are known to route to a workload's pods, each through a Service of the stack. */
-export function ingressPathsTo(workload: Workload, resources: readonly GraphResource[]): readonly IngressPath[] {
-    const services = resources.filter((resource) => isService(resource) && selects(resource, workload) === "yes");
-    return resources
-        .filter(({ type }) => type === INGRESS)
-        .flatMap((ingress) =>
-            services.filter((service) => leadsTo(ingress, service)).map((service) => ({ ingress, service })),
-        );
+/** Which Ingresses and routes lead to which Services. */
+export function backendsOf(resources: readonly GraphResource[]): Relation<Backend, GraphResource> {
+    return relate(
+        resources
+            .filter(isRoute)
+            .flatMap((route) => (route.type === INGRESS ? ingressBackends(route) : routeBackends(route)))
+            .map((backend) => [backend, [equals(NAMESPACE, backend.namespace), equals(NAME, backend.name)]]),
+        resources.filter(isService).map((service) => {
+            const fixed = { [NAMESPACE]: namespaceOf(service), [NAME]: at(service.properties, "metadata", "name") };
+            return [service, { labels: undefined, fixed }];
+        }),
+    );
 }
 
-function leadsTo(ingress: GraphResource, service: GraphResource): boolean {
-    if (isEqual(namespaceOf(ingress), namespaceOf(service)) !== "yes") return false;
-    const name = at(service.properties, "metadata", "name");
-    return backendNames(at(ingress.properties, "spec")).some((backend) => isEqual(backend, name) === "yes");
+function isRoute({ type }: Typed): boolean {
+    return type === INGRESS || GATEWAY_ROUTE.test(type);
 }
 
-function backendNames(spec: Value): readonly Value[] {
-    const paths = items(at(spec, "rules")).flatMap((rule) => items(at(rule, "http", "paths")));
-    const backends: readonly Value[] = [at(spec, "defaultBackend"), ...paths.map((path) => at(path, "backend"))];
-    return backends.map((backend) => at(backend, "service", "name")).filter((name) => name !== undefined);
+function ingressBackends(route: GraphResource): Backend[] {
+    const spec = at(route.properties, "spec");
+    const paths = possibleItems(at(spec, "rules")).flatMap((rule) => possibleItems(at(rule, "http", "paths")));
+    return [at(spec, "defaultBackend"), ...paths.map((path) => at(path, "backend"))]
+        .map((backend) => ({ route, namespace: namespaceOf(route), name: at(backend, "service", "name") }))
+        .filter(({ name }) => !isAbsent(name));
+}
+
+function routeBackends(route: GraphResource): Backend[] {
+    return possibleItems(at(route.properties, "spec", "rules"))
+        .flatMap((rule) => possibleItems(at(rule, "backendRefs")))
+        .filter((to) => mayBe(at(to, "kind") ?? "Service", "Service") && at(to, "weight") !== 0)
+        .map((to) => ({ route, namespace: at(to, "namespace") ?? namespaceOf(route), name: at(to, "name") }));
 }

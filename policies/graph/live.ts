@@ -2,24 +2,71 @@
 export interface Cause {
     readonly detail: string;
     readonly fix: string;
+    /** The eviction succeeds, but the replacement is not created or stays Pending. */
+    readonly isAfterEviction?: boolean;
 }
 
-/** What a cluster knows about one pod, and its manifest does not. */
+/** What a cluster knows about one pod that a drain evicts. */
 export interface LivePod {
     readonly name: string;
     readonly node: string;
-    readonly isReady: boolean;
+    /** It is ready, and a controller replaces it with a pod that keeps running. */
+    readonly serves: boolean;
+    /** Its workload has no ready pod while this one is away. */
+    readonly isLast: boolean;
+    /** Why it can run only on its node; undefined if it can move. */
+    readonly bound?: string | undefined;
+    /** Only if its owner wants one pod: why its replacement cannot start first, as a clause; empty if it can. */
+    readonly surgeObstacle?: string | undefined;
+    readonly hasClaims: boolean;
+    /** The volumes whose data its replacement does not get. */
+    readonly lostVolumes: readonly string[];
+    /** The annotation that asks not to evict it. */
+    readonly doNotEvict?: string | undefined;
+    readonly isSafeToEvict: boolean;
+    /** It has started, and exits when its work is done. */
+    readonly isWorking: boolean;
+    /** Why its Job fails with it. */
+    readonly jobFailures: readonly string[];
+    /** Its containers that the rule `readiness-probe` finds, for a source that has no pod templates. */
+    readonly unprobed: readonly string[];
+    /** The pods on its node whose liveness probe rules out quorate's SIGTERM delay. */
+    readonly pauseBlockers?: readonly string[] | undefined;
+    /** Why a PDB refuses its eviction now. */
+    readonly refusal?: Cause | undefined;
+    /** What else keeps it from moving. */
+    readonly obstacles?: readonly Cause[] | undefined;
 }
 
-/** The pods of one controller, or one pod without a controller. */
-export interface LiveWorkload {
+/** A DaemonSet or static pod that is a ready endpoint of a Service. */
+export interface NodePod extends Pick<LivePod, "name" | "node"> {
+    /** Whether the Service would use a pod on another node if this one were not ready. */
+    readonly failsOver: boolean;
+}
+
+/** What a cluster knows about one workload or node. */
+export interface LiveState {
+    readonly pods: readonly LivePod[];
+    /** Its ready pods on all nodes. */
+    readonly readyReplicas?: number | undefined;
+    /** A new pod could not start, or that could not be checked. */
+    readonly replacement?: { readonly kind: "rejected" | "unchecked"; readonly reason: string } | undefined;
+    readonly nodePods?: readonly NodePod[] | undefined;
+    /** For a node: why its pods do not fit on the others. */
+    readonly shortages?: readonly Cause[] | undefined;
+}
+
+/** The pods of one controller, one pod without a controller, or a node. */
+export interface LiveWorkload extends LiveState {
+    /** Empty for a node. */
     readonly namespace: string;
     /** `Kind/name`. A custom kind is followed by its API group. */
     readonly owner: string;
-    readonly pods: readonly LivePod[];
 }
 
 /** What only a running cluster can tell. */
 export interface LiveFacts {
     readonly workloads: readonly LiveWorkload[];
+    /** quorate does not drain the nodes of this cluster, as with k3s or EKS. */
+    readonly isUnmaintained?: boolean | undefined;
 }

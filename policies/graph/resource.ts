@@ -1,4 +1,5 @@
-import { type Value, at, text } from "./value";
+import type { LiveState } from "./live";
+import { type Value, at, items, text } from "./value";
 
 /** One resource of a stack, component or not, as rules read it. */
 export interface GraphResource {
@@ -10,6 +11,12 @@ export interface GraphResource {
     readonly properties: Value;
     readonly protect: boolean;
     readonly deleteBeforeReplace: boolean;
+    /** Only from a running cluster. */
+    readonly live?: LiveState | undefined;
+    /** The labels of each of its running pods. */
+    readonly podLabels?: readonly Value[] | undefined;
+    /** It stands for all objects of its kind, which could not be listed. */
+    readonly isUnread?: true;
 }
 
 /** A resource of which only the type is needed. */
@@ -17,9 +24,25 @@ export type Typed = Pick<GraphResource, "type">;
 
 /** A resource's name in findings: kind, namespace and name for Kubernetes objects, and otherwise its Pulumi name. */
 export function nameOf(resource: GraphResource): string {
-    const kind = resource.type.split(":").at(-1) ?? resource.type;
+    const kind = kindOf(resource);
     if (!resource.type.startsWith("kubernetes:")) return `${kind} ${resource.name}`;
     const namespace = text(at(resource.properties, "metadata", "namespace"));
     const name = text(at(resource.properties, "metadata", "name")) ?? resource.name;
     return `${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`;
+}
+
+/** The last part of the type, such as `Deployment`. */
+export function kindOf({ type }: Typed): string {
+    return type.slice(type.lastIndexOf(":") + 1);
+}
+
+/** The owner reference of an object's controller. */
+export function controllerOf(properties: Value): Value {
+    return items(at(properties, "metadata", "ownerReferences")).find((owner) => at(owner, "controller") === true);
+}
+
+/** Why a check that depends on this resource is skipped. */
+export function unknownIn(resource: GraphResource): string {
+    if (resource.isUnread) return `${kindOf(resource)} objects could not be listed`;
+    return `${nameOf(resource)} has values that are not known yet`;
 }

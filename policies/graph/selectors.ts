@@ -1,9 +1,18 @@
-import type { GraphResource, Typed } from "./resource";
+import {
+    KIND,
+    type Match,
+    NAME,
+    NAMESPACE,
+    type Relation,
+    type Requirement,
+    UNDECIDABLE,
+    equals,
+    matches,
+    relate,
+} from "./matching";
+import { type GraphResource, type Typed, kindOf } from "./resource";
 import { UNKNOWN, type Value, at, fields, isAbsent, isRecord, items, text } from "./value";
 import { type Workload, makesPods, namespaceOf } from "./workloads";
-
-/** Whether a selector matches a pod; `maybe` while a label, a namespace or the selector is unknown. */
-export type Match = "yes" | "no" | "maybe";
 
 const SERVICE = "kubernetes:core/v1:Service";
 const BUDGET = "kubernetes:policy/v1:PodDisruptionBudget";
@@ -14,9 +23,12 @@ const BUDGET = "kubernetes:policy/v1:PodDisruptionBudget";
  */
 const BUILT_IN =
     /^kubernetes:(?:[a-z]+|(?:[a-z]+|rbac\.authorization|(?:flowcontrol|internal)\.apiserver)\.k8s\.io)\/v[0-9a-z]+:/;
+/** Common custom resources that only configure something else. */
+const PASSIVE = /^kubernetes:[\w.]*cert-manager\.io\/|(?:Route|Monitor|Rule|Policy|Secret|Autoscaler|ScaledObject)$/;
 /** Lists of objects, and patches of objects that are defined elsewhere. Rules do not inspect them. */
 const LIST_OR_PATCH = /(?:List|Patch)$/;
 
+/** Whether it is a Service. */
 export function isService({ type }: Typed): boolean {
     return type === SERVICE;
 }
@@ -28,38 +40,46 @@ export function isBudget({ type }: Typed): boolean {
 
 /** Whether the resource may create pods that are not visible in the stack. */
 export function hidesPods({ type }: Typed): boolean {
-    if (!type.startsWith("kubernetes:") || /^kubernetes:(yaml|kustomize):/.test(type)) return false;
+    if (!type.startsWith("kubernetes:") || /^kubernetes:(yaml|kustomize):/.test(type) || PASSIVE.test(type))
+        return false;
     return !BUILT_IN.test(type) || (LIST_OR_PATCH.test(type) && makesPods({ type: type.replace(LIST_OR_PATCH, "") }));
 }
 
-/**
- * Whether a Service or PDB deliberately selects nothing: it has no selector, or is or may be an ExternalName Service.
- */
+/** Whether a Service or PDB deliberately selects nothing: it has no selector, or is an ExternalName Service. */
 export function selectsNothing(resource: GraphResource): boolean {
     const spec = at(resource.properties, "spec");
     const selector = at(spec, "selector");
-    if (isAbsent(selector) || (isService(resource) && isEqual(at(spec, "type"), "ExternalName") !== "no")) return true;
+    if (isAbsent(selector) || (isService(resource) && at(spec, "type") === "ExternalName")) return true;
     return isService(resource) && isRecord(selector) && fields(selector).length === 0;
 }
 
-/** Whether a Service or PDB selects the pods of a workload. */
-export function selects(resource: GraphResource, workload: Workload): Match {
-    const selector = at(resource.properties, "spec", "selector");
-    const inNamespace = isEqual(namespaceOf(resource), workload.namespace);
-    if (isAbsent(selector)) return "no";
-    if (selector === UNKNOWN) return both(inNamespace, "maybe");
-    const wanted = isService(resource)
-        ? [matchLabels(selector, workload.labels)]
-        : [matchLabels(at(selector, "matchLabels"), workload.labels), ...matchExpressions(selector, workload.labels)];
-    return [inNamespace, ...wanted].reduce(both);
+/**
+ * Which of the Services or PDBs select all pods of which workloads. A selector for one pod of a StatefulSet does not.
+ */
+export function selectionsOf<W extends Workload>(
+    selectors: readonly GraphResource[],
+    workloads: readonly W[],
+): Relation<GraphResource, W> {
+    return relate(
+        selectors.flatMap((each) => (selectsNothing(each) ? [] : [[each, requirementsOf(each)] as const])),
+        workloads.map((each) => [each, { labels: each.labels, fixed: { [NAMESPACE]: each.namespace } }]),
+    );
 }
 
-/** Whether a reference by kind and name means the workload. */
-export function refersTo(reference: Value, namespace: Value, workload: Workload): Match {
-    const kind = text(at(reference, "kind"));
-    if (kind !== undefined && !workload.resource.type.endsWith(`:${kind}`)) return "no";
-    const named = both(isEqual(namespace, workload.namespace), isEqual(at(reference, "name"), workload.name));
-    return at(reference, "kind") === UNKNOWN ? both(named, "maybe") : named;
+/** Which of them select any pod of which workloads, also by the labels that a pod gets after its template. */
+export function partialSelectionsOf(
+    selectors: readonly GraphResource[],
+    workloads: readonly Workload[],
+): Relation<GraphResource, Workload> {
+    return relate(
+        selectors.flatMap((each) => (selectsNothing(each) ? [] : [[each, requirementsOf(each).flatMap(byOwner)]])),
+        workloads.flatMap((each) => {
+            const fixed = { [NAMESPACE]: each.namespace, [KIND]: kindOf(each.resource), [NAME]: each.name };
+            return [each.labels, ...(each.resource.podLabels ?? [])].map(
+                (labels) => [each, { labels, fixed }] as const,
+            );
+        }),
+    );
 }
 
 /** Whether two values are the same, as far as they are known. */
@@ -68,35 +88,50 @@ export function isEqual(one: Value, other: Value): Match {
     return one === other ? "yes" : "no";
 }
 
-/** The three-valued AND of two matches. */
-export function both(one: Match, other: Match): Match {
-    if (one === "no" || other === "no") return "no";
-    return one === "yes" && other === "yes" ? "yes" : "maybe";
+/** Whether a label selector, such as that of a spread constraint, selects pods with these labels. */
+export function selectsLabels(selector: Value, labels: Value): Match {
+    return isAbsent(selector) ? "no" : matches(labelRequirements(selector), { labels, fixed: {} });
 }
 
-function matchLabels(selector: Value, labels: Value): Match {
-    if (selector === UNKNOWN) return "maybe";
-    return fields(selector)
-        .map(([key, value]) => isEqual(value, at(labels, key)))
-        .reduce(both, "yes");
+function requirementsOf(resource: GraphResource): readonly Requirement[] {
+    const spec = at(resource.properties, "spec");
+    const selector = at(spec, "selector");
+    const mayBeExternal = isService(resource) && at(spec, "type") === UNKNOWN;
+    return [
+        equals(NAMESPACE, namespaceOf(resource)),
+        ...labelRequirements(isService(resource) ? { matchLabels: selector } : selector),
+        ...(mayBeExternal ? [UNDECIDABLE] : []),
+    ];
 }
 
-function matchExpressions(selector: Value, labels: Value): readonly Match[] {
-    const expressions = at(selector, "matchExpressions");
-    if (expressions === UNKNOWN) return ["maybe"];
-    return items(expressions).map((expression) => {
-        const label = at(labels, text(at(expression, "key")) ?? "");
-        const values = items(at(expression, "values"));
-        if ([label, at(expression, "key"), at(expression, "values"), ...values].includes(UNKNOWN)) return "maybe";
-        const isIn = values.includes(label);
-        const holds: Readonly<Record<string, boolean>> = {
-            In: isIn,
-            NotIn: !isIn,
-            Exists: !isAbsent(label),
-            DoesNotExist: isAbsent(label),
-        };
-        const answer = holds[text(at(expression, "operator")) ?? ""];
-        if (answer === undefined) return "maybe";
-        return answer ? "yes" : "no";
-    });
+function labelRequirements(selector: Value): readonly Requirement[] {
+    const [labels, expressions] = [at(selector, "matchLabels"), at(selector, "matchExpressions")];
+    return [
+        ...fields(labels).flatMap(([key, value]) => (isAbsent(value) ? [] : equals(key, value))),
+        ...items(expressions).map((each) => ({
+            key: at(each, "key"),
+            operator: at(each, "operator"),
+            values: at(each, "values"),
+        })),
+        ...(labels === UNKNOWN || expressions === UNKNOWN ? [UNDECIDABLE] : []),
+    ];
+}
+
+/** Restates a requirement on a label that a controller adds to its pods as one on that controller. */
+function byOwner(requirement: Requirement): readonly Requirement[] {
+    const { key, operator, values } = requirement;
+    if (operator !== "In") return [requirement];
+    switch (key) {
+        case "statefulset.kubernetes.io/pod-name": {
+            const names = items(values).map((value) => text(value)?.replace(/-\d+$/, "") ?? value);
+            return [equals(KIND, "StatefulSet"), { key: NAME, operator, values: values === UNKNOWN ? values : names }];
+        }
+        case "apps.kubernetes.io/pod-index":
+            return [equals(KIND, "StatefulSet")];
+        case "job-name":
+        case "batch.kubernetes.io/job-name":
+            return [equals(KIND, "Job"), { key: NAME, operator, values }];
+        default:
+            return [requirement];
+    }
 }

@@ -63,3 +63,18 @@ export function isSame(one: Value, other: Value): boolean {
     const keys = new Set([...Object.keys(one), ...Object.keys(other)]);
     return [...keys].every((key) => isSame(one[key], other[key]));
 }
+
+/** Whether any part of the value is unknown. */
+export function hasUnknown(value: Value): boolean {
+    return value === UNKNOWN || (typeof value === "object" && value !== null && Object.values(value).some(hasUnknown));
+}
+
+/** Whether the value is this string, or is unknown. */
+export function mayBe(value: Value, expected: string): boolean {
+    return value === expected || value === UNKNOWN;
+}
+
+/** A list's items. An unknown list counts as one unknown item. */
+export function possibleItems(list: Value): readonly Value[] {
+    return list === UNKNOWN ? [UNKNOWN] : items(list);
+}

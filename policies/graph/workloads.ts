@@ -1,5 +1,5 @@
-import { isServingPort, isSidecarPolicy } from "../../model/containers";
-import { type GraphResource, type Typed, nameOf } from "./resource";
+import { isSidecarPolicy } from "../../model/containers";
+import { type GraphResource, type Typed, kindOf } from "./resource";
 import { UNKNOWN, type Value, at, count, isAbsent, items, text } from "./value";
 
 /** The path of the pod template in each kind. */
@@ -16,6 +16,8 @@ const TEMPLATES: Readonly<Record<string, readonly string[]>> = {
 const DEPLOYMENT = "kubernetes:apps/v1:Deployment";
 const STATEFUL_SET = "kubernetes:apps/v1:StatefulSet";
 const DAEMON_SET = "kubernetes:apps/v1:DaemonSet";
+/** The prefix of the type of a custom resource that is known only as the owner of running pods. */
+const OPERATED = "kubernetes:operated/v1:";
 
 /** The pods that a resource creates. */
 export interface Workload {
@@ -23,6 +25,7 @@ export interface Workload {
     readonly namespace: Value;
     readonly name: Value;
     readonly labels: Value;
+    readonly annotations: Value;
     readonly podSpec: Value;
 }
 
@@ -46,12 +49,31 @@ export function isReplicated({ type }: Typed): boolean {
 
 /** Whether it creates pods. */
 export function makesPods({ type }: Typed): boolean {
-    return type in TEMPLATES;
+    return templatePath(type) !== undefined;
+}
+
+/** Whether a drain evicts its pods, and it replaces them with pods that keep running. */
+export function replacesPods(resource: Typed): boolean {
+    return makesPods(resource) && !["DaemonSet", "Job", "CronJob", "Pod"].includes(kindOf(resource));
+}
+
+/** The type of a pod's controller. @param kind followed by its API group if it is a custom kind */
+export function typeOfOwner(kind: string): string {
+    return Object.keys(TEMPLATES).find((type) => kindOf({ type }) === kind) ?? `${OPERATED}${kind}`;
+}
+
+/** Whether it is a custom resource whose operator creates pods directly. */
+export function isOperated({ type }: Typed): boolean {
+    return type.startsWith(OPERATED);
+}
+
+function templatePath(type: string): readonly string[] | undefined {
+    return isOperated({ type }) ? ["spec", "template"] : TEMPLATES[type];
 }
 
 /** The pods of a resource; undefined if it creates none. */
 export function workloadOf(resource: GraphResource): Workload | undefined {
-    const place = TEMPLATES[resource.type];
+    const place = templatePath(resource.type);
     if (place === undefined) return undefined;
     const template = at(resource.properties, ...place);
     return {
@@ -59,6 +81,7 @@ export function workloadOf(resource: GraphResource): Workload | undefined {
         namespace: namespaceOf(resource),
         name: at(resource.properties, "metadata", "name"),
         labels: at(template, "metadata", "labels"),
+        annotations: at(template, "metadata", "annotations"),
         podSpec: at(template, "spec"),
     };
 }
@@ -68,6 +91,7 @@ export function workloadsOf(resources: readonly GraphResource[]): readonly Workl
     return resources.map(workloadOf).filter((workload) => workload !== undefined);
 }
 
+/** An object's namespace, which defaults to `default`. */
 export function namespaceOf(resource: GraphResource): Value {
     const namespace = at(resource.properties, "metadata", "namespace");
     return isAbsent(namespace) || namespace === "" ? "default" : namespace;
@@ -89,45 +113,18 @@ export function allContainersOf(podSpec: Value): readonly Container[] {
     return [...named(podSpec, "initContainers"), ...named(podSpec, "containers")];
 }
 
-/**
- * The containers that declare a port, and so have clients that would notice them stop. Metrics ports do not count,
- * because scrapers retry, and neither does a port whose name is unknown.
- */
-export function servingContainers(podSpec: Value): readonly Container[] {
-    return containersOf(podSpec).filter(({ value }) =>
-        items(at(value, "ports"))
-            .map((port) => at(port, "name"))
-            .some((name) => name !== UNKNOWN && isServingPort(text(name))),
-    );
-}
-
-/** The strategy Recreate declares that two pods must never run at once. Also true while the strategy is unknown. */
-export function usesRecreate({ resource }: Workload): boolean {
-    const strategy = at(resource.properties, "spec", "strategy", "type");
-    return strategy === "Recreate" || strategy === UNKNOWN;
-}
-
-/** A container's name in findings. */
-export function containerName({ resource }: Workload, { name }: Container): string {
-    return `${nameOf(resource)}, container ${name}`;
+/** What a rule reads of a workload's containers: the named fields of each, or the unknown value that hides them. */
+export function containerFields(resource: GraphResource, ...keys: readonly string[]): Value {
+    const podSpec = workloadOf(resource)?.podSpec;
+    return ["initContainers", "containers"].map((list) => {
+        const containers = at(podSpec, list);
+        return containers === UNKNOWN ? UNKNOWN : items(containers).map((each) => keys.map((key) => at(each, key)));
+    });
 }
 
 /** The termination grace period in seconds, 30 by default; undefined while unknown. */
 export function gracePeriod(podSpec: Value): number | undefined {
     return count(at(podSpec, "terminationGracePeriodSeconds"), 30);
-}
-
-/**
- * The length of a container's preStop hook in seconds, from the `sleep` action or a `sleep` command. Undefined if there
- * is no hook, or its length cannot be determined.
- */
-export function preStopSeconds({ value }: Container): number | undefined {
-    const preStop = at(value, "lifecycle", "preStop");
-    const slept = count(at(preStop, "sleep", "seconds"));
-    if (slept !== undefined) return slept;
-    const command = items(at(preStop, "exec", "command")).map((word) => text(word) ?? "");
-    const seconds = /(?:^|[\s/;&])sleep\s+(\d+(?:\.\d+)?)\s*s?(?:$|[\s;&])/.exec(command.join(" "))?.[1];
-    return seconds === undefined ? undefined : Number(seconds);
 }
 
 function named(podSpec: Value, key: string): readonly Container[] {

@@ -1,4 +1,4 @@
-import { sendsText } from "../graph/commands";
+import { sendsText, sentValues } from "../graph/commands";
 import { type HaproxyBackend, pathOnly } from "../graph/haproxy";
 import { nameOf } from "../graph/resource";
 import { apiBackends } from "./apiBackends";
@@ -17,6 +17,7 @@ export const apiReadiness = resourceRule({
     severity: "high",
     settings: {},
     concerns: sendsText,
+    reads: sentValues,
     check: (resource) =>
         apiBackends([resource]).flatMap((backend) => {
             const problem = problemOf(backend);

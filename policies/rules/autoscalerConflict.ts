@@ -1,9 +1,11 @@
-import { isAutoscaler } from "../graph/replicas";
+import { groupBy } from "../../model/groupBy";
+import { isAutoscaler, referencesOf } from "../graph/replicas";
 import { type GraphResource, nameOf, type Typed } from "../graph/resource";
-import { both, isEqual, refersTo } from "../graph/selectors";
-import { at, isAbsent, items, text, UNKNOWN, type Value } from "../graph/value";
+import { isEqual } from "../graph/selectors";
+import { at, hasUnknown, isAbsent, items, text, UNKNOWN, type Value } from "../graph/value";
 import { isReplicated, namespaceOf, type Workload, workloadsOf } from "../graph/workloads";
-import { type Finding, stackRule } from "./rule";
+import { type Finding, UNKNOWN_VALUES, skipIf, violation } from "./finding";
+import { stackRule } from "./rule";
 
 const VERTICAL = /^kubernetes:autoscaling\.k8s\.io\/\w+:VerticalPodAutoscaler$/;
 /** What a VerticalPodAutoscaler controls by default. */
@@ -31,16 +33,24 @@ export const autoscalerConflict = stackRule({
     level: "advisory",
     severity: "medium",
     settings: {},
+    consequence: { effect: "risk", heading: "Has two autoscalers that work against each other" },
     concerns: (resource) => isVertical(resource) || isAutoscaler(resource) || isReplicated(resource),
     check: (resources) => {
-        const workloads = workloadsOf(resources.filter(isReplicated));
-        return resources
-            .filter((each) => isVertical(each) && isActive(each))
-            .flatMap((vertical) =>
-                resources
-                    .filter((each) => isAutoscaler(each) && haveSameTarget(vertical, each))
-                    .flatMap((horizontal) => conflict(vertical, horizontal, workloads)),
-            );
+        const verticals = resources.filter(isVertical);
+        const horizontals = verticals.length === 0 ? [] : resources.filter(isAutoscaler);
+        if (horizontals.length === 0) return [];
+        const targets = referencesOf(verticals, workloadsOf(resources.filter(isReplicated)));
+        const byTarget = groupBy(horizontals, (each) => targetKey(each, "scaleTargetRef"));
+        const conflicts = verticals.filter(isActive).flatMap((vertical) => {
+            const key = targetKey(vertical, "targetRef");
+            const [workload] = targets.targetsOf(vertical).sure;
+            const same = key === undefined ? [] : (byTarget.get(key) ?? []);
+            return same.flatMap((horizontal) => conflict(vertical, horizontal, workload));
+        });
+        const unknown = [...verticals, ...horizontals].filter((each) =>
+            hasUnknown([namespaceOf(each), at(each.properties, "spec")]),
+        );
+        return [...conflicts, ...unknown.flatMap((each) => skipIf(each, UNKNOWN_VALUES))];
     },
 });
 
@@ -52,21 +62,17 @@ function isActive({ properties }: GraphResource): boolean {
     return isEqual(at(properties, "spec", "updatePolicy", "updateMode"), "Off") === "no";
 }
 
-function haveSameTarget(vertical: GraphResource, horizontal: GraphResource): boolean {
-    const matches = ["kind", "name"].map((key) =>
-        isEqual(
-            at(vertical.properties, "spec", "targetRef", key),
-            at(horizontal.properties, "spec", "scaleTargetRef", key),
-        ),
-    );
-    return matches.reduce(both, isEqual(namespaceOf(vertical), namespaceOf(horizontal))) === "yes";
+/** Undefined while unknown. */
+function targetKey(autoscaler: GraphResource, field: string): string | undefined {
+    const reference = at(autoscaler.properties, "spec", field);
+    const parts = [namespaceOf(autoscaler), at(reference, "kind"), at(reference, "name")];
+    return hasUnknown(parts) ? undefined : JSON.stringify(parts);
 }
 
-function conflict(vertical: GraphResource, horizontal: GraphResource, workloads: readonly Workload[]): Finding[] {
+function conflict(vertical: GraphResource, horizontal: GraphResource, workload: Workload | undefined): Finding[] {
     const target = at(vertical.properties, "spec", "targetRef");
     const policies = at(vertical.properties, "spec", "resourcePolicy", "containerPolicies");
     if (policies === UNKNOWN || items(policies).some((policy) => at(policy, "containerName") === UNKNOWN)) return [];
-    const workload = workloads.find((each) => refersTo(target, namespaceOf(vertical), each) === "yes");
     const containers = containerNames(workload, items(policies));
     const shared = metricsOf(horizontal).filter(({ name, container }) =>
         (container === undefined ? containers : [container]).some((each) =>
@@ -75,10 +81,10 @@ function conflict(vertical: GraphResource, horizontal: GraphResource, workloads:
     );
     const names = [...new Set(shared.flatMap(({ name }) => text(name) ?? []))].join(" and ");
     if (names === "") return [];
-    const message =
-        `${nameOf(vertical)}: sets the ${names} requests of ${text(at(target, "kind"))} ${text(at(target, "name"))}, and ` +
-        `${nameOf(horizontal)} scales on ${names}; leave that out of controlledResources, or scale on another metric`;
-    return [{ resource: vertical, message }];
+    const detail =
+        `sets the ${names} requests of ${text(at(target, "kind"))} ${text(at(target, "name"))}, and ` +
+        `${nameOf(horizontal)} scales on ${names}`;
+    return [violation(vertical, detail, "leave that out of controlledResources, or scale on another metric")];
 }
 
 /** Of a workload outside the stack, only the containers that policies name are known to exist. */

@@ -1,5 +1,6 @@
-import { nameOf } from "../graph/resource";
 import { autoscalerMinimum as minimumOf, isAutoscaler } from "../graph/replicas";
+import { at } from "../graph/value";
+import { violation } from "./finding";
 import { resourceRule } from "./rule";
 
 /**
@@ -20,10 +21,12 @@ export const autoscalerMinimum = resourceRule({
     level: "advisory",
     severity: "medium",
     settings: { minimum: { default: 2, minimum: 1, means: "replicas" } },
+    consequence: { effect: "risk", heading: "Can scale down to one pod" },
     concerns: isAutoscaler,
+    reads: ({ properties }) => at(properties, "spec", "minReplicas"),
     check: (resource, { minimum }) => {
         const least = minimumOf(resource);
         if (least === undefined || least >= minimum) return [];
-        return [{ resource, message: `${nameOf(resource)}: minReplicas is ${least}; write ${minimum} or more` }];
+        return [violation(resource, `minReplicas is ${least}`, `write ${minimum} or more`)];
     },
 });

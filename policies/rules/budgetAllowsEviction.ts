@@ -1,13 +1,17 @@
-import { isDeepStrictEqual } from "node:util";
-import { allowanceOf, evictable, allowsNoEviction } from "../graph/budgets";
-import { type GraphResource, nameOf } from "../graph/resource";
-import { type WorkloadReplicas, type SelectedWorkloads, countedOf, mayScale, selectedBy } from "../graph/replicas";
-import { isBudget, selects } from "../graph/selectors";
-import { at } from "../graph/value";
-import { isReplicated } from "../graph/workloads";
-import { type Finding, stackRule } from "./rule";
+import { groupBy } from "../../model/groupBy";
+import { allowanceOf, allowsNoEviction, evictable } from "../graph/budgets";
+import { type Selected, countedOf, mayScale, replicaTotals } from "../graph/replicas";
+import { type GraphResource, controllerOf, nameOf, unknownIn } from "../graph/resource";
+import { isBudget, selectionsOf } from "../graph/selectors";
+import { UNKNOWN, at, hasUnknown, isRecord } from "../graph/value";
+import { isOperated, namespaceOf, replacesPods } from "../graph/workloads";
+import { type Finding, UNKNOWN_VALUES, replicasText, skipIf, violation } from "./finding";
+import { stackRule } from "./rule";
 
-/** Background: trap 31 in docs/development/traps.md. */
+/** A finding names this many workloads at most. */
+const NAMED = 3;
+
+/** An operator that owns a PDB may relax it during a drain, so that one is left out (TRAPS 31). */
 export const budgetAllowsEviction = stackRule({
     name: "budget-allows-eviction",
     wants: "A PodDisruptionBudget allows at least one eviction.",
@@ -22,53 +26,80 @@ export const budgetAllowsEviction = stackRule({
     level: "mandatory",
     severity: "high",
     settings: {},
-    concerns: (resource) => isBudget(resource) || isReplicated(resource) || mayScale(resource),
+    alias: "blocking-budget",
+    consequence: { effect: "blocks-drain", heading: "Blocks a drain" },
+    concerns: (resource) => isBudget(resource) || replacesPods(resource) || mayScale(resource),
     check: (resources) => {
-        const stack = countedOf(resources);
-        const budgets = resources.filter(isBudget);
-        return budgets.flatMap((budget) => blocked(budget, fewestUnder(budget, budgets, stack)));
+        const budgets = resources.filter((each) => isBudget(each) && !isRecord(controllerOf(each.properties)));
+        const selections = selectionsOf(budgets, countedOf(resources));
+        const copies = groupBy(budgets, copyKey);
+        const [totalOf, summaries] = [replicaTotals(), new Map<Selected, Map<number, Summary>>()];
+        return budgets.flatMap((budget) => {
+            const matches = selections.targetsOf(budget);
+            const [selected, count] = [totalOf(matches), copies.get(copyKey(budget))?.length ?? 1];
+            const byCount = summaries.get(selected) ?? new Map<number, Summary>();
+            const summary = byCount.get(count) ?? summaryOf(selected, count);
+            summaries.set(selected, byCount.set(count, summary));
+            const allowance = allowanceOf(budget);
+            if (allowsNoEviction(allowance)) return blocked(budget, summary, "");
+            const { least } = summary;
+            if (allowance.value === UNKNOWN) return skipIf(budget, UNKNOWN_VALUES);
+            if (allowance.field === "maxUnavailable" || summary.isOperated) return [];
+            if (least === undefined) return skipIf(budget, "the number of replicas that it selects is unknown");
+            if (least === 0) {
+                const isVague = hasUnknown([namespaceOf(budget), at(budget.properties, "spec")]);
+                return skipIf(budget, matches.maybe && (isVague ? UNKNOWN_VALUES : unknownIn(matches.maybe.resource)));
+            }
+            if ((evictable(allowance, least) ?? 1) > 0) return [];
+            const verb = selected.workloads.length > 1 ? "have" : "has";
+            return blocked(budget, summary, ` of ${summary.names}, which ${verb} ${replicasText(least)} at least`);
+        });
     },
 });
+
+/** What the rule needs of the workloads that a PDB selects. */
+interface Summary {
+    /** Their fewest replicas in any cluster; undefined while unknown. */
+    readonly least: number | undefined;
+    readonly names: string;
+    readonly resources: readonly GraphResource[];
+    readonly isOperated: boolean;
+    /** The pods whose eviction is refused now; undefined without a cluster. */
+    readonly refused: Finding["pods"];
+}
+
+function copyKey(budget: GraphResource): string {
+    return JSON.stringify([nameOf(budget), at(budget.properties, "spec")]);
+}
 
 /**
  * Among workloads with the same name, a PDB may be meant only for the largest. But if the stack has as many copies of
  * the PDB as of the workload, it also covers the smallest.
  */
-function fewestUnder(
-    budget: GraphResource,
-    budgets: readonly GraphResource[],
-    stack: readonly WorkloadReplicas[],
-): SelectedWorkloads {
-    const spec = at(budget.properties, "spec");
-    const name = nameOf(budget);
-    const copies = budgets.filter(
-        (other) => nameOf(other) === name && isDeepStrictEqual(at(other.properties, "spec"), spec),
+function summaryOf(selected: Selected, copies: number): Summary {
+    const covered = [...selected.copies.values()].filter(({ length }) => length <= copies).flat();
+    const totals = [undefined, ...covered.filter(({ least }) => least !== 0)].flatMap(
+        (one) => selected.least(one) ?? [],
     );
-    const taken = stack.filter(({ workload }) => selects(budget, workload) !== "no");
-    return taken
-        .filter((one) => one.least !== 0 && taken.filter((other) => other.name === one.name).length <= copies.length)
-        .map((here) => selectedBy(budget, taken, here))
-        .reduce(
-            (fewest, one) => ((one.least ?? Infinity) < (fewest.least ?? Infinity) ? one : fewest),
-            selectedBy(budget, taken),
-        );
+    const resources = selected.workloads.map(({ resource }) => resource);
+    const more = resources.length > NAMED ? [`${resources.length - NAMED} more`] : [];
+    const live = resources.flatMap((each) => each.live ?? []);
+    return {
+        least: totals.length === 0 ? undefined : totals.reduce((one, other) => Math.min(one, other)),
+        names: [...resources.slice(0, NAMED).map(nameOf), ...more].join(" and "),
+        resources,
+        isOperated: resources.some(isOperated),
+        refused: live.length === 0 ? undefined : live.flatMap(({ pods }) => pods.filter(({ refusal }) => refusal)),
+    };
 }
 
-function blocked(budget: GraphResource, { workloads, least }: SelectedWorkloads): readonly Finding[] {
-    const allowance = allowanceOf(budget);
-    const setting = `${nameOf(budget)}: ${allowance.field} ${String(allowance.value)}`;
-    if (allowsNoEviction(allowance)) {
-        return [{ resource: budget, message: `${setting} forbids every eviction; write maxUnavailable: 1` }];
-    }
-    if (least === undefined || least === 0) return [];
-    const spare = evictable(allowance, least);
-    if (spare === undefined || spare > 0) return [];
-    const names = workloads.map(({ resource }) => nameOf(resource)).join(" and ");
-    const replicas = `${workloads.length > 1 ? "have" : "has"} ${least} replica${least === 1 ? "" : "s"}`;
-    const remedy =
-        least > 1
-            ? `write maxUnavailable: 1`
-            : "add replicas, or remove the PodDisruptionBudget: one pod must be evictable";
-    const message = `${setting} forbids every eviction of ${names}, which ${replicas} at least; ${remedy}`;
-    return [{ resource: budget, message }];
+/** On a cluster, an autoscaler may keep more replicas than its minimum. */
+function blocked(budget: GraphResource, { least, resources, refused }: Summary, whose: string): Finding {
+    const { field, value } = allowanceOf(budget);
+    const fix = `write maxUnavailable: 1${least === 1 ? ", which accepts an outage while the only pod moves" : ""}`;
+    return violation(budget, `${field} ${String(value)} forbids every eviction${whose}`, fix, {
+        consequence: refused?.length === 0 ? { effect: "risk", heading: "Can block a drain" } : undefined,
+        explains: resources,
+        pods: refused,
+    });
 }

@@ -1,7 +1,13 @@
-import { nameOf } from "../graph/resource";
-import { isBudget, selects } from "../graph/selectors";
+import { firstOf } from "../graph/matching";
+import { type GraphResource, kindOf, nameOf, unknownIn } from "../graph/resource";
+import { isBudget, selectionsOf } from "../graph/selectors";
+import { UNKNOWN } from "../graph/value";
 import { makesPods, workloadsOf } from "../graph/workloads";
+import { UNKNOWN_VALUES, skipIf, violation } from "./finding";
 import { stackRule } from "./rule";
+
+/** A finding names this many PDBs at most. */
+const NAMED = 4;
 
 /** Background: trap 31 in docs/development/traps.md. */
 export const budgetOverlap = stackRule({
@@ -13,22 +19,27 @@ export const budgetOverlap = stackRule({
     level: "mandatory",
     severity: "high",
     settings: {},
-    concerns: (resource) => isBudget(resource) || makesPods(resource),
+    alias: "blocking-budget",
+    consequence: { effect: "blocks-drain", heading: "Blocks a drain" },
+    concerns: (resource) => isBudget(resource) || (makesPods(resource) && kindOf(resource) !== "DaemonSet"),
     check: (resources) => {
-        const budgets = resources.filter(isBudget);
-        return workloadsOf(resources).flatMap((workload) => {
-            const over = budgets.filter((budget) => selects(budget, workload) === "yes");
-            const [, second] = over;
-            if (second === undefined) return [];
-            return [
-                {
-                    resource: second,
-                    message: `${nameOf(second)}: selects the pods of ${nameOf(workload.resource)}, as ${over
-                        .filter((budget) => budget !== second)
-                        .map(nameOf)
-                        .join(" and ")} does; keep one PodDisruptionBudget for them`,
-                },
-            ];
+        const workloads = workloadsOf(resources).filter(({ podSpec }) => podSpec !== undefined);
+        const selections = selectionsOf(distinct(resources.filter(isBudget)), workloads);
+        return workloads.flatMap((workload) => {
+            const { sure, maybe } = selections.selectorsOf(workload);
+            const [first, second, ...more] = firstOf(sure, NAMED);
+            if (first === undefined || second === undefined)
+                return skipIf(workload.resource, maybe && unknownIn(maybe));
+            if (workload.namespace === UNKNOWN) return skipIf(workload.resource, UNKNOWN_VALUES);
+            const others = [first, ...more].map(nameOf).join(" and ");
+            const detail = `selects the pods of ${nameOf(workload.resource)}, as ${others} does`;
+            const [explains, pods] = [[workload.resource], workload.resource.live?.pods];
+            return violation(second, detail, "keep one PodDisruptionBudget for them", { explains, pods });
         });
     },
 });
+
+/** PDBs with the same name are in different clusters. */
+function distinct(budgets: readonly GraphResource[]): GraphResource[] {
+    return [...new Map(budgets.map((budget) => [nameOf(budget), budget])).values()];
+}

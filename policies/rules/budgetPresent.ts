@@ -1,8 +1,13 @@
-import { nameOf } from "../graph/resource";
-import { mayScale, replicasOf } from "../graph/replicas";
-import { hidesPods, isBudget, selects } from "../graph/selectors";
-import { isReplicated, workloadsOf } from "../graph/workloads";
+import { allowanceOf, evictable } from "../graph/budgets";
+import { firstOf } from "../graph/matching";
+import { type Counted, countedOf, mayScale } from "../graph/replicas";
+import { type GraphResource, nameOf, unknownIn } from "../graph/resource";
+import { isBudget, partialSelectionsOf, selectionsOf } from "../graph/selectors";
+import { UNKNOWN } from "../graph/value";
+import { replacesPods } from "../graph/workloads";
+import { type Finding, UNKNOWN_VALUES, type Verdict, replicasText, skipIf, violation } from "./finding";
 import { stackRule } from "./rule";
+import { uncounted } from "./tooFewReplicas";
 
 /** Advisory, because the PDB may be in another stack. */
 export const budgetPresent = stackRule({
@@ -17,16 +22,50 @@ export const budgetPresent = stackRule({
     level: "advisory",
     severity: "medium",
     settings: {},
-    concerns: (resource) => isReplicated(resource) || isBudget(resource) || mayScale(resource),
+    consequence: { effect: "risk", heading: "A drain can evict all replicas at once" },
+    concerns: (resource) => replacesPods(resource) || isBudget(resource) || mayScale(resource),
     check: (resources) => {
-        const budgets = resources.filter(isBudget);
-        if (resources.some(hidesPods)) return [];
-        return workloadsOf(resources.filter(isReplicated))
-            .filter((workload) => (replicasOf(workload, resources).least ?? 0) > 1)
-            .filter((workload) => budgets.every((budget) => selects(budget, workload) === "no"))
-            .map(({ resource }) => ({
-                resource,
-                message: `${nameOf(resource)}: no PodDisruptionBudget in this stack selects its pods; add one with maxUnavailable: 1 and unhealthyPodEvictionPolicy: AlwaysAllow`,
-            }));
+        const [budgets, workloads] = [resources.filter(isBudget), countedOf(resources)];
+        const [anyPod, allPods] = [partialSelectionsOf(budgets, workloads), selectionsOf(budgets, workloads)];
+        return workloads.flatMap((workload) => {
+            const { resource, least } = workload;
+            // An autoscaler that may go down to one pod has several now.
+            const replicas = Math.max(least ?? 2, resource.live?.readyReplicas ?? 0);
+            if (replicas < 2) return [];
+            const { sure, maybe } = anyPod.selectorsOf(workload);
+            const [budget, second] = firstOf(sure, 2);
+            if (budget === undefined) {
+                if (maybe !== undefined)
+                    return skipIf(resource, workload.labels === UNKNOWN ? UNKNOWN_VALUES : unknownIn(maybe));
+                if (least === undefined) return skipIf(resource, uncounted(workload));
+                const fix = "add one with maxUnavailable: 1 and unhealthyPodEvictionPolicy: AlwaysAllow";
+                return unprotected(workload, "no PodDisruptionBudget selects its pods", fix);
+            }
+            const isOwn = (second ?? budget) === budget && firstOf(allPods.targetsOf(budget).sure, 2).length === 1;
+            return isOwn && least !== undefined ? tooLoose(workload, budget, replicas) : [];
+        });
     },
 });
+
+function tooLoose(workload: Counted, budget: GraphResource, replicas: number): readonly Verdict[] {
+    const allowance = allowanceOf(budget);
+    if (allowance.value === UNKNOWN) return skipIf(workload.resource, unknownIn(budget));
+    if ((evictable(allowance, replicas) ?? 0) < replicas) return [];
+    const detail = `${nameOf(budget)} lets a drain evict all ${replicasText(replicas)} at once`;
+    return [unprotected(workload, detail, "write maxUnavailable: 1 in the PodDisruptionBudget")];
+}
+
+/** `kubectl drain` evicts all pods of a node at once. */
+function unprotected({ resource }: Counted, detail: string, fix: string): Finding {
+    const ready = resource.live?.pods.filter(({ serves }) => serves) ?? [];
+    const isOnOneNode = ready.length > 1 && ready.every(({ node }) => node === ready[0]?.node);
+    return violation(
+        resource,
+        isOnOneNode ? `all ${ready.length} ready pods are on one node, and ${detail}` : detail,
+        fix,
+        {
+            consequence: isOnOneNode ? { effect: "down", heading: "Down while all its pods move at once" } : undefined,
+            handled: ready.some(({ bound }) => bound) ? undefined : "evicts its pods one at a time",
+        },
+    );
+}

@@ -1,6 +1,6 @@
-import { nameOf } from "../graph/resource";
 import { isBudget } from "../graph/selectors";
-import { UNKNOWN, at } from "../graph/value";
+import { UNKNOWN, at, text } from "../graph/value";
+import { violation } from "./finding";
 import { resourceRule } from "./rule";
 
 const PATH = ["spec", "unhealthyPodEvictionPolicy"];
@@ -15,16 +15,13 @@ export const budgetUnhealthyPods = resourceRule({
     level: "advisory",
     severity: "medium",
     settings: {},
+    consequence: { effect: "risk", heading: "Blocks a drain while a pod is broken" },
     concerns: isBudget,
+    reads: ({ properties }) => at(properties, ...PATH),
     check: (resource) => {
         const policy = at(resource.properties, ...PATH);
         if (policy === UNKNOWN || policy === "AlwaysAllow") return [];
-        return [
-            {
-                resource,
-                message: `${nameOf(resource)}: unhealthyPodEvictionPolicy is ${typeof policy === "string" ? policy : "not set"}; write AlwaysAllow`,
-            },
-        ];
+        return [violation(resource, `unhealthyPodEvictionPolicy is ${text(policy) ?? "not set"}`, "write AlwaysAllow")];
     },
     remedy: (properties) => {
         const policy = at(properties, ...PATH);

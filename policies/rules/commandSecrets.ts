@@ -1,4 +1,4 @@
-import { type HostText, sendsText, publicTexts } from "../graph/commands";
+import { type HostText, sendsText, publicTexts, sentValues } from "../graph/commands";
 import { type GraphResource, nameOf } from "../graph/resource";
 import { at, fields, text } from "../graph/value";
 import { resourceRule } from "./rule";
@@ -41,6 +41,7 @@ export const commandSecrets = resourceRule({
     severity: "critical",
     settings: {},
     concerns: sendsText,
+    reads: (resource) => [sentValues(resource), at(resource.properties, "delete")],
     check: (resource) => [
         ...publicTexts(resource).flatMap((given) =>
             foundIn(given).map(({ what, line }) => ({

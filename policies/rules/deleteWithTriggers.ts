@@ -19,6 +19,10 @@ export const deleteWithTriggers = resourceRule({
     severity: "high",
     settings: {},
     concerns: isCommand,
+    reads: ({ properties, deleteBeforeReplace }) =>
+        deleteBeforeReplace || isAbsent(at(properties, "delete")) || Array.isArray(at(properties, "triggers"))
+            ? undefined
+            : at(properties, "triggers"),
     check: (resource) => {
         const { properties, deleteBeforeReplace } = resource;
         const triggers = items(at(properties, "triggers")).length;

@@ -1,4 +1,4 @@
-import { sendsText, hostTexts, isCommand } from "../graph/commands";
+import { sendsText, hostTexts, isCommand, sentValues } from "../graph/commands";
 import { nameOf } from "../graph/resource";
 import { at, text } from "../graph/value";
 import { resourceRule } from "./rule";
@@ -35,6 +35,7 @@ export const etcdProtected = resourceRule({
     severity: "critical",
     settings: {},
     concerns: sendsText,
+    reads: (resource) => (resource.protect ? [] : [sentValues(resource), at(resource.properties, "delete")]),
     check: (resource) => {
         if (resource.protect || !isCommand(resource)) return [];
         const made = hostTexts(resource).filter(({ place }) => place !== "delete");

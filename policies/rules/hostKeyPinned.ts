@@ -1,5 +1,6 @@
 import { isRemote, unpinnedHops } from "../graph/commands";
 import { nameOf } from "../graph/resource";
+import { at } from "../graph/value";
 import { resourceRule } from "./rule";
 
 /** TRAPS 60: the plugin accepts any host key unless one is given. */
@@ -16,6 +17,10 @@ export const hostKeyPinned = resourceRule({
     severity: "critical",
     settings: {},
     concerns: isRemote,
+    reads: ({ properties }) => [
+        at(properties, "connection", "hostKey"),
+        at(properties, "connection", "proxy", "hostKey"),
+    ],
     check: (resource) =>
         unpinnedHops(resource).map(({ hop, host }) => ({
             resource,

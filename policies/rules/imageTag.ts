@@ -1,5 +1,6 @@
 import { at, text } from "../graph/value";
-import { allContainersOf, containerName, makesPods, workloadOf } from "../graph/workloads";
+import { allContainersOf, containerFields, makesPods, workloadOf } from "../graph/workloads";
+import { violation } from "./finding";
 import { resourceRule } from "./rule";
 
 /** Also applies to Jobs and bare pods, because they can start on any node, too. */
@@ -17,18 +18,16 @@ export const imageTag = resourceRule({
     level: "mandatory",
     severity: "medium",
     settings: {},
+    consequence: { effect: "risk", heading: "Can start another version on a new node" },
     concerns: makesPods,
-    check: (resource) => {
-        const workload = workloadOf(resource);
-        if (workload === undefined) return [];
-        return allContainersOf(workload.podSpec).flatMap((container) => {
+    reads: (resource) => containerFields(resource, "image"),
+    check: (resource) =>
+        allContainersOf(workloadOf(resource)?.podSpec).flatMap((container) => {
             const image = text(at(container.value, "image"));
             const problem = image === undefined ? undefined : problemOf(image);
             if (problem === undefined) return [];
-            const name = containerName(workload, container);
-            return [{ resource, message: `${name}: image ${image} ${problem}; write a version or a digest` }];
-        });
-    },
+            return violation(resource, `image ${image} ${problem}`, "write a version or a digest", { container });
+        }),
 });
 
 /** A tag comes after the last slash: a colon before it belongs to the registry's port. */

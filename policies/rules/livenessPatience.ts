@@ -1,5 +1,6 @@
 import { type Value, at, count, isAbsent, isSame } from "../graph/value";
-import { containerName, containersOf, isServiceKind, workloadOf } from "../graph/workloads";
+import { containerFields, containersOf, isServiceKind, workloadOf } from "../graph/workloads";
+import { violation } from "./finding";
 import { resourceRule } from "./rule";
 
 const HANDLERS = ["httpGet", "tcpSocket", "grpc", "exec"] as const;
@@ -19,7 +20,9 @@ export const livenessPatience = resourceRule({
     level: "advisory",
     severity: "medium",
     settings: {},
+    consequence: { effect: "risk", heading: "Restarts when it should only leave its Service" },
     concerns: isServiceKind,
+    reads: (resource) => containerFields(resource, "livenessProbe", "readinessProbe"),
     check: (resource) => {
         const workload = workloadOf(resource);
         if (workload === undefined) return [];
@@ -29,15 +32,10 @@ export const livenessPatience = resourceRule({
             if (isAbsent(liveness) || isAbsent(readiness) || !haveSameCheck(liveness, readiness)) return [];
             const [restarts, leaves] = [secondsToFail(liveness), secondsToFail(readiness)];
             if (restarts === undefined || leaves === undefined || restarts > leaves) return [];
-            return [
-                {
-                    resource,
-                    message:
-                        `${containerName(workload, container)}: livenessProbe restarts the container after ` +
-                        `${restarts} s, and readinessProbe takes it out of service after ${leaves} s with the ` +
-                        "same check; increase failureThreshold or periodSeconds",
-                },
-            ];
+            const detail =
+                `livenessProbe restarts the container after ${restarts} s, and readinessProbe takes it out of ` +
+                `service after ${leaves} s with the same check`;
+            return violation(resource, detail, "increase failureThreshold or periodSeconds", { container });
         });
     },
 });

@@ -1,4 +1,4 @@
-import { sendsText, sendsUnknownText, hostTexts } from "../graph/commands";
+import { sendsText, sendsUnknownText, hostTexts, sentValues } from "../graph/commands";
 import { connectionTimeout, nodeGracePeriod } from "../graph/controlPlane";
 import { nameOf } from "../graph/resource";
 import { stackRule } from "./rule";
@@ -16,6 +16,7 @@ export const nodePatience = stackRule({
     severity: "medium",
     settings: {},
     concerns: sendsText,
+    reads: sentValues,
     check: (resources) => {
         const held = connectionTimeout(resources.flatMap(hostTexts), resources.some(sendsUnknownText));
         if (held === undefined) return [];

@@ -1,4 +1,4 @@
-import { sendsText, hostTexts } from "../graph/commands";
+import { sendsText, hostTexts, sentValues } from "../graph/commands";
 import { initialMembers } from "../graph/controlPlane";
 import { nameOf } from "../graph/resource";
 import { stackRule } from "./rule";
@@ -19,6 +19,7 @@ export const oddEtcd = stackRule({
         maximum: { default: 7, minimum: 1, means: "maximum number of members" },
     },
     concerns: sendsText,
+    reads: sentValues,
     check: (resources, { minimum, maximum }) => {
         const clusters = new Map(
             resources

@@ -1,25 +1,28 @@
-import { at, isAbsent } from "../graph/value";
-import {
-    type Container,
-    containerName,
-    containersOf,
-    hasUnknownContainers,
-    isReplicated,
-    preStopSeconds,
-    servingContainers,
-    workloadOf,
-} from "../graph/workloads";
-import { resourceRule } from "./rule";
+import { hasPreStop, preStopDelay } from "../graph/preStopHook";
+import { mayScale } from "../graph/replicas";
+import { kindOf } from "../graph/resource";
+import { usesRecreate } from "../graph/rollouts";
+import { isService } from "../graph/selectors";
+import { type Served, containersLacking, servedOf } from "../graph/traffic";
+import { at, hasUnknown, items, text } from "../graph/value";
+import { type Container, containersOf, gracePeriod, hasUnknownContainers, replacesPods } from "../graph/workloads";
+import { UNKNOWN_VALUES, type Verdict, skipIf, violation } from "./finding";
+import { APP_SHUTDOWN_SECONDS } from "./preStopFitsGrace";
+import { stackRule } from "./rule";
+
+/** Options with which a server keeps accepting requests after SIGTERM. CoreDNS has that in its default Corefile. */
+const OWN_DELAY = /^--?[\w.-]*(?:shutdown-?delay|requestAcceptGraceTimeout|lame-?duck)[\w-]*(?:$|=(?!0[a-z]*$))/i;
+const COREDNS = /(?:^|[/-])coredns[:@]/;
 
 /**
  * TRAPS 32, 65. DaemonSet pods are skipped, because they are not evicted. A sidecar serves until the other containers
  * have stopped (KEP-753), so it needs no hook if one of them has one.
  */
-export const preStop = resourceRule({
+export const preStop = stackRule({
     name: "pre-stop",
     wants:
-        "Every container with ports has a preStop delay that is long enough for endpoints and load balancers to " +
-        "remove it.",
+        "Every container that a Service sends requests to has a preStop delay that is long enough for endpoints " +
+        "and load balancers to remove it.",
     why:
         "kube-proxy and the ingress controller learn that an endpoint is terminating only after the pod is " +
         "signalled to stop, so requests fail for several seconds.",
@@ -31,34 +34,53 @@ export const preStop = resourceRule({
     level: "mandatory",
     severity: "high",
     settings: { seconds: { default: 5, minimum: 1, means: "minimum delay in seconds" } },
-    concerns: isReplicated,
-    check: (resource, { seconds }) => {
-        const workload = workloadOf(resource);
-        if (workload === undefined) return [];
-        const applicationWaits =
-            hasUnknownContainers(workload.podSpec) ||
-            containersOf(workload.podSpec).some(
-                (container) =>
-                    !container.isSidecar && hasPreStop(container) && (preStopSeconds(container) ?? seconds) >= seconds,
-            );
-        return servingContainers(workload.podSpec).flatMap((container) => {
-            const name = containerName(workload, container);
-            if (container.isSidecar && applicationWaits) return [];
-            if (!hasPreStop(container)) {
-                return [
-                    {
-                        resource,
-                        message: `${name}: listens but has no preStop; write lifecycle: { preStop: { sleep: { seconds: ${seconds} } } } or more`,
-                    },
-                ];
-            }
-            const waits = preStopSeconds(container);
-            if (waits === undefined || waits >= seconds) return [];
-            return [{ resource, message: `${name}: preStop waits ${waits} s; write ${seconds} s or more` }];
-        });
-    },
+    alias: "early-sigterm",
+    consequence: { effect: "fails-requests", heading: "Can fail requests when it is evicted" },
+    concerns: (resource) => replacesPods(resource) || isService(resource) || mayScale(resource),
+    check: (resources, { seconds }) => servedOf(resources).flatMap((workload) => verdictsOn(workload, seconds)),
 });
 
-function hasPreStop({ value }: Container): boolean {
-    return !isAbsent(at(value, "lifecycle", "preStop"));
+function verdictsOn(workload: Served, seconds: number): readonly Verdict[] {
+    const { resource, podSpec, most, unknown } = workload;
+    const isStatefulSet = kindOf(resource) === "StatefulSet";
+    const spec = at(resource.properties, "spec");
+    // If the only pod always stops before its replacement starts, a delay has nowhere to send the requests.
+    if (most === 1 && (isStatefulSet || usesRecreate(spec))) return [];
+    // Clients of a StatefulSet's headless Service address its members by name.
+    const inlets = workload.inlets.filter((each) => each.followsReadiness && !(each.isHeadless && isStatefulSet));
+    const main = containersOf(podSpec).filter(({ isSidecar }) => !isSidecar);
+    const orApplication = (test: (container: Container) => boolean) => (container: Container) =>
+        test(container) || (container.isSidecar && main.some(test));
+    const waits = orApplication((each) => preStopDelay(each).seconds >= seconds || delaysItself(each));
+    const mayWait = orApplication((each) => waits(each) || !preStopDelay(each).isExact);
+    const isOpen = hasUnknownContainers(podSpec);
+    const [unsure] = containersLacking(inlets, waits);
+    if (unsure === undefined) return skipIf(resource, (isOpen || !containersOf(podSpec).every(waits)) && unknown);
+    const mayBeSingle = isStatefulSet ? most === undefined && !workload.scaler : hasUnknown(at(spec, "strategy"));
+    if (isOpen || (mayBeSingle && (most ?? 1) === 1)) return skipIf(resource, UNKNOWN_VALUES);
+    const lacking = containersLacking(inlets, mayWait);
+    if (lacking.length === 0)
+        return skipIf(resource, `the length of the preStop hook of container ${unsure.name} is unknown`);
+    return lacking.map((container) => findingFor(workload, container, seconds));
+}
+
+function delaysItself({ value }: Container): boolean {
+    const words = [...items(at(value, "command")), ...items(at(value, "args"))];
+    return COREDNS.test(text(at(value, "image")) ?? "") || words.some((word) => OWN_DELAY.test(text(word) ?? ""));
+}
+
+function findingFor({ resource, podSpec }: Served, container: Container, seconds: number): Verdict {
+    const waits = preStopDelay(container).seconds;
+    const hook = `write lifecycle: { preStop: { sleep: { seconds: ${seconds} } } } or more`;
+    const [detail, fix] = hasPreStop(container)
+        ? [`preStop waits ${waits} s`, `write ${seconds} s or more`]
+        : ["listens but has no preStop", hook];
+    const grace = gracePeriod(podSpec) ?? Infinity;
+    const longer = grace > seconds ? "" : `, and terminationGracePeriodSeconds: ${seconds + APP_SHUTDOWN_SECONDS}`;
+    const blocker = resource.live?.pods.flatMap(({ pauseBlockers = [] }) => pauseBlockers)[0];
+    const unhandled = `, and livenessProbe.failureThreshold: 1 in ${blocker} prevents the SIGTERM delay`;
+    return violation(resource, detail + (blocker === undefined ? "" : unhandled), fix + longer, {
+        container,
+        handled: blocker === undefined ? "delays SIGTERM until the pod has left its Services" : undefined,
+    });
 }

@@ -1,11 +1,18 @@
-import { at, isAbsent } from "../graph/value";
-import { containerName, isServiceKind, servingContainers, workloadOf } from "../graph/workloads";
-import { resourceRule } from "./rule";
+import { mayScale } from "../graph/replicas";
+import { kindOf } from "../graph/resource";
+import { isService } from "../graph/selectors";
+import { type Inlet, type Served, containersLacking, servedOf } from "../graph/traffic";
+import { UNKNOWN, at, isAbsent } from "../graph/value";
+import { type Container, containersOf, hasUnknownContainers, replacesPods, workloadOf } from "../graph/workloads";
+import { UNKNOWN_VALUES, type Verdict, skipIf, violation } from "./finding";
+import { stackRule } from "./rule";
+
+const FIX = "add a readinessProbe";
 
 /** Background: traps 32 and 63 in docs/development/traps.md. */
-export const readinessProbe = resourceRule({
+export const readinessProbe = stackRule({
     name: "readiness-probe",
-    wants: "Every container with ports has a readiness probe.",
+    wants: "Every container that a Service sends requests to has a readiness probe.",
     why:
         "Without one, a pod receives requests as soon as it starts, and a drain continues before the replacement " +
         "pod can serve.",
@@ -17,17 +24,48 @@ export const readinessProbe = resourceRule({
     level: "mandatory",
     severity: "high",
     settings: {},
-    concerns: isServiceKind,
-    check: (resource) => {
-        const workload = workloadOf(resource);
-        if (workload === undefined) return [];
-        return servingContainers(workload.podSpec)
-            .filter(({ value }) => isAbsent(at(value, "readinessProbe")))
-            .map((container) => ({
-                resource,
-                message:
-                    `${containerName(workload, container)}: listens but has no readinessProbe; add one that ` +
-                    "checks whether the application can serve requests",
-            }));
-    },
+    consequence: { effect: "fails-requests", heading: "No readiness probe, so new pods get requests too early" },
+    concerns: (resource) =>
+        replacesPods(resource) || kindOf(resource) === "DaemonSet" || isService(resource) || mayScale(resource),
+    check: (resources) => [
+        ...servedOf(resources).flatMap(verdictsOn),
+        ...resources
+            .filter((resource) => resource.live && isAbsent(workloadOf(resource)?.podSpec))
+            .flatMap((resource) =>
+                (resource.live?.pods ?? []).flatMap((pod) =>
+                    (pod.serves ? pod.unprobed : []).map((name) =>
+                        violation(resource, `container ${name}`, FIX, { pods: [pod] }),
+                    ),
+                ),
+            ),
+    ],
 });
+
+/** The containers that get requests and have no readiness probe. */
+export function unprobedContainers(inlets: readonly Inlet[]): readonly Container[] {
+    return containersLacking(
+        inlets.filter(({ followsReadiness }) => followsReadiness),
+        hasProbe,
+    );
+}
+
+function hasProbe({ value }: Container): boolean {
+    return !isAbsent(at(value, "readinessProbe"));
+}
+
+function verdictsOn(workload: Served): readonly Verdict[] {
+    const { resource, podSpec, inlets, unknown } = workload;
+    const containers = containersOf(podSpec);
+    const mayLack = hasUnknownContainers(podSpec) || !containers.every(hasProbe);
+    const isOpen = inlets.length > 0 && containers.some(({ value }) => at(value, "readinessProbe") === UNKNOWN);
+    // A drain does not replace the pods of a DaemonSet.
+    const consequence = replacesPods(resource)
+        ? undefined
+        : ({ effect: "risk", heading: "No readiness probe, so it gets requests too early after a reboot" } as const);
+    return [
+        ...unprobedContainers(inlets).map((container) =>
+            violation(resource, "listens but has no readinessProbe", FIX, { container, consequence }),
+        ),
+        ...skipIf(resource, isOpen ? UNKNOWN_VALUES : mayLack && unknown),
+    ];
+}

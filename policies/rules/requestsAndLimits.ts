@@ -1,5 +1,6 @@
 import { at, isAbsent } from "../graph/value";
-import { containerName, containersOf, isServiceKind, workloadOf } from "../graph/workloads";
+import { containerFields, containersOf, isServiceKind, workloadOf } from "../graph/workloads";
+import { violation } from "./finding";
 import { resourceRule } from "./rule";
 
 /** No CPU limit is required: it only throttles the pod, and requests already protect its neighbours. */
@@ -24,7 +25,9 @@ export const requestsAndLimits = resourceRule({
     level: "advisory",
     severity: "medium",
     settings: {},
+    consequence: { effect: "risk", heading: "Lacks requests or a memory limit" },
     concerns: isServiceKind,
+    reads: (resource) => [containerFields(resource, "resources"), at(workloadOf(resource)?.podSpec, "resources")],
     check: (resource) => {
         const workload = workloadOf(resource);
         if (workload === undefined) return [];
@@ -36,12 +39,7 @@ export const requestsAndLimits = resourceRule({
                 ),
             ).map((place) => `resources.${place.join(".")}`);
             if (missing.length === 0) return [];
-            return [
-                {
-                    resource,
-                    message: `${containerName(workload, container)}: has no ${missing.join(", ")}; set the missing values`,
-                },
-            ];
+            return violation(resource, `has no ${missing.join(", ")}`, "set the missing values", { container });
         });
     },
 });

@@ -1,12 +1,9 @@
 import type { GraphResource, Typed } from "../graph/resource";
-import type { Value } from "../graph/value";
+import { type Value, hasUnknown } from "../graph/value";
+import { exemptionTest } from "./exemptions";
+import { type Consequence, type Finding, type Skip, UNKNOWN_VALUES, type Verdict } from "./finding";
 
-/** One violation of a rule. */
-export interface Finding {
-    readonly resource: GraphResource;
-    /** The object, the wrong value, and the fix. Never contains a secret. */
-    readonly message: string;
-}
+export type { Finding } from "./finding";
 
 /** A threshold that users may set in the policy configuration; all are whole numbers. */
 export interface Setting {
@@ -27,9 +24,49 @@ export interface Change {
     readonly value: string | number | boolean;
 }
 
-interface RuleText<S extends Settings> {
+/** A rule's entry in the policy configuration. */
+export interface RuleOptions {
+    /** The objects that the rule does not report, as `namespace/name`. `*` matches any characters. */
+    readonly exempt?: readonly string[];
+    readonly [setting: string]: number | string | readonly string[] | undefined;
+}
+
+interface CheckBase<S extends Settings> {
     /** The name in the policy configuration and in findings. It never changes. */
     readonly name: string;
+    /** The kind of problem, which several rules may share. An annotation can name it instead of the rule. */
+    readonly alias?: string;
+    /**
+     * The default level: mandatory if a violation can lose the cluster or drop requests during planned maintenance, and
+     * advisory if it only makes that more likely.
+     */
+    readonly level: "mandatory" | "advisory";
+    readonly settings: S;
+    /** Whether the rule reads resources of the type; it is given no others. */
+    concerns(resource: Typed): boolean;
+    /** The values that the rule depends on. If any part of them is unknown, the resource counts as not checked. */
+    reads?(resource: GraphResource): Value;
+}
+
+interface ResourceCheck<S extends Settings> extends CheckBase<S> {
+    readonly scope: "resource";
+    check(resource: GraphResource, settings: SettingValues<S>): readonly Verdict[];
+}
+
+interface StackCheck<S extends Settings> extends CheckBase<S> {
+    readonly scope: "stack";
+    check(resources: readonly GraphResource[], settings: SettingValues<S>): readonly Verdict[];
+}
+
+/** What {@link evaluate} needs of a rule. */
+export type Check = ResourceCheck<Settings> | StackCheck<Settings>;
+
+/** What a rule on Kubernetes objects adds for `doctor` and for plans. */
+export interface WorkloadText {
+    readonly consequence: Consequence;
+}
+
+interface RuleText {
     /** The requirement, as a sentence. */
     readonly wants: string;
     /** What goes wrong if it is violated. */
@@ -38,59 +75,75 @@ interface RuleText<S extends Settings> {
     readonly source: { readonly title: string; readonly url: string };
     /** What to do about a finding. */
     readonly advice: string;
-    /**
-     * The default level: mandatory if a violation can lose the cluster or drop requests during planned maintenance, and
-     * advisory if it only makes that more likely.
-     */
-    readonly level: "mandatory" | "advisory";
     readonly severity: "low" | "medium" | "high" | "critical";
-    readonly settings: S;
+    /** By default, a violation does not affect a drain. */
+    readonly consequence?: Consequence;
 }
 
 /** Validates each resource on its own, before the engine changes it. */
-export interface ResourceRule<S extends Settings = Settings> extends RuleText<S> {
-    readonly scope: "resource";
-    /** Whether the rule applies to resources of this type. */
-    concerns(resource: Typed): boolean;
-    check(resource: GraphResource, settings: SettingValues<S>): readonly Finding[];
+export interface ResourceRule<S extends Settings = Settings> extends ResourceCheck<S>, RuleText {
     /** A safe fix for the findings. Applied only at level `remediate`. */
     remedy?(properties: Value): readonly Change[];
 }
 
 /** Validates resources against each other, at the end of a preview or update. */
-export interface StackRule<S extends Settings = Settings> extends RuleText<S> {
-    readonly scope: "stack";
-    /** Whether the rule reads resources of the type; it is given no others. */
-    concerns(resource: Typed): boolean;
-    check(resources: readonly GraphResource[], settings: SettingValues<S>): readonly Finding[];
-}
+export interface StackRule<S extends Settings = Settings> extends StackCheck<S>, RuleText {}
 
 /** One rule of the pack. */
 export type Rule = ResourceRule | StackRule;
 
 /** Defines a rule about single resources, with typed settings. */
-export function resourceRule<S extends Settings>(rule: Omit<ResourceRule<S>, "scope">): ResourceRule<S> {
-    return { scope: "resource", ...rule };
+export function resourceRule<S extends Settings>(rule: Omit<ResourceRule<S>, "scope">): ResourceRule<S> & WorkloadText {
+    return { scope: "resource", consequence: riskOf(rule), ...rule };
 }
 
 /** Defines a rule about a whole stack, with typed settings. */
-export function stackRule<S extends Settings>(rule: Omit<StackRule<S>, "scope">): StackRule<S> {
-    return { scope: "stack", ...rule };
+export function stackRule<S extends Settings>(rule: Omit<StackRule<S>, "scope">): StackRule<S> & WorkloadText {
+    return { scope: "stack", consequence: riskOf(rule), ...rule };
+}
+
+/** What one rule says about a stack. */
+export interface Evaluation {
+    readonly findings: readonly Finding[];
+    readonly exempted: readonly Finding[];
+    /** At most one for each resource, and none for an exempt one. */
+    readonly skipped: readonly Skip[];
 }
 
 /** Runs a rule on a stack, with defaults for the settings that are not configured. */
-export function findingsOf(
-    rule: Rule,
-    resources: readonly GraphResource[],
-    configured: Readonly<Record<string, number>> = {},
-): readonly Finding[] {
-    const settings = { ...defaultsOf(rule.settings), ...configured };
+export function evaluate(rule: Check, resources: readonly GraphResource[], options: RuleOptions = {}): Evaluation {
+    const settings = Object.fromEntries(
+        Object.entries(rule.settings).map(([name, setting]) => [name, Number(options[name] ?? setting.default)]),
+    );
     const concerned = resources.filter((resource) => rule.concerns(resource));
-    return rule.scope === "stack"
-        ? rule.check(concerned, settings)
-        : concerned.flatMap((resource) => rule.check(resource, settings));
+    const verdicts =
+        rule.scope === "stack"
+            ? rule.check(concerned, settings)
+            : concerned.flatMap((resource) => rule.check(resource, settings));
+    const isExempt = exemptionTest([rule.name, rule.alias ?? rule.name], options.exempt ?? []);
+    const found = verdicts.filter((each) => "message" in each);
+    const skips = [
+        ...concerned
+            .filter((each) => hasUnknown(rule.reads?.(each)))
+            .map((resource) => ({ resource, why: UNKNOWN_VALUES })),
+        ...verdicts.filter((each) => "why" in each),
+    ].filter(({ resource }) => !resource.isUnread && !isExempt(resource));
+    return {
+        findings: found.filter(({ resource }) => !isExempt(resource)),
+        exempted: found.filter(({ resource }) => isExempt(resource)),
+        skipped: [...new Map(skips.map((skip) => [skip.resource, skip])).values()],
+    };
 }
 
-function defaultsOf(settings: Settings): Record<string, number> {
-    return Object.fromEntries(Object.entries(settings).map(([name, setting]) => [name, setting.default]));
+/** The findings of {@link evaluate}. */
+export function findingsOf(
+    rule: Check,
+    resources: readonly GraphResource[],
+    options: RuleOptions = {},
+): readonly Finding[] {
+    return evaluate(rule, resources, options).findings;
+}
+
+function riskOf({ wants }: RuleText): Consequence {
+    return { effect: "risk", heading: wants.replace(/\.$/, "") };
 }

@@ -1,7 +1,8 @@
-import { type GraphResource, nameOf } from "../graph/resource";
-import { hidesPods, isBudget, isService, selects, selectsNothing } from "../graph/selectors";
-import { at, fields, text } from "../graph/value";
+import { type GraphResource, nameOf, unknownIn } from "../graph/resource";
+import { hidesPods, isBudget, isService, partialSelectionsOf, selectsNothing } from "../graph/selectors";
+import { UNKNOWN, at, fields, hasUnknown, text } from "../graph/value";
 import { makesPods, namespaceOf, workloadsOf } from "../graph/workloads";
+import { UNKNOWN_VALUES, skipIf, violation } from "./finding";
 import { stackRule } from "./rule";
 
 /**
@@ -11,8 +12,8 @@ import { stackRule } from "./rule";
 const SYSTEM_NAMESPACE = /^kube-/;
 
 /**
- * Advisory, because another stack may create the pods. Reports nothing if the stack has no pods, or has resources such
- * as charts that may create pods which are not visible.
+ * Advisory, because another stack may create the pods. A selector without a match is not checked if the stack has no
+ * pods, or if a chart or an operator may create pods in its namespace.
  */
 export const selectorMatches = stackRule({
     name: "selector-matches",
@@ -28,24 +29,39 @@ export const selectorMatches = stackRule({
     level: "advisory",
     severity: "medium",
     settings: {},
+    alias: "selector",
+    consequence: { effect: "risk", heading: "Selects no pods" },
     concerns: (resource) => isService(resource) || isBudget(resource) || makesPods(resource) || hidesPods(resource),
     check: (resources) => {
         const workloads = workloadsOf(resources);
-        if (workloads.length === 0 || resources.some(hidesPods)) return [];
-        return resources
-            .filter((resource) => isService(resource) || isBudget(resource))
-            .filter(
-                (resource) => !selectsNothing(resource) && !SYSTEM_NAMESPACE.test(text(namespaceOf(resource)) ?? ""),
-            )
-            .filter((resource) => workloads.every((workload) => selects(resource, workload) === "no"))
-            .map((resource) => ({
-                resource,
-                message:
-                    `${nameOf(resource)}: its selector (${selectorText(resource)}) matches no pods of this ` +
-                    "stack; unless another stack creates them, use labels of a pod template in the same namespace",
-            }));
+        const selectors = resources
+            .filter((resource) => (isService(resource) || isBudget(resource)) && !selectsNothing(resource))
+            .filter((resource) => !SYSTEM_NAMESPACE.test(text(namespaceOf(resource)) ?? ""));
+        const selections = partialSelectionsOf(selectors, workloads);
+        const makers = new Map(resources.filter(hidesPods).map((maker) => [makerNamespace(maker), maker]));
+        return selectors.flatMap((resource) => {
+            const { sure, maybe } = selections.targetsOf(resource);
+            const [match] = sure;
+            if (match !== undefined) return [];
+            const own = [
+                namespaceOf(resource),
+                ...["selector", "type"].map((key) => at(resource.properties, "spec", key)),
+            ];
+            if (maybe) return skipIf(resource, hasUnknown(own) ? UNKNOWN_VALUES : unknownIn(maybe.resource));
+            if (at(resource.properties, "spec", "type") === UNKNOWN) return skipIf(resource, UNKNOWN_VALUES);
+            const maker = makers.get(text(namespaceOf(resource))) ?? makers.get(undefined);
+            if (maker !== undefined) return skipIf(resource, `${nameOf(maker)} may create its pods`);
+            if (workloads.length === 0) return skipIf(resource, "there is no workload to compare its selector with");
+            const fix = "unless something else creates them, use labels of a pod template in the same namespace";
+            return violation(resource, `its selector (${selectorText(resource)}) matches no pods`, fix);
+        });
     },
 });
+
+/** Undefined if its pods may be in any namespace. */
+function makerNamespace({ properties }: GraphResource): string | undefined {
+    return text(at(properties, "metadata", "namespace"));
+}
 
 function selectorText(resource: GraphResource): string {
     const selector = at(resource.properties, "spec", "selector");

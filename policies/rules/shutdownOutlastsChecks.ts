@@ -1,5 +1,5 @@
 import { Duration } from "../../model/duration";
-import { sendsText, hostTexts } from "../graph/commands";
+import { sendsText, hostTexts, sentValues } from "../graph/commands";
 import { shutdownDelay } from "../graph/controlPlane";
 import { type HaproxyBackend, detectionTime } from "../graph/haproxy";
 import { nameOf } from "../graph/resource";
@@ -20,6 +20,7 @@ export const shutdownOutlastsChecks = stackRule({
     severity: "high",
     settings: { marginSeconds: { default: 0, minimum: 0, means: "minimum margin in seconds" } },
     concerns: sendsText,
+    reads: sentValues,
     check: (resources, { marginSeconds }) => {
         const slowest = slowestOf(apiBackends(resources));
         if (slowest === undefined) return [];

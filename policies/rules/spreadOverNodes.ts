@@ -1,14 +1,18 @@
-import { nameOf } from "../graph/resource";
-import { replicasOf, mayScale } from "../graph/replicas";
-import { type Value, UNKNOWN, at, items } from "../graph/value";
-import { isReplicated, servingContainers, workloadsOf } from "../graph/workloads";
+import { mayScale } from "../graph/replicas";
+import { isService, selectsLabels } from "../graph/selectors";
+import { type Served, servedOf } from "../graph/traffic";
+import { type Value, at, count, hasUnknown, items, mayBe, possibleItems } from "../graph/value";
+import { containersOf, replacesPods } from "../graph/workloads";
+import { UNKNOWN_VALUES, skipIf, violation } from "./finding";
 import { stackRule } from "./rule";
+import { uncounted } from "./tooFewReplicas";
 
-const HOST_NAME = "kubernetes.io/hostname";
-const AFFINITIES = [
-    "requiredDuringSchedulingIgnoredDuringExecution",
-    "preferredDuringSchedulingIgnoredDuringExecution",
-];
+/** The topology key of a node. */
+export const HOST_NAME = "kubernetes.io/hostname";
+
+const FIX =
+    `write topologySpreadConstraints: [{ maxSkew: 1, topologyKey: "${HOST_NAME}", whenUnsatisfiable: ` +
+    "ScheduleAnyway, labelSelector: ... }] with the pods' labels";
 
 /** Replicas must be spread over nodes, or one drain takes them all down (TRAPS 32). */
 export const spreadOverNodes = stackRule({
@@ -23,25 +27,40 @@ export const spreadOverNodes = stackRule({
     level: "mandatory",
     severity: "high",
     settings: {},
-    concerns: (resource) => isReplicated(resource) || mayScale(resource),
+    consequence: { effect: "risk", heading: "All replicas can be on one node" },
+    concerns: (resource) => replacesPods(resource) || isService(resource) || mayScale(resource),
     check: (resources) =>
-        workloadsOf(resources.filter(isReplicated))
-            .filter((workload) => (replicasOf(workload, resources).least ?? 0) > 1)
-            .filter(({ podSpec }) => servingContainers(podSpec).length > 0 && !isSpread(podSpec))
-            .map(({ resource }) => ({
-                resource,
-                message: `${nameOf(resource)}: its replicas may all be on one node; write topologySpreadConstraints: [{ maxSkew: 1, topologyKey: "${HOST_NAME}", ... }]`,
-            })),
+        servedOf(resources).flatMap((workload) => {
+            const { resource, least, inlets, unknown } = workload;
+            if ((least !== undefined && least < 2) || hasHostPort(workload)) return [];
+            const terms = spreadTerms(workload.podSpec);
+            const matches = terms.map((term) => selectsLabels(at(term, "labelSelector"), workload.labels));
+            if (terms.some((term, index) => matches[index] === "yes" && !hasUnknown(term))) return [];
+            if (inlets.length === 0) return skipIf(resource, unknown);
+            if (least === undefined) return skipIf(resource, uncounted(workload));
+            if (matches.some((match) => match !== "no")) return skipIf(resource, UNKNOWN_VALUES);
+            const cause = terms.length > 0 ? ", because the labelSelector of its spread does not select them" : "";
+            return [violation(resource, `its replicas may all be on one node${cause}`, FIX)];
+        }),
 });
 
-/** Whether the pod has anti-affinity or a spread constraint across nodes. Also true if that is unknown in a preview. */
-function isSpread(podSpec: Value): boolean {
+/** A node has each host port once. */
+function hasHostPort({ podSpec }: Served): boolean {
+    const key = at(podSpec, "hostNetwork") === true ? "containerPort" : "hostPort";
+    return containersOf(podSpec).some(({ value }) => items(at(value, "ports")).some((port) => count(at(port, key))));
+}
+
+/** The constraints and anti-affinity terms that may keep pods on different nodes. A strict one over zones does too. */
+function spreadTerms(podSpec: Value): readonly Value[] {
+    const overNodes = (term: Value): boolean => mayBe(at(term, "topologyKey"), HOST_NAME);
     const antiAffinity = at(podSpec, "affinity", "podAntiAffinity");
-    const terms = AFFINITIES.map((kind) => at(antiAffinity, kind));
-    const places: readonly Value[] = [at(podSpec, "topologySpreadConstraints"), ...terms];
-    if (places.includes(UNKNOWN)) return true;
-    return places
-        .flatMap((place) => items(place))
-        .flatMap((term): readonly Value[] => [at(term, "topologyKey"), at(term, "podAffinityTerm", "topologyKey")])
-        .some((key) => key === HOST_NAME || key === UNKNOWN);
+    return [
+        ...possibleItems(at(podSpec, "topologySpreadConstraints")).filter(
+            (term) => overNodes(term) || mayBe(at(term, "whenUnsatisfiable"), "DoNotSchedule"),
+        ),
+        ...possibleItems(at(antiAffinity, "requiredDuringSchedulingIgnoredDuringExecution")),
+        ...possibleItems(at(antiAffinity, "preferredDuringSchedulingIgnoredDuringExecution"))
+            .map((weighted) => at(weighted, "podAffinityTerm"))
+            .filter(overNodes),
+    ];
 }

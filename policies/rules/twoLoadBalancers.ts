@@ -1,4 +1,4 @@
-import { sendsText, sendsUnknownText, hostOf } from "../graph/commands";
+import { sendsText, sendsUnknownText, hostOf, sentValues } from "../graph/commands";
 import { nameOf } from "../graph/resource";
 import { apiBackends } from "./apiBackends";
 import { stackRule } from "./rule";
@@ -20,6 +20,7 @@ export const twoLoadBalancers = stackRule({
     severity: "high",
     settings: { minimum: { default: 2, minimum: 1, means: "load balancers" } },
     concerns: sendsText,
+    reads: sentValues,
     check: (resources, { minimum }) => {
         const sources = apiBackends(resources)
             .filter(({ local }) => !local)

@@ -1,6 +1,6 @@
 import type { V1Volume } from "@kubernetes/client-node";
 import type { TemplateSpec } from "./deployment";
-import { isSystemPath } from "./volumePurpose";
+import { isSystemPath } from "../../../policies/graph/volumePurpose";
 
 /** Volume types that belong to one pod, or that it cannot change. */
 const PRIVATE = ["configMap", "secret", "projected", "downwardAPI", "emptyDir", "ephemeral", "image"];

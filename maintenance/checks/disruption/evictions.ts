@@ -136,7 +136,7 @@ export const overriddenBudgets: Check<PodFacts> = {
     },
 };
 
-/** Finalizers and attached volumes. What users will notice is in impactRules.ts. */
+/** Finalizers and attached volumes. What users will notice is in impact.ts. */
 export const podCaveats: Check<DisruptionFacts> = {
     name: "pod-caveats",
     title: "every pod leaves its node cleanly",
@@ -187,13 +187,16 @@ function blockedRemedy({ pod, budget, reason }: BlockedPod, view: PodFacts): str
 }
 
 /** The fix for a pod whose PDB allows no disruption. */
-export function budgetRemedy({ namespace, uid, serves }: EvictablePod, { budgets, nodes }: PodFacts): string {
+export function budgetRemedy(pod: EvictablePod, { budgets, nodes }: PodFacts): string {
+    const { namespace, uid, serves } = pod;
+    // A second replica of a database would be an instance of its own.
+    const canScale = isStateless(pod) && pod.claims.length === 0 && pod.localVolumes === undefined;
     if (!serves) return "the pod is not ready: fix it, or set `unhealthyPodEvictionPolicy: AlwaysAllow` in the PDB";
     const unready = budgets.flatMap((budget) => (budget.pods.includes(uid) ? (budget.unready ?? []) : []));
-    if (unready.length === 0) return "run more replicas, or let the PDB allow one disruption";
+    if (unready.length === 0) return `${canScale ? "run more replicas, or " : ""}let the PDB allow one disruption`;
     const cause = `the PDB is used up by pods that are not ready (${joinWithAnd(unready.map(({ name, node }) => `${name} on ${node}`))})`;
     const stranded = unready.filter(({ node }) => !nodes.some(({ name, ready }) => ready && name === node));
-    if (stranded.length === 0) return `${cause}: fix them, or run more replicas`;
+    if (stranded.length === 0) return `${cause}: fix them${canScale ? ", or run more replicas" : ""}`;
     // Deleting them is safe: Kubernetes does the same once a pod's toleration of an unreachable node has expired.
     const names = stranded.map(({ name }) => name).join(" ");
     return `${cause}: have those on a node that is down replaced, with \`kubectl delete pod --wait=false -n ${namespace} ${names}\``;

@@ -54,7 +54,7 @@ describe("a plan's forecast of user impact", () => {
 
     for (const [title, owner, nodes, more, expected] of [
         ["replicas with a probe and no preStop hook", "Deployment", TWO, podWithPort({ readinessProbe: {} }), /^$/],
-        ["no readiness probe", "Deployment", TWO, podWithPort(), /^fails-requests: container app$/],
+        ["a port without a probe that no Service reaches", "Deployment", TWO, podWithPort(), /^$/],
         ["only a metrics port", "Deployment", TWO, podWithPort({ ports: [{ name: "metrics" }] }), /^$/],
         ["data in an emptyDir", "StatefulSet", TWO, EMPTY_DIR, /^loses-data: emptyDir data at \/data$/],
         [

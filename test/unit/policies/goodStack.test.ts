@@ -11,8 +11,8 @@ import {
     deployment,
     goodStack,
     haproxy,
-    ingress,
     kubeadm,
+    object,
     podSpec,
     service,
 } from "./sample";
@@ -73,6 +73,8 @@ const pdbSelecting = (operator: string, ...values: string[]) => ({
     selector: { matchExpressions: [{ key: "app", operator, values }] },
 });
 const silent = { ...container, lifecycle: undefined };
+const claim = { name: "data", persistentVolumeClaim: { claimName: "data" } };
+const healthz = { name: "healthz", containerPort: 8081 };
 
 /** Stacks in which a single value prevents a finding. */
 const BARELY_GOOD: Record<string, readonly GraphResource[]> = {
@@ -81,10 +83,18 @@ const BARELY_GOOD: Record<string, readonly GraphResource[]> = {
         command("cp1", { stdin: `${kubeadm()}--node-monitor-grace-period=20s` }),
         command("w1", { stdin: "HTTP2_READ_IDLE_TIMEOUT_SECONDS=5 HTTP2_PING_TIMEOUT_SECONDS=5" }),
     ],
-    "a single replica that is recreated": [
-        deployment("web", { replicas: 1, strategy: { type: "Recreate" } }),
+    "replicas that share a volume, and are recreated": [
+        deployment("web", { strategy: { type: "Recreate" } }, podSpec({}, { volumes: [claim] })),
         service("web"),
-        ingress("web"),
+        budget("web"),
+    ],
+    "a Service for metrics and health checks": [
+        deployment("web", {}, { containers: [{ ...silent, readinessProbe: undefined, ports: [healthz] }] }),
+        object("core/v1:Service", "web", {
+            selector: { app: "web" },
+            ports: [{ port: 8081 }, { name: "metrics", port: 90 }],
+        }),
+        budget("web"),
     ],
     "a port for metrics only": [
         deployment("web", {}, { containers: [{ ...silent, readinessProbe: undefined, ports: [{ name: "metrics" }] }] }),
@@ -92,6 +102,7 @@ const BARELY_GOOD: Record<string, readonly GraphResource[]> = {
     ],
     "a sidecar that outlives the application": [
         deployment("web", {}, podSpec({}, { initContainers: [{ ...silent, restartPolicy: "Always" }] })),
+        service("web"),
         budget("web"),
     ],
     "selectors with expressions": [
@@ -149,6 +160,14 @@ describe("rules decide what does not depend on an unknown value", () => {
     it("the pods of a workload whose image and namespace are unknown", () => {
         const web = deployment("web", {}, { containers: [{ ...silent, image: UNKNOWN }] });
         const properties = { ...(web.properties as object), metadata: { name: "web", namespace: UNKNOWN } };
-        assert.deepEqual(broken({ ...web, properties }).sort(), ["budget-present", "pre-stop", "spread-over-nodes"]);
+        const front = {
+            ...service("web"),
+            properties: { ...service("web").properties, metadata: properties.metadata },
+        };
+        assert.deepEqual(broken({ ...web, properties }, front).sort(), [
+            "budget-present",
+            "pre-stop",
+            "spread-over-nodes",
+        ]);
     });
 });

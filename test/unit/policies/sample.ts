@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { GraphResource } from "../../../policies/graph/resource";
 import type { Fields, Value } from "../../../policies/graph/value";
-import { type Rule, findingsOf } from "../../../policies/rules/rule";
+import { type Rule, type RuleOptions, findingsOf } from "../../../policies/rules/rule";
 
 const HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExampleX";
 
@@ -43,7 +43,9 @@ export const container: Fields = {
     resources: { requests: { cpu: "100m", memory: "64Mi" }, limits: { memory: "64Mi" } },
 };
 
-const spread: Value = [{ maxSkew: 1, topologyKey: "kubernetes.io/hostname", whenUnsatisfiable: "ScheduleAnyway" }];
+const spread: Value = [
+    { maxSkew: 1, topologyKey: "kubernetes.io/hostname", whenUnsatisfiable: "ScheduleAnyway", labelSelector: {} },
+];
 
 export function podSpec(changes: Fields = {}, more: Fields = {}): Fields {
     return { containers: [{ ...container, ...changes }], topologySpreadConstraints: spread, ...more };
@@ -170,7 +172,7 @@ export function assertFindings(
     rule: Rule,
     resources: readonly GraphResource[],
     expected: readonly RegExp[],
-    configured?: Readonly<Record<string, number>>,
+    configured?: RuleOptions,
 ): void {
     const messages = findingsOf(rule, resources, configured).map(({ message }) => message);
     assert.equal(messages.length, expected.length, `${rule.name}:\n${messages.join("\n")}`);

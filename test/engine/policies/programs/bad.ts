@@ -97,6 +97,7 @@ new k8s.apps.v1.Deployment("cart", {
     metadata: { ...namespace, name: "cart" },
     spec: {
         replicas: 4,
+        strategy: { type: "Recreate" },
         selector: { matchLabels: cart },
         template: {
             metadata: { labels: cart },
@@ -105,6 +106,10 @@ new k8s.apps.v1.Deployment("cart", {
             },
         },
     },
+});
+new k8s.core.v1.Service("cart", {
+    metadata: { ...namespace, name: "cart" },
+    spec: { selector: cart, ports: [{ port: 80, targetPort: 8080 }] },
 });
 for (const name of ["cart", "cart-too"]) {
     new k8s.policy.v1.PodDisruptionBudget(name, {
@@ -138,11 +143,29 @@ const worker = { app: "worker" };
 new k8s.apps.v1.Deployment("worker", {
     metadata: { ...namespace, name: "worker" },
     spec: {
-        replicas: 2,
+        replicas: 3,
         selector: { matchLabels: worker },
         template: {
             metadata: { labels: worker },
-            spec: { containers: [{ name: "worker", image: "worker:2.1.0", resources }] },
+            spec: {
+                containers: [
+                    {
+                        name: "worker",
+                        image: "worker:2.1.0",
+                        resources,
+                        volumeMounts: [{ name: "data", mountPath: "/data" }],
+                    },
+                ],
+                volumes: [{ name: "data", emptyDir: {} }],
+                topologySpreadConstraints: [
+                    {
+                        maxSkew: 1,
+                        topologyKey: "kubernetes.io/hostname",
+                        whenUnsatisfiable: "DoNotSchedule",
+                        labelSelector: { matchLabels: worker },
+                    },
+                ],
+            },
         },
     },
 });
@@ -152,8 +175,19 @@ new k8s.apps.v1.Deployment("batch", {
     spec: {
         selector: { matchLabels: batch },
         template: {
-            metadata: { labels: batch },
+            metadata: { labels: batch, annotations: { "karpenter.sh/do-not-disrupt": "true" } },
             spec: { containers: [{ name: "batch", image: "batch:2.1.0", resources }] },
+        },
+    },
+});
+const speaker = { app: "speaker" };
+new k8s.apps.v1.DaemonSet("speaker", {
+    metadata: { ...namespace, name: "speaker" },
+    spec: {
+        selector: { matchLabels: speaker },
+        template: {
+            metadata: { labels: speaker },
+            spec: { containers: [{ name: "speaker", image: "speaker:1.0.0" }] },
         },
     },
 });

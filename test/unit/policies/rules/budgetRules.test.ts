@@ -12,18 +12,27 @@ const chart = resource("kubernetes:helm.sh/v3:Release", "chart", {});
 
 describe("budget-present", () => {
     it("finds replicas without a PDB", () => {
-        assertFindings(budgetPresent, [web, budget("other")], [/Deployment shop\/web: no PodDisruptionBudget in this/]);
+        assertFindings(budgetPresent, [web, budget("other")], [/Deployment shop\/web: no PodDisruptionBudget selects/]);
     });
 
     it("names the field that budget-unhealthy-pods requires of the new PDB", () => {
         assertFindings(budgetPresent, [web], [/unhealthyPodEvictionPolicy: AlwaysAllow/]);
     });
 
-    it("accepts a PDB, a PDB whose selector may match, a single replica, and a chart that may include a PDB", () => {
+    it("accepts a PDB, a PDB whose selector may match, and a single replica", () => {
         assertFindings(budgetPresent, [web, budget("web")], []);
         assertFindings(budgetPresent, [web, budget("web", { selector: UNKNOWN })], []);
         assertFindings(budgetPresent, [deployment("web", { replicas: 1 })], []);
-        assertFindings(budgetPresent, [web, chart], []);
+    });
+
+    it("still reports next to a chart, a custom resource, or one that is unknown", () => {
+        const custom = [{}, UNKNOWN].map((all) => resource("kubernetes:cert-manager.io/v1:Certificate", "x", all));
+        for (const other of [chart, ...custom]) assertFindings(budgetPresent, [web, other], [/shop\/web/]);
+    });
+
+    it("finds a PDB that lets all replicas go at once", () => {
+        for (const allowance of [{ maxUnavailable: 3 }, { maxUnavailable: "100%" }, { minAvailable: 0 }])
+            assertFindings(budgetPresent, [web, budget("web", allowance)], [/lets a drain evict all 3 replicas/]);
     });
 });
 
@@ -52,7 +61,7 @@ describe("budget-allows-eviction", () => {
         assertFindings(
             budgetAllowsEviction,
             [one, budget("web", { minAvailable: 1 })],
-            [/which has 1 replica at least; add replicas, or remove the PodDisruptionBudget/],
+            [/which has 1 replica at least; write maxUnavailable: 1, which accepts an outage/],
         );
         const scaled = [web, autoscaler("web", { minReplicas: 2 }), budget("web", { minAvailable: 2 })];
         assertFindings(budgetAllowsEviction, scaled, [/has 2 replicas at least/]);

@@ -6,10 +6,11 @@ import { preStop } from "../../../../policies/rules/preStop";
 import { preStopFitsGrace } from "../../../../policies/rules/preStopFitsGrace";
 import { readinessProbe } from "../../../../policies/rules/readinessProbe";
 import { requestsAndLimits } from "../../../../policies/rules/requestsAndLimits";
-import { assertFindings, container, deployment, object, podSpec, resource } from "../sample";
+import { assertFindings, container, deployment, object, podSpec, resource, service } from "../sample";
 
 const web = (changes: Parameters<typeof podSpec>[0], more?: Parameters<typeof podSpec>[1]) => [
     deployment("web", {}, podSpec(changes, more)),
+    service("web"),
 ];
 
 describe("image-tag", () => {
@@ -46,10 +47,10 @@ describe("readiness-probe", () => {
         assertFindings(readinessProbe, web({ readinessProbe: undefined }), [/container app: listens but has no readi/]);
     });
 
-    it("accepts a readiness probe, and containers without ports", () => {
+    it("accepts a readiness probe, and containers that no Service reaches", () => {
         assertFindings(readinessProbe, web({ readinessProbe: UNKNOWN }), []);
-        assertFindings(readinessProbe, web({ readinessProbe: undefined, ports: [] }), []);
-        const metrics = { name: "http-metrics", containerPort: 9090 };
+        assertFindings(readinessProbe, web({ readinessProbe: undefined }).slice(0, 1), []);
+        const metrics = { name: "http-metrics", containerPort: 8080 };
         assertFindings(readinessProbe, web({ readinessProbe: undefined, ports: [metrics] }), []);
     });
 });
@@ -86,7 +87,7 @@ describe("pre-stop", () => {
         assertFindings(preStop, withPreStopCommand("/bin/sleep", "8"), [/waits 8 s; write 10 s/], { seconds: 10 });
     });
 
-    it("accepts long delays, delays of unknown length, and pods without ports", () => {
+    it("accepts long delays, delays of unknown length, and pods that no Service reaches", () => {
         for (const resources of [
             withPreStopCommand("sleep", "5"),
             withPreStopCommand("/drain"),
@@ -94,7 +95,7 @@ describe("pre-stop", () => {
         ]) {
             assertFindings(preStop, resources, []);
         }
-        assertFindings(preStop, web({ lifecycle: undefined, ports: undefined }), []);
+        assertFindings(preStop, web({ lifecycle: undefined }).slice(0, 1), []);
         const agent = { template: { spec: podSpec({ lifecycle: undefined }) } };
         assertFindings(preStop, [object("apps/v1:DaemonSet", "agent", agent)], []);
     });

@@ -34,8 +34,10 @@ describe("replicas", () => {
         }
     });
 
-    it("accepts one replica with the Recreate strategy", () => {
-        assertFindings(replicas, [deployment("web", { replicas: 1, strategy: { type: "Recreate" } })], []);
+    it("finds one replica with the Recreate strategy only behind a Service", () => {
+        const recreated = deployment("web", { replicas: 1, strategy: { type: "Recreate" } });
+        assertFindings(replicas, [recreated], []);
+        assertFindings(replicas, [recreated, service("web"), ingress("web")], [/Recreate stops it for every rollout/]);
     });
 
     it("leaves autoscaled workloads, and those behind an Ingress, to their own rules", () => {
@@ -97,26 +99,30 @@ describe("spread-over-nodes", () => {
     it("finds replicas that may share a node, autoscaled ones too", () => {
         assertFindings(
             spreadOverNodes,
-            [deployment("web", {}, nowhere)],
+            [deployment("web", {}, nowhere), service("web")],
             [/Deployment shop\/web: its replicas may all/],
         );
         assertFindings(
             spreadOverNodes,
-            [deployment("web", { replicas: 1 }, nowhere), autoscaler("web")],
+            [deployment("web", { replicas: 1 }, nowhere), autoscaler("web"), service("web")],
             [/shop\/web/],
         );
         const byZone = podSpec({}, { topologySpreadConstraints: [{ topologyKey: "topology.kubernetes.io/zone" }] });
-        assertFindings(spreadOverNodes, [deployment("web", {}, byZone)], [/shop\/web/]);
+        assertFindings(spreadOverNodes, [deployment("web", {}, byZone), service("web")], [/shop\/web/]);
     });
 
-    it("accepts anti-affinity, a single replica, and pods without ports", () => {
-        const term = { topologyKey: "kubernetes.io/hostname" };
+    it("accepts anti-affinity, a single replica, and pods that no Service reaches", () => {
+        const term = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { app: "web" } } };
         const required = { requiredDuringSchedulingIgnoredDuringExecution: [term] };
         const preferred = { preferredDuringSchedulingIgnoredDuringExecution: [{ podAffinityTerm: term }] };
         for (const podAntiAffinity of [required, preferred, UNKNOWN]) {
-            assertFindings(spreadOverNodes, [deployment("web", {}, { ...nowhere, affinity: { podAntiAffinity } })], []);
+            assertFindings(
+                spreadOverNodes,
+                [deployment("web", {}, { ...nowhere, affinity: { podAntiAffinity } }), service("web")],
+                [],
+            );
         }
-        assertFindings(spreadOverNodes, [deployment("web", { replicas: 1 }, nowhere)], []);
+        assertFindings(spreadOverNodes, [deployment("web", { replicas: 1 }, nowhere), service("web")], []);
         assertFindings(spreadOverNodes, [deployment("web", {}, { containers: [{ name: "worker" }] })], []);
     });
 });

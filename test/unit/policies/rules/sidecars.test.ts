@@ -6,12 +6,12 @@ import { preStopFitsGrace } from "../../../../policies/rules/preStopFitsGrace";
 import { readinessProbe } from "../../../../policies/rules/readinessProbe";
 import { requestsAndLimits } from "../../../../policies/rules/requestsAndLimits";
 import { spreadOverNodes } from "../../../../policies/rules/spreadOverNodes";
-import { assertFindings, container, deployment, podSpec } from "../sample";
+import { assertFindings, container, deployment, podSpec, service } from "../sample";
 
 /** A Deployment whose pods have a sidecar proxy. */
 function withProxySidecar(sidecar: Fields, application: Fields = {}, pod: Fields = {}) {
     const proxy = { ...container, name: "proxy", restartPolicy: "Always", ...sidecar };
-    return [deployment("web", {}, podSpec(application, { initContainers: [proxy], ...pod }))];
+    return [deployment("web", {}, podSpec(application, { initContainers: [proxy], ...pod })), service("web")];
 }
 const preStopSleep = (seconds: number) => ({ lifecycle: { preStop: { sleep: { seconds } } } });
 const silent = { ports: undefined, lifecycle: undefined };

@@ -70,17 +70,23 @@ describe("the risks of evicting a pod", () => {
     });
 
     describe("name the containers that serve without a readiness probe", () => {
-        const http = { name: "app", ports: [{ name: "http" }] };
+        const http = { name: "app", ports: [{ name: "http", containerPort: 80 }] };
         const service = (spec = {}, namespace = "shop") => ({
             metadata: { namespace },
-            spec: { selector: { app: "db" }, ports: [{ name: "sql" }], ...spec },
+            spec: { selector: { app: "db" }, ports: [{ name: "sql", port: 80 }], ...spec },
         });
 
         for (const [what, spec, services, expected] of [
-            ["a port", { containers: [http] }, [], ["app"]],
-            ["a port and a probe", { containers: [{ ...http, readinessProbe: {} }] }, [], []],
-            ["a native sidecar's port", { initContainers: [sidecar(http)] }, [], ["sidecar"]],
-            ["a metrics port", { containers: [{ name: "app", ports: [{ name: "metrics" }] }] }, [service()], []],
+            ["a port", { containers: [http] }, [service()], ["app"]],
+            ["a port that no Service reaches", { containers: [http] }, [], []],
+            ["a port and a probe", { containers: [{ ...http, readinessProbe: {} }] }, [service()], []],
+            ["a native sidecar's port", { initContainers: [sidecar(http)] }, [service()], ["sidecar"]],
+            [
+                "a metrics port",
+                { containers: [{ name: "app", ports: [{ name: "metrics", containerPort: 80 }] }] },
+                [service()],
+                [],
+            ],
             ["a Service", {}, [service()], ["app"]],
             ["a Service and a probe", { containers: [{ name: "app", readinessProbe: {} }] }, [service()], []],
             ["a Service for metrics", {}, [service({ ports: [{ name: "metrics" }] })], []],

@@ -1,0 +1,66 @@
+import { dataVolumes } from "./localState";
+import { kindOf } from "./resource";
+import { UNKNOWN, type Value, at, isAbsent, items, text } from "./value";
+import type { Workload } from "./workloads";
+
+type Obstacle = readonly [why: string, applies: (spec: Value, podSpec: Value) => boolean];
+
+/**
+ * What keeps a single-replica Deployment from surging. A host port is not listed: the new pod runs on another node,
+ * where an evicted pod's replacement would need the same port.
+ */
+const OBSTACLES: readonly Obstacle[] = [
+    ["is paused", (spec) => at(spec, "paused") === true],
+    ["has the strategy Recreate", usesRecreate],
+    ["allows no surge", (spec) => rolloutLimit(spec, "maxSurge", 1) === 0],
+    ["allows the old pod to terminate first (maxUnavailable)", (spec) => rolloutLimit(spec, "maxUnavailable", 1) !== 0],
+    [
+        "has pods that tolerate the cordon, so the new pod may be scheduled on the same node",
+        (_, podSpec) => items(at(podSpec, "tolerations")).some(toleratesCordon),
+    ],
+    ["sets nodeName in its pod template", (_, podSpec) => !isAbsent(at(podSpec, "nodeName"))],
+];
+
+/** What in the spec of a Deployment with one replica keeps its new pod from starting first, as a clause. */
+export function specSurgeObstacle(spec: Value): string | undefined {
+    return OBSTACLES.find(([, applies]) => applies(spec, at(spec, "template", "spec")))?.[0];
+}
+
+/** Whether a Deployment's spec stops all old pods before it starts a new one. */
+export function usesRecreate(spec: Value): boolean {
+    return at(spec, "strategy", "type") === "Recreate";
+}
+
+/**
+ * A limit of a Deployment's rolling update, in pods; undefined while unknown. Both default to 25%, which is rounded up
+ * for maxSurge and down for maxUnavailable (kubernetes.io/docs/concepts/workloads/controllers/deployment).
+ */
+export function rolloutLimit(spec: Value, key: "maxSurge" | "maxUnavailable", replicas: number): number | undefined {
+    const limit = at(spec, "strategy", "rollingUpdate", key) ?? "25%";
+    if (typeof limit !== "string") return typeof limit === "number" ? limit : undefined;
+    return (key === "maxSurge" ? Math.ceil : Math.floor)((Number.parseFloat(limit) * replicas) / 100);
+}
+
+/** Whether its pods mount a PVC that they can write to, or may. */
+export function hasClaims({ podSpec }: Workload): boolean {
+    const volumes = at(podSpec, "volumes");
+    const claims = items(volumes).map((volume) => at(volume, "persistentVolumeClaim"));
+    return volumes === UNKNOWN || claims.some((claim) => !isAbsent(claim) && at(claim, "readOnly") !== true);
+}
+
+/** Whether a second pod would be an instance of its own, or could corrupt the data of the first. */
+export function keepsState(workload: Workload): boolean {
+    const { resource } = workload;
+    if (!["Deployment", "ReplicaSet", "ReplicationController"].includes(kindOf(resource))) return true;
+    if (resource.live?.pods.some((pod) => pod.hasClaims || pod.lostVolumes.length > 0)) return true;
+    const hasData = dataVolumes({ ...workload, movesFreely: true }).length > 0;
+    return hasData || hasClaims(workload) || usesRecreate(at(resource.properties, "spec"));
+}
+
+function toleratesCordon(toleration: Value): boolean {
+    const [key, effect] = [text(at(toleration, "key")) ?? "", text(at(toleration, "effect")) ?? ""];
+    if (effect !== "" && effect !== "NoSchedule") return false;
+    const isAnyValue = at(toleration, "operator") === "Exists";
+    if (key === "") return isAnyValue;
+    return key === "node.kubernetes.io/unschedulable" && (isAnyValue || !at(toleration, "value"));
+}

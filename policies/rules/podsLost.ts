@@ -1,0 +1,54 @@
+import type { LivePod } from "../graph/live";
+import { doNotEvictMark, evictionAnnotations, isSafeToEvict } from "../graph/localState";
+import { type GraphResource, kindOf } from "../graph/resource";
+import { at, hasUnknown, isAbsent } from "../graph/value";
+import { makesPods, replacesPods, workloadOf } from "../graph/workloads";
+import { UNKNOWN_VALUES, skipIf, violation } from "./finding";
+import { resourceRule } from "./rule";
+
+const FIX = "wait for it to finish, leave its node out, or start it again afterwards";
+
+type Work = Pick<LivePod, "doNotEvict" | "isSafeToEvict" | "isWorking" | "jobFailures">;
+
+/** Whether a Job is running only a cluster can tell. */
+export const podsLost = resourceRule({
+    name: "pods-lost",
+    wants: "Every pod has a controller, and may be evicted.",
+    why: "Nothing recreates a pod without a controller, and `kubectl drain` ignores annotations that forbid an eviction.",
+    source: {
+        title: "Kubernetes: safely drain a node",
+        url: "https://kubernetes.io/docs/tasks/administer-cluster/safely-drain-node/",
+    },
+    advice: "Run the pod from a Deployment or a Job.",
+    level: "advisory",
+    severity: "medium",
+    settings: {},
+    consequence: { effect: "loses-work", heading: "Loses running work" },
+    concerns: makesPods,
+    check: (resource) => {
+        if (resource.live !== undefined) {
+            return resource.live.pods.flatMap((pod) =>
+                lossesOf(resource, pod).map((detail) => violation(resource, detail, FIX, { pods: [pod] })),
+            );
+        }
+        const annotations = workloadOf(resource)?.annotations;
+        // A Helm hook, such as a chart's test, runs only for a moment.
+        const isBare = kindOf(resource) === "Pod" && isAbsent(at(annotations, "helm.sh/hook"));
+        if (!isBare && (!replacesPods(resource) || at(resource.properties, "spec", "replicas") === 0)) return [];
+        if (hasUnknown(evictionAnnotations(annotations))) return skipIf(resource, UNKNOWN_VALUES);
+        const marks = { doNotEvict: doNotEvictMark(annotations), isSafeToEvict: isSafeToEvict(annotations) };
+        return lossesOf(resource, { ...marks, isWorking: false, jobFailures: [] }).map((detail) =>
+            violation(resource, detail, FIX),
+        );
+    },
+});
+
+function lossesOf(resource: GraphResource, pod: Work): readonly string[] {
+    const isBare = kindOf(resource) === "Pod" && !pod.isSafeToEvict;
+    const details = [
+        ...(pod.doNotEvict ? [`is marked ${pod.doNotEvict}`] : []),
+        ...pod.jobFailures,
+        ...(isBare ? ["has no controller, so it will not be recreated"] : []),
+    ];
+    return details.length === 0 && pod.isWorking ? ["is interrupted"] : details;
+}
