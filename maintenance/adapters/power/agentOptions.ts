@@ -1,4 +1,4 @@
-import { type HostPower, OPTION_NAME, whyForbidden } from "../../../model/cluster/power";
+import { type HostPower, isSecretOption, OPTION_NAME, whyForbidden } from "../../../model/cluster/power";
 import { ConfigError } from "../../../model/configError";
 import { whyNotRunnable } from "../../base/localProgram";
 import { readTextFile } from "../../base/textFile";
@@ -33,6 +33,36 @@ export function optionsOf({ agent, optionsFile, options }: HostPower): Options {
     return [...(optionsFile === undefined ? [] : readOptions(optionsFile)), ...Object.entries(options)];
 }
 
+/**
+ * Advice for a failed call, if a value of the options file may end in a comment; otherwise empty. It never quotes the
+ * value.
+ */
+export function commentHint(power: HostPower, options: Options): string {
+    const [name] = options.find(([each, value]) => !(each in power.options) && /^(?!".*"$).*\s[#;]/.test(value)) ?? [];
+    if (name === undefined) return "";
+    return `; the value of ${name} in ${power.optionsFile} includes the rest of its line, so move any comment to its own line`;
+}
+
+/**
+ * Variables that make an agent reach its device directly. The proxy of this machine is for the internet, and must not
+ * stand between quorate and a BMC, nor see its credentials. A cloud's agent has no address, and keeps the proxy.
+ */
+export function directEnvironment(options: Options, environment: NodeJS.ProcessEnv): Record<string, string> {
+    const names = valueOf(options, ["port_as_ip"]) === undefined ? ["ip", "ipaddr"] : ["ip", "ipaddr", "plug", "port"];
+    const address = valueOf(options, names)?.replace(/^\[|\]$/g, "");
+    if (address === undefined) return {};
+    const given = environment["no_proxy"] || environment["NO_PROXY"];
+    const direct = given === "*" ? given : [given, address].filter(Boolean).join(",");
+    return { no_proxy: direct, NO_PROXY: direct };
+}
+
+/** A password may contain ` # `, and a machine's name ` #2`, so only quotes mark their end. */
+function withoutComment(name: string, value: string): string {
+    const [, quoted] = /^("[^"]*")\s+#/.exec(value) ?? [];
+    if (quoted !== undefined) return quoted;
+    return isSecretOption(name) || /^".*"$/.test(value) ? value : value.replace(/\s+#(\s.*)?$/, "");
+}
+
 function readOptions(path: string): Options {
     return readLines(path).flatMap((line, index) => {
         if (line === "" || line.startsWith("#")) return [];
@@ -41,7 +71,7 @@ function readOptions(path: string): Options {
         if (!OPTION_NAME.test(name)) throw refuse("is not NAME=VALUE, without spaces around the equals sign");
         const forbidden = whyForbidden(name);
         if (forbidden) throw new PowerError(`line ${index + 1} of ${path}: ${name} ${forbidden}`);
-        return [[name, value] as const];
+        return [[name, withoutComment(name, value)] as const];
     });
 }
 

@@ -5,7 +5,8 @@ import { Duration } from "../../../model/duration";
 import { errorLine } from "../../base/errorLine";
 import { type ProgramRequest, type ProgramResult, runProgram } from "../../base/localProgram";
 import { PowerError, type PowerState } from "../../cluster/power";
-import { type Options, optionsOf } from "./agentOptions";
+import { agentFailure } from "./agentFailure";
+import { commentHint, directEnvironment, type Options, optionsOf } from "./agentOptions";
 import { withoutFalseFlags } from "./falseFlags";
 import { hideSecrets } from "./secretArguments";
 
@@ -50,16 +51,16 @@ export function openFenceAgent(power: HostPower, timeouts = TIMEOUTS, beforeChan
         // The last line wins, and an agent that gets no action reboots.
         const input = [...hidden.options, ["action", action]].map(([name, value]) => `${name}=${value}\n`).join("");
         const timeout = action === "status" ? timeouts.status : timeouts.change;
-        const result = await run([], { input, timeout, environment: hidden.environment }).finally(() =>
-            hidden.close?.(),
-        );
+        const environment = { ...directEnvironment(options, process.env), ...hidden.environment };
+        const result = await run([], { input, timeout, environment }).finally(() => hidden.close?.());
         const ignored = new Set(
             [...`${result.stdout}\n${result.stderr}`.matchAll(IGNORED)].map(([, name = ""]) => name),
         );
         if (ignored.size > 0) throw unknownOptions(power, options, [...ignored]);
         if (accepts(result)) return result;
         const expected = action === "status" ? ", and did not report the power status" : "";
-        throw fail(`failed with ${result.exit}${lastError(result, options)}${expected}`);
+        const { cause, next } = agentFailure(result.stderr, options);
+        throw fail(`failed with ${result.exit}${cause}${expected}${next && `; ${next}`}${commentHint(power, options)}`);
     }
     const status = async () => stateOf(await call("status", (result) => stateOf(result) !== undefined)) as PowerState;
     async function set(wanted: PowerState): Promise<void> {
@@ -92,23 +93,10 @@ function unknownOptions(power: HostPower, options: Options, names: readonly stri
         return options.some(([each]) => each === name) ? `${name} in ${power.optionsFile}` : name;
     });
     const found = `${basename(power.agent)} does not accept the option ${located.join(", or the option ")}`;
-    return new PowerError(`${found} (\`${power.agent} -o metadata\` lists its options)`);
+    return new PowerError(`${found} (\`${power.agent} -o metadata\` lists its options)${commentHint(power, options)}`);
 }
 
 function stateOf({ code, stdout }: ProgramResult): PowerState | undefined {
     const state = /^Status: (ON|OFF)\s*$/m.exec(stdout)?.[1]?.toLowerCase() as PowerState | undefined;
     return state && STATUS_CODES[state] === code ? state : undefined;
-}
-
-/** The agent's last error, without credentials. Its debug lines can contain a password that a script has supplied. */
-function lastError({ stderr }: ProgramResult, options: Options): string {
-    const lines = stderr.split("\n").filter((line) => !/ (DEBUG|INFO): |^\s*$|Please use '-h'/.test(line));
-    const line = lines.findLast((each) => each.includes("ERROR")) ?? lines.at(-1);
-    if (line === undefined) return "";
-    const secrets = options.filter(([name]) => isSecretOption(name)).map(([, value]) => value.replace(/^"|"$/g, ""));
-    const hidden = secrets
-        .filter((secret) => secret !== "")
-        .sort((left, right) => right.length - left.length)
-        .reduce((text, secret) => text.replaceAll(secret, "[secret]"), line);
-    return ` (${hidden.replace(/^.*ERROR:(root:)?\s*/, "").slice(0, 300)})`;
 }

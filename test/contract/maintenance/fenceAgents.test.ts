@@ -163,6 +163,39 @@ describe("the real fence agents", function () {
         });
         after(() => server?.close());
 
+        const address = () => ({ ip: "127.0.0.1", ipport: String(server.address().port) });
+
+        for (const [name, own] of [
+            ["fence_redfish", {}],
+            ["fence_vmware_soap", { plug: "vm", ssl: "1" }],
+            ["fence_vmware_rest", { plug: "vm", ssl: "1" }],
+        ] as const)
+            it(`${name} names it as a cause, and connects with the advised option`, async () => {
+                const { message } = await open(name, {}, { ...address(), ...own })
+                    .status()
+                    .catch((error) => error);
+                assert.doesNotMatch(message, /HTTPSConnectionPool|_ssl\.c/);
+                const [, option, value] = /certificate.* (\w+)=(\w+)/.exec(message) ?? assert.fail(message);
+                requests = 0;
+                await fails(open(name, { [option]: value }, { ...address(), ...own }).status(), /did not report/);
+                assert.ok(requests > 0);
+            });
+
+        for (const name of ["fence_redfish", "fence_vmware_rest"])
+            it(`${name} reaches the device directly although https_proxy is set`, async () => {
+                const before = { ...process.env };
+                const proxy = `http://127.0.0.1:${await freePort()}`;
+                Object.assign(process.env, { https_proxy: proxy, ALL_PROXY: proxy, no_proxy: "", NO_PROXY: "a.test" });
+                try {
+                    requests = 0;
+                    await fails(open(name, { ssl_insecure: 1, plug: "vm" }, address()).status(), /./);
+                    assert.ok(requests > 0);
+                } finally {
+                    for (const key of ["https_proxy", "ALL_PROXY", "no_proxy", "NO_PROXY"]) delete process.env[key];
+                    Object.assign(process.env, before);
+                }
+            });
+
         for (const [name, own, shared, isSent] of [
             ["fence_redfish", { ssl_insecure: "true" }, {}, true],
             ["fence_redfish", { ssl_insecure: "false" }, {}, false],
@@ -171,8 +204,7 @@ describe("the real fence agents", function () {
         ] as const)
             it(`${name} ${isSent ? "sends" : "verifies it, and sends no"} credentials with ${JSON.stringify({ ...shared, ...own })}`, async () => {
                 [requests, handshakes] = [0, 0];
-                const address = { ip: "127.0.0.1", ipport: String(server.address().port) };
-                await fails(open(name, shared, { ...address, ...own }).status(), /did not report/);
+                await fails(open(name, shared, { ...address(), ...own }).status(), /did not report/);
                 assert.deepEqual([requests > 0, handshakes > 0], [isSent, true]);
             });
     });

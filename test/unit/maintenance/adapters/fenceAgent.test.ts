@@ -8,6 +8,7 @@ import { fenced } from "../../../../maintenance/base/fence";
 import { Duration } from "../../../../model/duration";
 
 const PASSWORD = "hunter2-correct-horse";
+const PYTHON = "HTTPSConnectionPool(host='b', port=443): Max retries exceeded (Caused by NewConnectionError('<x>";
 const REPORT = `if [ "$(cat state)" = off ]; then echo "Status: OFF"; exit 2; fi; echo "Status: ON"`;
 const WORKS = `if [ "$action" = status ]; then ${REPORT}; else echo "$action" >state; fi`;
 
@@ -41,6 +42,40 @@ describe("a fence agent", () => {
         assert.equal(read("arguments"), "\n");
     });
 
+    it("gets no comment as a part of a value, and every character of a password", async () => {
+        const file =
+            'username=admin # the default\nipport=443\t#\npasswd="a # b"  #old: "c"\nplug=web#2\npassword=x # y\n';
+        await openFenceAgent(settings(WORKS, file)).status();
+        assert.match(read("input"), /^username=admin\nipport=443\npasswd="a # b"\nplug=web#2\npassword=x # y\n/);
+    });
+
+    for (const [line, body] of [
+        [`password=${PASSWORD} # rotated in May`, "exit 1"],
+        ["plug=web #2", "exit 1"],
+        ["lanplus=1 ; needed", `echo "Ignoring option 'lanplus' because it does not have value" >&2; ${WORKS}`],
+    ])
+        it(`that fails is reported with what may be a comment in ${line}`, async () => {
+            const message = await failure(openFenceAgent(settings(body, line)).status());
+            assert.match(message, RegExp(`value of ${line.split("=")[0]} in .*options .*comment`));
+        });
+
+    it("gets its device's address added to no_proxy", async () => {
+        const before = { ...process.env };
+        try {
+            for (const [given, expected] of [
+                ["a.test", "a.test,192.0.2.1"],
+                ["*", "*"],
+            ]) {
+                process.env.no_proxy = given;
+                await openFenceAgent(settings(`echo "$no_proxy $NO_PROXY" >direct; ${WORKS}`)).status();
+                assert.equal(read("direct"), `${expected} ${expected}\n`);
+            }
+        } finally {
+            delete process.env.no_proxy;
+            Object.assign(process.env, before);
+        }
+    });
+
     it("is queried for the status before and after each change, and never gets the reboot action", async () => {
         const agent = openFenceAgent(settings());
         await agent.off();
@@ -68,6 +103,11 @@ describe("a fence agent", () => {
         ["prints OFF and fails", 'echo "Status: OFF"; exit 1', /exit status 1/],
         ["reports success and leaves the power on", `[ $action = off ] || { ${REPORT}; }`, /power is not off/],
         ["quotes the password", `echo "2027 ERROR: bad ${PASSWORD}" >&2; exit 1`, /\(bad \[secret\]\)/],
+        [
+            "cannot connect",
+            `echo "ERROR: ${PYTHON}: [Errno 113] No route to host'))" >&2; exit 1`,
+            /\(No route to host\)/,
+        ],
         ["hangs", "sleep 30", /timed out after 500ms/],
     ])
         it(`has not turned a host off if it ${what}`, async () => {
