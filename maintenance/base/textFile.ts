@@ -14,6 +14,12 @@ export interface TextFileKind {
     readonly lenient?: boolean;
 }
 
+/**
+ * Options for a `stat` of what may be a pipe. Node.js keeps the last ordinary result in a buffer that `realpathSync` also
+ * reads: after a pipe, it does not resolve the symbolic links of the next module. BigInt results have their own buffer.
+ */
+export const PIPE_SAFE = { bigint: true } as const;
+
 const CHUNK_BYTES = 64 * 1024;
 
 /** A supposed path that may be a secret: several lines, JSON, a PEM or age key, or a long run of Base64. */
@@ -93,8 +99,9 @@ function readOnce(path: string, limit: number): Buffer | undefined {
     const inherited = path === "-" || path === "/dev/stdin" ? "0" : /^\/(?:dev|proc\/self)\/fd\/(\d+)$/.exec(path)?.[1];
     const descriptor = inherited === undefined ? openSync(path, "r") : Number(inherited);
     try {
-        const bytes = readUpTo(descriptor, limit);
-        if (bytes && (inherited !== undefined || !fstatSync(descriptor).isFile())) streams.set(path, bytes);
+        const stats = fstatSync(descriptor, PIPE_SAFE);
+        const bytes = stats.size > limit ? undefined : readUpTo(descriptor, limit);
+        if (bytes && (inherited !== undefined || !stats.isFile())) streams.set(path, bytes);
         return bytes;
     } finally {
         if (inherited === undefined) closeSync(descriptor);
@@ -103,7 +110,6 @@ function readOnce(path: string, limit: number): Buffer | undefined {
 
 /** Undefined when there are more bytes than the limit. */
 function readUpTo(descriptor: number, limit: number): Buffer | undefined {
-    if (fstatSync(descriptor).size > limit) return undefined;
     const chunks: Buffer[] = [];
     const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
     for (let total = 0; total <= limit;) {

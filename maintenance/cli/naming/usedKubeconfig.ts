@@ -1,5 +1,11 @@
-import { existsSync, readFileSync } from "node:fs";
-import { entriesOf, kubeconfigPaths, parseKubeconfig } from "../../adapters/kubernetes/kubeconfigFile";
+import { existsSync } from "node:fs";
+import {
+    entriesOf,
+    KUBECONFIG_MAX_MIB,
+    kubeconfigPaths,
+    parseKubeconfig,
+} from "../../adapters/kubernetes/kubeconfigFile";
+import { readTextFile } from "../../base/textFile";
 import type { UsedKubeconfig } from "./clusterNaming";
 
 /** The files to name for a kubeconfig that was found as kubectl finds it. Another shell may not have `$KUBECONFIG`. */
@@ -12,7 +18,8 @@ export function contextLike(text: string, environment: NodeJS.ProcessEnv): UsedK
     try {
         const [wanted] = entriesOf(parseKubeconfig({ subject: "", text }), "clusters");
         for (const path of kubeconfigPaths(environment).filter((each) => existsSync(each))) {
-            const data = parseKubeconfig({ subject: path, text: readFileSync(path, "utf8") });
+            const saved = readTextFile(path, { source: "kubeconfig", maxMiB: KUBECONFIG_MAX_MIB, lenient: true });
+            const data = parseKubeconfig({ subject: path, text: saved });
             const same = entriesOf(data, "clusters").filter(({ settings }) =>
                 ["server", "certificate-authority-data"].every((key) => settings[key] === wanted?.settings[key]),
             );
