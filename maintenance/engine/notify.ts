@@ -36,6 +36,7 @@ export async function notify(
 export async function deliver(url: string, notice: Notice, environment: NodeJS.ProcessEnv): Promise<string> {
     const target = new URL(url);
     const service = chatServiceOf(target);
+    if (service?.suffix) target.pathname = target.pathname.replace(service.suffix, "");
     const message = service?.body({ heading: headingOf(notice), text: notice.text });
     await postJson(target, { ...((service === undefined || service.keepsFields) && notice), ...message }, environment);
     return service?.name ?? "The webhook";

@@ -9,6 +9,8 @@ export interface ChatService {
     readonly name: string;
     /** The path of its webhook URLs. Host names vary with the region, and behind a relay. */
     readonly path: RegExp;
+    /** An end of the path that selects another format than that of `body`, and is therefore left out. */
+    readonly suffix?: RegExp;
     /** Whether users' workflows may read a notification's own fields there. */
     readonly keepsFields?: boolean;
     /** Shows the message as it is: without markup, links with other labels, or mentions. */
@@ -23,8 +25,13 @@ const MAX_DISCORD_CONTENT = 2000;
 
 const SERVICES: readonly ChatService[] = [
     { name: "Slack", path: /^\/services\/T\w+\/B\w+\/\w+\/?$/, body: slack },
-    { name: "Discord", path: /^\/api\/(v\d+\/)?webhooks\/\d+\/[\w-]+\/slack$/, body: slack },
-    { name: "Discord", path: /^\/api\/(v\d+\/)?webhooks\/\d+\/[\w-]+\/?$/, body: discord },
+    // In Slack's format, Discord has the same limit, but no way to turn mentions off.
+    {
+        name: "Discord",
+        path: /^\/api\/(v\d+\/)?webhooks\/\d+\/[\w-]+(\/slack)?\/?$/,
+        suffix: /\/slack\/?$/,
+        body: discord,
+    },
     { name: "Teams", path: /\/workflows\/.*\/triggers\/manual\/paths\/invoke\/?$/, keepsFields: true, body: teams },
     { name: "Teams", path: /^\/webhookb2\//, body: teams },
 ];

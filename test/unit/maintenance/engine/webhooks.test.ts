@@ -62,7 +62,8 @@ const discord = z
 /** By path: the service's documented format, which yields the text that a reader sees. */
 const SERVICES = {
     "/services/T01/B01/s3cret": slack,
-    "/api/webhooks/1/s3cret/slack": slack,
+    "/api/webhooks/1/s3cret/slack": discord,
+    "/api/webhooks/1/s3cret/slack/?thread_id=2": discord,
     "/api/webhooks/1/s3cret?thread_id=2": discord,
     "/api/v10/webhooks/1/s3cret": discord,
     "/powerautomate/automations/direct/workflows/a1/triggers/manual/paths/invoke?sig=s3cret": teams,
@@ -115,7 +116,8 @@ describe("notifications", () => {
         it(`name the cluster and the result, and keep quoted text as text, at ${path}`, async () => {
             assert.equal(await send(urlOf(path)), "");
             assert.equal(format.parse(received[0].body), `${HEADING}\n${NOTICE.text}`);
-            assert.ok(received[0].url.startsWith(path));
+            // Discord's own format belongs to the URL without the suffix.
+            assert.equal(received[0].url, path.replace(/\/slack\/?/, ""));
             assert.match(received[0].headers["user-agent"], /^quorate\//);
         });
 
