@@ -31,6 +31,11 @@ const COMMANDS = {
 const RECORD_SYSTEMCTL = `mkdir -p /run/systemd/system
 printf '#!/bin/sh\\necho "$*" >>/tmp/systemctl\\n' | install /dev/stdin /usr/bin/systemctl`;
 
+/** Prints those of the units that needrestart's configuration lets it restart. */
+const restartedByNeedrestart = (...units) =>
+    `perl -e 'do $_ for </etc/needrestart/conf.d/*.conf>; $rules = $nrconf{override_rc};
+        for $unit (@ARGV) { print "$unit\\n" unless grep { $unit =~ $_ && !$rules->{$_} } keys %$rules }' ${units.join(" ")}`;
+
 describe("the Linux packages", function () {
     this.timeout(30 * 60_000);
     let directory;
@@ -71,6 +76,7 @@ describe("the Linux packages", function () {
                     "",
                 );
                 assert.doesNotMatch(run("cat /usr/lib/systemd/system/quorate-*"), /\/usr\/local/);
+                assert.equal(run(restartedByNeedrestart("quorate-patch.service", "cron.service")), "cron.service");
                 assert.match(run(". /usr/share/bash-completion/completions/quorate; complete -p quorate"), /-F/);
 
                 run(`echo cluster >${HOME}/cluster.yaml; echo settings >/etc/quorate.env; ${reinstall} ${file}`);

@@ -6,15 +6,23 @@ import { QUORATE_VERSION } from "../../model/quorateVersion";
 
 const ROOT = path.resolve(__dirname, "../..");
 const UNITS = path.join(ROOT, "examples/systemd");
+const NEEDRESTART = path.join(ROOT, "examples/needrestart/quorate-timers.conf");
 const NFPM = "github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0";
 /** The same flags as for the lab's binaries, so that Go reuses its build cache. */
 const GO_FLAGS = ["-trimpath", "-gcflags=all=-dwarf=false", "-tags=netgo,osusergo"];
 
 /** What differs between the two families of distributions. */
 const FORMATS = {
-    deb: { depends: ["libc6", "libstdc++6", "openssh-client", "passwd"], zsh: "vendor-completions" },
-    rpm: { depends: ["glibc", "libstdc++", "openssh-clients", "shadow-utils"], zsh: "site-functions" },
+    deb: { depends: ["openssh-client", "passwd"], zsh: "vendor-completions" },
+    rpm: { depends: ["openssh-clients", "shadow-utils"], zsh: "site-functions" },
 };
+
+/** The package of each shared library that a Node.js from nodejs.org may link. Node.js 25 added libatomic. */
+const LIBRARIES = [
+    { name: /^(libc|libm|libdl|libpthread|librt)\.so/, deb: "libc6", rpm: "glibc" },
+    { name: /^(libstdc\+\+|libgcc_s)\.so/, deb: "libstdc++6", rpm: "libstdc++" },
+    { name: /^libatomic\.so/, deb: "libatomic1", rpm: "libatomic" },
+];
 
 /** The package formats. */
 export type PackageFormat = keyof typeof FORMATS;
@@ -43,6 +51,20 @@ export function buildPackage(format: PackageFormat, executable: string, director
     }
 }
 
+/**
+ * The packages that an installation needs.
+ * @param linked what `ldd` prints for the executable
+ * @throws Error for a library whose package is not known
+ */
+export function dependenciesOf(format: PackageFormat, linked: string): string[] {
+    const packages = [...linked.matchAll(/(\S+) =>/g)].map(([, library = ""]) => {
+        const known = LIBRARIES.find(({ name }) => name.test(library));
+        if (known !== undefined) return known[format];
+        throw new Error(`this Node.js needs ${library}, whose package is unknown; build with one from nodejs.org`);
+    });
+    return [...new Set([...packages, ...FORMATS[format].depends])];
+}
+
 function configuration(format: PackageFormat, executable: string, files: readonly object[]): object {
     const script = (name: string): string => path.join(__dirname, "scripts", `${name}.sh`);
     return {
@@ -53,11 +75,17 @@ function configuration(format: PackageFormat, executable: string, files: readonl
         maintainer: "The quorate maintainers",
         description: "Reboots, patches and upgrades the hosts of Kubernetes clusters",
         license: "Apache-2.0",
-        depends: FORMATS[format].depends,
+        depends: dependenciesOf(format, execFileSync("ldd", [path.resolve(executable)], { encoding: "utf8" })),
         scripts: { postinstall: script("postinstall"), preremove: script("preremove") },
         contents: [
             { src: path.resolve(executable), dst: "/usr/bin/quorate", file_info: { mode: 0o755 } },
             { src: "quorate", dst: "/usr/bin/kubectl-quorate", type: "symlink" },
+            {
+                src: NEEDRESTART,
+                dst: `/etc/needrestart/conf.d/${path.basename(NEEDRESTART)}`,
+                type: "config",
+                file_info: { mode: 0o644 },
+            },
             ...["/usr/share/quorate", "/usr/share/doc/quorate"].map((dst) => ({ dst, type: "dir" })),
             ...files,
         ],
