@@ -22,7 +22,7 @@ begin() {
     (umask 077; : >>/run/quorate.lock)
     chmod 0600 /run/quorate.lock
     exec 200>>/run/quorate.lock
-    flock -w 600 200 || { echo "$(hostname): another step of quorate has been running for 10 minutes; see /var/log/quorate, and who holds /run/quorate.lock: lslocks" >&2; exit 1; }
+    flock -w 600 200 || { echo "$(host_name): another step of quorate has been running for 10 minutes; see /var/log/quorate, and who holds /run/quorate.lock: lslocks" >&2; exit 1; }
     # Whoever had the turn may have been the reset.
     [ $# = 1 ] || require_mark "$2" "$3"
     rm -f "$baseline/$step.new"
@@ -31,7 +31,7 @@ begin() {
     exec 3>&1 4>&2 >>"$log" 2>&1
     trap 'explain $?' EXIT
     printf '\n== %s %s\n' "$(date -u +%FT%TZ)" "$step" || {
-        echo "$(hostname): cannot write $log; see whether the disk is full: df ${log%/*}" >&4
+        echo "$(host_name): cannot write $log; see whether the disk is full: df ${log%/*}" >&4
         trap - EXIT
         exit 1
     }
@@ -47,14 +47,17 @@ require_mark() {
     exit 1
 }
 
+# host_name: the name that the operator has declared, which the hostname need not resemble.
+host_name() { sed -n 's/^host=//p' /var/lib/quorate/owner 2>/dev/null | grep . || hostname; }
+
 explain() {
     [ "$1" = 0 ] || is_refused && return
-    { printf '%s: step %s failed with exit code %s; end of %s:\n' "$(hostname)" "$step" "$1" "$log"; tail -n 25 "$log"; } >&4
+    { printf '%s: step %s failed with exit code %s; end of %s:\n' "$(host_name)" "$step" "$1" "$log"; tail -n 25 "$log"; } >&4
 }
 
 # refuse MESSAGE: ends the step with a sentence instead of a log; the first one counts, also in a subshell.
 refuse() {
-    is_refused || printf '%s: %s\n' "$(hostname)" "$1" >&4
+    is_refused || printf '%s: %s\n' "$(host_name)" "$1" >&4
     printf 'refused: %s\n%s\n' "$1" "$refused" >>"$log"
     exit 1
 }
@@ -197,7 +200,7 @@ keeps_edits() { [ -z "${QUORATE_REVERT-}" ]; }
 is_input() { [[ ($1 == */quorate/* && $1 != */quorate/kubelet/*) || $1 == /etc/kubernetes/patches/* ]]; }
 
 # warn MESSAGE
-warn() { echo "$(hostname): warning: $1" | tee -a "$log" >&4; }
+warn() { echo "$(host_name): warning: $1" | tee -a "$log" >&4; }
 
 # keep_edit NAME
 keep_edit() { warn "$1 was edited by hand and is kept; quorate diff shows the edit, and quorate reconcile reverts it"; }

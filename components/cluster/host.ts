@@ -1,9 +1,9 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { type AcceptRequest, PREFLIGHT_VARIABLE } from "../../model/acceptRequest";
+import { type AcceptRequest, COMPARED_VARIABLE, PREFLIGHT_VARIABLE } from "../../model/acceptRequest";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
 import type { ClusterInventory } from "../../model/inventory";
-import { recordedHost, renderAccept } from "../../steps/host/acceptScript";
+import { comparedNodes, recordedHost, renderAccept } from "../../steps/host/acceptScript";
 import { renderPrepare } from "../../steps/host/prepareScript";
 import { type HostScript, renderSettings } from "../../steps/hostScript";
 import { isRecordedMachine } from "../../steps/machines";
@@ -84,6 +84,9 @@ function accept(name: string, args: HostArgs, options: pulumi.CustomResourceOpti
             options,
         );
     const settings = rendered(access, () => preflight().apply((step) => renderSettings(step.settings).join("\n")));
+    const compared = rendered(access, () =>
+        JSON.stringify(comparedNodes(config, host).map((node) => reachable(node, access))),
+    );
     const stdin = rendered(access, () =>
         pulumi.output(access.privateKey).apply((privateKey) => {
             const request: AcceptRequest = {
@@ -102,7 +105,10 @@ function accept(name: string, args: HostArgs, options: pulumi.CustomResourceOpti
         {
             create: ACCEPT,
             stdin: secretFor(access, [host], stdin),
-            environment: { [PREFLIGHT_VARIABLE]: secretIfAnyIs(access, settings) },
+            environment: {
+                [PREFLIGHT_VARIABLE]: secretIfAnyIs(access, settings),
+                [COMPARED_VARIABLE]: secretIfAnyIs(access, compared),
+            },
             addPreviousOutputInEnv: false,
             logging: "stderr",
         },

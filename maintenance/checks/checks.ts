@@ -45,6 +45,7 @@ import { otherRebooters } from "./disruption/rebooters";
 import { rebootNeeds } from "./disruption/rebootNeeds";
 import { oneStatefulHost } from "./disruption/statefulHosts";
 import { uniqueBalancers } from "./disruption/uniqueBalancers";
+import { uniqueHostnames } from "./uniqueHostnames";
 import { unattendedRuns } from "./unattended";
 import { undeclared } from "./undeclared";
 import { versions } from "./versions";
@@ -56,6 +57,7 @@ export const STATUS: readonly Check<SharedFacts & Observation & { readonly unfil
     hostLocks,
     maintenanceLease,
     hostServices,
+    uniqueHostnames,
     manifestCopies,
     // The first etcd check, because a leader with a slow disk makes the other members time out.
     etcdDisks,

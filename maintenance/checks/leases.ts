@@ -1,6 +1,6 @@
-import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
-import { drainOf } from "../cluster/drains";
+import type { ClusterInventory } from "../../model/inventory";
 import { distributionOf } from "../distributions/distribution";
+import { holderHostname, type Hostnames, possibleHolders } from "../facts/hostnames";
 import { valueOf } from "../facts/queryResult";
 import type { Observation } from "../facts/clusterFacts";
 import type { LeaseFacts } from "../cluster/leaders";
@@ -24,18 +24,10 @@ export const leases: Check<Observation> = {
     ],
 };
 
-/**
- * The host part of a holder's identity `<hostname>_<uuid>`.
- * @param inventory to return the name of the control plane instead, which may differ from its hostname in case and domain
- */
-export function holderHost({ holder }: LeaseFacts, inventory?: ClusterInventory): string {
-    const underscore = holder.lastIndexOf("_");
-    const hostname = underscore < 0 ? holder : holder.slice(0, underscore);
-    const lower = hostname.toLowerCase();
-    const isSame = ({ name }: { readonly name: string }) =>
-        `${name}.`.startsWith(`${lower}.`) || lower.startsWith(`${name}.`);
-    const [only, other] = inventory === undefined ? [] : inventoryHosts(inventory, "control-plane").filter(isSame);
-    return only !== undefined && other === undefined ? only.name : hostname;
+/** The control plane that holds a Lease; the holder's hostname if that does not identify one. */
+export function holderHost(lease: LeaseFacts, inventory: ClusterInventory, hostnames: Hostnames): string {
+    const [only, other] = possibleHolders(lease, controlPlanes(inventory), hostnames);
+    return only !== undefined && other === undefined ? only : holderHostname(lease);
 }
 
 /** Seconds since the last renewal, never negative; undefined before the first one. */
@@ -49,6 +41,10 @@ export function isRenewed(lease: LeaseFacts, now: Date): boolean {
     return (leaseAge(lease, now) ?? Infinity) <= lease.durationSeconds * GRACE_FACTOR;
 }
 
+function controlPlanes({ hosts }: Pick<ClusterInventory, "hosts">): string[] {
+    return hosts.filter(({ role }) => role === "control-plane").map(({ name }) => name);
+}
+
 function leaseFindings({ inventory, facts }: Observation, lease: LeaseFacts): Finding[] {
     const expected = `a holder on a control plane, renewed within ${lease.durationSeconds} s`;
     const fault = (found: string, next: string) => [problem({ subject: lease.name, found, expected, next })];
@@ -56,10 +52,11 @@ function leaseFindings({ inventory, facts }: Observation, lease: LeaseFacts): Fi
     if (lease.holder === "" || age === undefined) {
         return fault("its lease has no holder", `read the logs of the ${lease.name} static pods on the control planes`);
     }
-    const host = holderHost(lease, inventory);
-    // Other installers allow node names that are unrelated to the hostname.
-    const isKnown = inventoryHosts(inventory, "control-plane").some(({ name }) => name === host);
-    if (!isKnown && !drainOf(inventory, host) && distributionOf(inventory).pinsHosts) {
+    const host = holderHost(lease, inventory, facts.hostnames);
+    // A drained control plane is not queried, and may still run.
+    const declared = controlPlanes({ hosts: [...inventory.hosts, ...(inventory.absentHosts ?? [])] });
+    // With a cluster file, the check `cluster-file` reports undeclared control planes.
+    if (possibleHolders(lease, declared, facts.hostnames).length === 0 && distributionOf(inventory).pinsHosts) {
         return fault(
             `its lease is held by ${lease.holder}`,
             "find out what else runs it; only declared control planes should",

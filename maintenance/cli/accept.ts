@@ -1,4 +1,4 @@
-import { type AcceptRequest, PREFLIGHT_VARIABLE } from "../../model/acceptRequest";
+import { type AcceptRequest, COMPARED_VARIABLE, PREFLIGHT_VARIABLE } from "../../model/acceptRequest";
 import { Duration } from "../../model/duration";
 import { acceptHost } from "../actions/accept/acceptHost";
 import { openSsh } from "../adapters/ssh/ssh";
@@ -23,8 +23,9 @@ void runProcess(async ({ readStdin, environment, stderr }) => {
             dialTimeout: Duration.seconds(30),
         });
         const settings = environment[PREFLIGHT_VARIABLE] ?? "";
-        return await acceptHost(request, settings, { remote, clock: systemClock, report }).finally(() =>
-            remote.close(),
+        const compared = JSON.parse(environment[COMPARED_VARIABLE] ?? "[]") as AcceptRequest["host"][];
+        return await acceptHost({ ...request, compared }, settings, { remote, clock: systemClock, report }).finally(
+            () => remote.close(),
         );
     } catch (error) {
         report(`quorate: ${error instanceof Error ? error.message : String(error)}\n`);

@@ -218,6 +218,8 @@ export interface ControlPlaneServices {
 /** What one command reads of a host's services. */
 export interface HostServices {
     readonly units: UnitStates;
+    /** Its hostname, and any earlier one that its scheduler or controller manager was started with, and still uses. */
+    readonly hostnames: readonly string[];
     /** Empty unless the host is a control plane. */
     readonly controlPlane: ControlPlaneServices;
 }

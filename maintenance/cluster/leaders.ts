@@ -1,7 +1,7 @@
 /** The leader election Lease of kube-scheduler or kube-controller-manager. */
 export interface LeaseFacts {
     readonly name: string;
-    /** `<host>_<uuid>`; empty if there is no holder. */
+    /** `<hostname>_<uuid>`; empty if there is no holder. */
     readonly holder: string;
     readonly renewedAt: Date | undefined;
     readonly durationSeconds: number;

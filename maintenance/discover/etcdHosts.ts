@@ -1,7 +1,7 @@
 import { isMemberByDefault } from "../../model/clusterFile";
 import { hostLayoutSchema } from "../../model/hostLayout";
 import { openEtcd } from "../adapters/etcd/etcdctl";
-import { type FoundHost, type FoundNodes, hostname, refuseAny } from "./findHosts";
+import { type FoundHost, type FoundNodes, hostname, refuseAny, withUniqueNames } from "./findHosts";
 import { type HostDescription, observedLayout } from "./hostDescription";
 import { hostAt, type Login, reach, resolveOn } from "./reachHosts";
 
@@ -34,12 +34,13 @@ export async function withEtcdHosts(
     );
     const hosts = [...new Set([...nodes, ...members])];
     const entries = hosts.map(({ entry }) => entry);
-    return hosts.map((host) => {
+    const described = hosts.map((host) => {
         const member = members.includes(host);
         const layout = { ...host.entry.layout, ...(member && observedLayout(host.found)) };
         const etcd = member === isMemberByDefault(host.entry, entries) ? undefined : { member };
         return { ...host, entry: { ...host.entry, layout, etcd } };
     });
+    return withUniqueNames(described);
 }
 
 /**

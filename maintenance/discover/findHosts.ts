@@ -1,6 +1,7 @@
-import { isIPv4 } from "node:net";
+import { isIP, isIPv4 } from "node:net";
 import type { HostInput } from "../../model/clusterFile";
 import { Duration } from "../../model/duration";
+import { isNode } from "../../model/hosts";
 import { RefusedError } from "../base/refusedError";
 import { staggered } from "../base/staggered";
 import { keepalivedAddresses } from "../endpoints/keepalived/keepalivedSetup";
@@ -97,18 +98,34 @@ export async function findBalancerHosts(
             const address = await ownAddress(login, result);
             if (address === undefined) return `load balancer ${name} has no route to ${peer}`;
             const listed = login.known?.find((host) => host.name === name || host.address === address);
-            return { ...result, entry: { name: listed?.name ?? hostname(result), role: "load-balancer", address } };
+            return { ...result, entry: { name: listed?.name ?? balancerName(result), role: "load-balancer", address } };
         }),
     );
     const all = [...known, ...allFound(hosts, `${FIX_SSH}; remove a retired load balancer from the cluster file`)];
     const isFirst = (host: FoundHost) => all.find(({ found }) => found["boot-id"] === host.found["boot-id"]) === host;
-    return all.slice(known.length).filter(isFirst);
+    return withUniqueNames([...known, ...all.slice(known.length).filter(isFirst)]).slice(known.length);
 }
 
 /** The name of a host that is no node. */
 export function hostname({ destination, found }: Reached): string {
     const name = found["hostname"]?.toLowerCase() ?? "localhost";
     return name.startsWith("localhost") ? destination : name;
+}
+
+/** What the operator has called it, unless that is an address, or its hostname with another domain. */
+function balancerName(reached: Reached): string {
+    const [given, own] = [reached.destination, hostname(reached)];
+    const isRelated = given.toLowerCase().split(".")[0] === own.split(".")[0];
+    return isRelated || isIP(given) !== 0 ? own : given;
+}
+
+/** Names a host that is no node after its address if another host has its name, as clones of one template do. */
+export function withUniqueNames(hosts: readonly FoundHost[]): FoundHost[] {
+    return hosts.map((host) => {
+        const { entry } = host;
+        const isTaken = hosts.some((other) => other !== host && other.entry.name === entry.name);
+        return isTaken && !isNode(entry) ? { ...host, entry: { ...entry, name: entry.address } } : host;
+    });
 }
 
 function allFound(results: readonly (FoundHost | string)[], next = FIX_SSH): FoundHost[] {

@@ -33,6 +33,8 @@ export interface ClusterFacts {
     readonly units: ByHost<UnitStates>;
     /** The state of the etcd watchdog and the static pod manifests; empty for hosts other than control planes. */
     readonly controlPlaneServices: ByHost<ControlPlaneServices>;
+    /** Of every host; see `HostServices`. */
+    readonly hostnames: ByHost<readonly string[]>;
     /**
      * The certificates of every control plane and worker, and of the operator's kubeconfig under the name `KUBECONFIG`.
      */

@@ -72,6 +72,7 @@ export async function gatherFacts(
     const pending = {
         units: partOf(services, "units"),
         controlPlaneServices: partOf(services, "controlPlane"),
+        hostnames: partOf(services, "hostnames"),
         certificates,
         etcd: etcdFacts(inventory, ports.etcd, timeout),
         etcdDisks: queryHosts(members, ({ name }) => ports.hosts.etcdDisk(name)),

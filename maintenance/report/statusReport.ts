@@ -42,7 +42,7 @@ export function statusReport(observation: Observation): StatusReport {
         virtualAddress: vipRow(observation),
         leases: (kubernetes?.leases ?? []).map((lease) => ({
             name: lease.name,
-            holder: holderHost(lease, inventory),
+            holder: holderHost(lease, inventory, facts.hostnames),
             ageSeconds: leaseAge(lease, facts.observedAt) ?? null,
             durationSeconds: lease.durationSeconds,
         })),

@@ -104,6 +104,7 @@ look_at_ground
 check_packages
 look_at_filters
 check_own_address
+check_hostname
 look_at_peers
 look_at_neighbours
 look_at_address

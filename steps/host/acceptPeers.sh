@@ -64,6 +64,12 @@ check_own_address() {
         object "none of its interfaces has the address $unproven_address; correct its address or its sshAddress"
 }
 
+# API servers, candidates for leadership and NFS clients identify themselves by the hostname.
+check_hostname() {
+    [ -z "${namesakes-}" ] ||
+        object "its hostname, $HOSTNAME, is also that of $(in_words "${namesakes[@]}"), and each node needs its own: run hostnamectl set-hostname $name on it"
+}
+
 # With host-gw, nodes send pods' packets straight to each other; a router in between knows no way to pods.
 look_at_neighbours() {
     local node routed=()

@@ -7,7 +7,7 @@ import {
     etcdHosts,
     hostsWithRole,
 } from "../../model/clusterConfig";
-import { hostNetworks, isNode, sshLogin } from "../../model/hosts";
+import { hostNetworks, isNode, nodesInService, sshLogin } from "../../model/hosts";
 import type { ClusterInventory } from "../../model/inventory";
 import type { HostScript } from "../hostScript";
 import { proxyEnvironment } from "../proxy";
@@ -126,6 +126,23 @@ export function renderAccept(host: HostConfig, config: ClusterConfig, acceptance
  */
 function neighbours(config: ClusterConfig, host: HostConfig): readonly string[] {
     return hostsWithRole(config, "control-plane").flatMap((other) => (other === host ? [] : [other.address]));
+}
+
+/** Each comparison is a login, so their number must not grow with the square of the cluster's size. */
+const COMPARED_NEIGHBOURS = 6;
+
+/**
+ * The nodes whose hostname a new node's is compared with: the nearest in the list, which finds the clones of one
+ * template, and for a control plane all control planes. `quorate status` compares all nodes.
+ */
+export function comparedNodes(config: ClusterConfig, host: HostConfig): readonly HostConfig[] {
+    const nodes = nodesInService(config);
+    const own = nodes.indexOf(host);
+    if (own < 0) return [];
+    const first = Math.max(0, Math.min(own - COMPARED_NEIGHBOURS / 2, nodes.length - COMPARED_NEIGHBOURS - 1));
+    const isNear = (index: number) => index >= first && index <= first + COMPARED_NEIGHBOURS;
+    const isRival = ({ role }: HostConfig) => role === "control-plane" && host.role === role;
+    return nodes.filter((other, index) => other !== host && (isNear(index) || isRival(other)));
 }
 
 /** The record of a host with the same name, address and role. */

@@ -54,6 +54,7 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
         hosts: {
             services: async (host) => ({
                 units: valueOrThrow(facts.units[host]),
+                hostnames: valueOrThrow(facts.hostnames[host]),
                 controlPlane: valueOrThrow(facts.controlPlaneServices[host]),
             }),
             releaseState: async (host) => ({

@@ -166,6 +166,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
                 querySucceeded(Object.fromEntries(unitsOf(inventory, host).map((unit) => [unit, "active"]))),
             ]),
         ),
+        hostnames: Object.fromEntries(inventory.hosts.map(({ name }) => [name, querySucceeded([`vm-${name}`])])),
         controlPlaneServices: Object.fromEntries(
             inventory.hosts.map(({ name }) => [name, querySucceeded(QUIET_SERVICES)]),
         ),
@@ -210,7 +211,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
             podCidrs: Object.fromEntries(nodes.map((name, index) => [name, `${podSubnet(index)}.0/24`])),
             leases: ["kube-scheduler", "kube-controller-manager"].map((name) => ({
                 name,
-                holder: "cp2_0b9f",
+                holder: "vm-cp2_0b9f",
                 renewedAt: new Date(NOW.getTime() - 2000),
                 durationSeconds: 15,
             })),

@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { type ClusterInventory, inventoryNodes } from "../../../model/inventory";
+import { type ClusterInventory, inventoryHosts, inventoryNodes } from "../../../model/inventory";
 import { FAULT_DELAY, FAULT_UNIT } from "../../../steps/drill/faultScripts";
 import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
@@ -12,6 +12,7 @@ import { ownerKey } from "../../cluster/evictionQueues";
 import { baselineOf } from "../../cluster/runBaseline";
 import type { LockstepSequence } from "../../engine/action";
 import { gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
+import { gatherHostnames } from "../../facts/hostnames";
 import { SETTLE } from "../../phases/gate/gate";
 import type { Scope } from "../../phases/hostScope";
 import { alertGates, AlertWatch } from "./alertWatch";
@@ -48,13 +49,15 @@ const ALERT_POLL = Duration.seconds(2);
 /** Reads the cluster. @throws Error when the API or the load balancers cannot be queried */
 export async function gatherDrillFacts({ inventory, ports, settings: { route } }: DrillContext): Promise<DrillFacts> {
     const observedAt = ports.clock.now();
-    const [facts, health, leases, application] = await Promise.all([
+    const controlPlanes = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
+    const [facts, health, leases, hostnames, application] = await Promise.all([
         gatherDisruptionFacts(inventory, ports, { drained: [], rebootRequiredOf: [], inProgress: [] }),
         ports.health.results(),
         ports.leaders.leases(),
+        gatherHostnames(controlPlanes, ports.hosts),
         route && ports.faults.application(route.host, route.path),
     ]);
-    return { ...facts, health, observedAt, leases, application };
+    return { ...facts, health, observedAt, leases, hostnames, application };
 }
 
 /** The phases of one trial, which they fill in. A signal or a failure clears the fault. */

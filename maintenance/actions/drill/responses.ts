@@ -76,7 +76,7 @@ const ALL = {
         async hasHappened({ host, target, before }, cluster) {
             const lease = leaseOf(await cluster.leases(), target);
             if (!lease?.holder || lease.holder === leaseOf(before.leases, target)?.holder) return false;
-            return holderHost(lease, before.inventory) !== host;
+            return holderHost(lease, before.inventory, before.hostnames) !== host;
         },
         causeWithoutStack: () =>
             "check its flags --leader-elect and --leader-elect-lease-duration, and that it runs on the other control planes",

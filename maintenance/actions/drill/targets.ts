@@ -9,11 +9,12 @@ import { otherRebooters } from "../../checks/disruption/rebooters";
 import { HEALTH } from "../../checks/checks";
 import { healthChecks } from "../../checks/healthChecks";
 import { reasons } from "../../checks/evaluate";
-import { holderHost } from "../../checks/leases";
+import { isRenewed } from "../../checks/leases";
 import type { Application } from "../../cluster/faults";
 import type { LeaseFacts } from "../../cluster/leaders";
 import { distributionOf } from "../../distributions/distribution";
 import { unitOf } from "../../endpoints/design";
+import { type Hostnames, possibleHolders } from "../../facts/hostnames";
 import type { SharedFacts } from "../../facts/sharedFacts";
 import { seeded } from "../../probe/seeded";
 
@@ -24,6 +25,8 @@ export interface DrillFacts extends SharedFacts {
     readonly observedAt: Date;
     readonly bootIds: Readonly<Record<string, string>>;
     readonly leases: readonly LeaseFacts[];
+    /** Of the control planes. */
+    readonly hostnames: Hostnames;
     /** The application that the prober measures. */
     readonly application: Application | undefined;
 }
@@ -50,14 +53,17 @@ const byDuties = (host: string, facts: DrillFacts) =>
 const byPods = (host: string, { application }: DrillFacts) => (application?.nodes.includes(host) ? 0 : 1);
 
 function leaseHolder(component: string): Target {
-    const holds = (host: string, { leases, inventory }: DrillFacts) =>
-        leases.some((lease) => lease.name === component && holderHost(lease, inventory) === host);
+    const leaseOf = ({ leases }: DrillFacts) => leases.filter(({ name }) => name === component);
+    const holds = (host: string, facts: DrillFacts) =>
+        leaseOf(facts).some((lease) => possibleHolders(lease, controlPlanes(facts), facts.hostnames).join() === host);
+    // The drill then shows that leader election is off.
+    const hasNoLeader = (facts: DrillFacts) =>
+        distributionOf(facts.inventory).pinsHosts &&
+        !leaseOf(facts).some((lease) => isRenewed(lease, facts.observedAt));
     return {
         title: `the leading ${component}`,
-        // With other installers, the Lease's holder may match no host. Offer none then, because a fault on a follower
-        // would test nothing.
-        hosts: (facts) =>
-            controlPlanes(facts).filter((host) => distributionOf(facts.inventory).pinsHosts || holds(host, facts)),
+        // No host is offered unless the holder's hostname identifies one: a fault on a follower would test nothing.
+        hosts: (facts) => controlPlanes(facts).filter((host) => holds(host, facts) || hasNoLeader(facts)),
         rank: (host, facts) => (holds(host, facts) ? 0 : 1),
     };
 }

@@ -20,6 +20,7 @@ export async function readServices(
     const states = values("unit");
     return {
         units: Object.fromEntries(units.map((unit, index) => [unit, states[index] || "unknown"])),
+        hostnames: [...new Set(values("hostname"))],
         controlPlane: {
             watchdog: values("watchdog")[0],
             ejected: values("ejected"),

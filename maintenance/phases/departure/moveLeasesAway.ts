@@ -1,9 +1,10 @@
 import { Duration } from "../../../model/duration";
-import { holderHost } from "../../checks/leases";
+import { inventoryHosts } from "../../../model/inventory";
 import type { LeaseFacts } from "../../cluster/leaders";
 import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
 import { until } from "../../base/until";
+import { gatherHostnames, possibleHolders } from "../../facts/hostnames";
 import type { HostScope } from "../hostScope";
 
 /** Time for the other candidates, which poll every few seconds, to notice a free Lease on busy machines. */
@@ -19,13 +20,22 @@ export const moveLeasesAway: Phase<HostScope> = {
     purpose: "control-plane",
     title: ({ host }) => `move scheduler and controller-manager leadership away from ${host.name}`,
 
-    async run({ host, ports, progress }) {
+    async run({ host, inventory, ports, progress }) {
         const leases = () => ports.leaders.leases();
+        const names = [...new Set([host, ...inventoryHosts(inventory, "control-plane")].map(({ name }) => name))];
+        const [first, hostnames] = await Promise.all([leases(), gatherHostnames(names, ports.hosts)]);
+        const hasMoved = (lease: LeaseFacts): boolean => {
+            const holders = possibleHolders(lease, names, hostnames);
+            if (!holders.includes(host.name)) return lease.holder !== "";
+            // Where the hostname fits several hosts, a renewal decides: this host's candidates have stopped.
+            const before = first.find(({ name }) => name === lease.name);
+            return holders.length > 1 && lease.renewedAt?.getTime() !== before?.renewedAt?.getTime();
+        };
         await until({
             what: `scheduler and controller-manager leadership to move away from ${host.name}`,
-            deadline: longest(await leases()).plus(MARGIN),
+            deadline: longest(first).plus(MARGIN),
             clock: ports.clock,
-            observe: () => leases().then((seen) => leasesNotMoved(seen, host.name), errorLine),
+            observe: () => leases().then((seen) => describeLeases(seen.filter((lease) => !hasMoved(lease))), errorLine),
             satisfied: (why) => why === "",
             describe: (why) => why,
             report: (line) => progress.report(line),
@@ -33,9 +43,8 @@ export const moveLeasesAway: Phase<HostScope> = {
     },
 };
 
-function leasesNotMoved(leases: readonly LeaseFacts[], host: string): string {
+function describeLeases(leases: readonly LeaseFacts[]): string {
     return leases
-        .filter((lease) => lease.holder === "" || holderHost(lease) === host)
         .map(({ name, holder }) => (holder === "" ? `${name} has no holder` : `${holder} holds ${name}`))
         .join("; ");
 }

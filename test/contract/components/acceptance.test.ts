@@ -36,6 +36,20 @@ describe("the preflight checks of hosts", () => {
         assert.equal(ignoreChangesOf("w4"), undefined);
     });
 
+    it("compare a node's hostname with a bounded number of others, and a control plane's with all of those", async () => {
+        const added = Array.from({ length: 8 }, (_, index) => hostInput("worker", `w${index + 4}`, index + 34));
+        const { program } = await record((input) => {
+            input.hosts.push(...added, hostInput("control-plane", "cp4", 24), hostInput("control-plane", "cp5", 25));
+        });
+        const compared = (name) =>
+            JSON.parse(program.get(`${name}-accept`).inputs.environment.QUORATE_COMPARED_NODES)
+                .map((node) => node.name)
+                .join(" ");
+        assert.equal(compared("w5"), "w2 w3 w4 w6 w7 w8");
+        assert.equal(compared("cp1"), "cp2 cp3 w1 w2 w3 w4 cp4 cp5");
+        assert.equal(compared("lb1"), "");
+    });
+
     it("are repeated on a machine with another host key under a recorded name", async () => {
         const { program } = await record((input) => (input.hosts[5]!.hostKey = OTHER_HOST_KEY), {
             recorded: storedInventory(FOUNDING),

@@ -38,6 +38,12 @@ describe("a step", () => {
         assert.notEqual(host().step({ body: 'echo "$missing"' }).code, 0);
     });
 
+    it("that fails names the host as it is declared, not by its hostname", () => {
+        host().write("/var/lib/quorate/owner", "cluster=sample\nhost=w7\n");
+        assert.equal(host().step({ body: 'refuse "no disk"' }).stderr, "w7: no disk\n");
+        assert.match(host().step({ body: "false" }).stderr, /^w7: step test failed/);
+    });
+
     it("that refuses prints one sentence and no log", () => {
         const { code, stdout, stderr } = host().step({ body: 'echo chatter; refuse "no disk; add one"; echo never' });
         assert.equal(code, 1);

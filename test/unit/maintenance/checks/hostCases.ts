@@ -79,6 +79,15 @@ export const hostCases: readonly Case[] = [
         expected: /^cp2: kubelet is inactive; expected kubelet active; read `journalctl -u kubelet`/,
     },
     {
+        check: "hostnames",
+        when: "clones have kept their template's hostname",
+        change: ({ hostnames }) => ({
+            hostnames: { ...hostnames, cp1: querySucceeded(["cp1", "debian"]), w2: querySucceeded(["debian"]) },
+        }),
+        severity: "warning",
+        expected: /^cp1(,| and) w2: they use the same hostname, debian.*`hostnamectl set-hostname NAME`/,
+    },
+    {
         check: "manifest-copies",
         when: "a backup is next to a manifest",
         change: () => ({

@@ -5,7 +5,6 @@ import { delimiter, join } from "node:path";
 import { hostOfMember } from "../../../../maintenance/adapters/etcd/etcdViews";
 import { readStackOutputs } from "../../../../maintenance/adapters/pulumi/stackOutputs";
 import { readClusterFile } from "../../../../maintenance/adapters/readClusterFile";
-import { holderHost } from "../../../../maintenance/checks/leases";
 import { outputsSource, userKubeconfig } from "../../../../maintenance/cli/clusterSource";
 import { admitCommand } from "../../../../maintenance/cli/admitCommand";
 import { program, run } from "../../../../maintenance/cli/main";
@@ -209,15 +208,6 @@ describe("--cluster", () => {
             );
             assert.equal(dialed.get(named.endpoint.address), "api.example.org");
             assert.ok(!dialed.has("api.example.org"));
-        });
-
-        it("matches a lease's hostname to a node name with a domain", () => {
-            const dotted = readClusterFile(saveFile(CLUSTER_FILE)).inventory;
-            const holders = ["CP1_0b9f", "cp1.example.org_0b9f", "cp10_0b9f"].map((holder) =>
-                holderHost({ holder }, dotted),
-            );
-            assert.deepEqual(holders, ["cp1.example.org", "cp1.example.org", "cp10"]);
-            assert.equal(holderHost({ holder: "cp1.example.org_0b9f" }, inventory), "cp1");
         });
 
         it("matches a member by a peer URL with a DNS name", () => {

@@ -285,6 +285,18 @@ describe("a cluster of another installer", () => {
             await assert.rejects(runDiscovery({ other: missing }), /no usable ConfigMap kubeadm-config/);
         });
 
+        it("names load balancers as the operator does, or by address if they have one hostname", async () => {
+            for (const last of [11, 12])
+                cluster.machines.push({
+                    ...machine(`lb${last}`, last, "load-balancer"),
+                    reachedAt: [`lb${last}`, `192.0.2.${last}`],
+                });
+            for (const each of cluster.machines) each.prints = { ...each.prints, hostname: "debian" };
+            const named = (...balancers) => runDiscovery({ balancers });
+            await assert.rejects(named("lb11"), /lb11 runs no HAProxy/);
+            await assert.rejects(named("192.0.2.11", "192.0.2.12"), /192\.0\.2\.1\d runs no HAProxy/);
+        });
+
         it("is refused for a --balancer without HAProxy, but not for one that is a node", async () => {
             cluster.machines.push(machine("lb1", 11, "load-balancer"));
             await assert.rejects(runDiscovery({ balancers: ["192.0.2.11"] }), /lb1\.example\.org runs no HAProxy/);

@@ -50,7 +50,8 @@ describe("gathering facts", () => {
     });
 
     it("keeps the error of a failed query", async () => {
-        const { facts } = observation(({ units, controlPlaneServices, etcd }) => ({
+        const { facts } = observation(({ units, controlPlaneServices, hostnames, etcd }) => ({
+            hostnames: { ...hostnames, w1: queryFailed("no SSH") },
             controlPlaneServices: { ...controlPlaneServices, w1: queryFailed("no SSH") },
             units: { ...units, w1: queryFailed("no SSH") },
             etcd: { ...etcd, health: { ...etcd.health, cp2: queryFailed("exit status 1") } },

@@ -38,6 +38,29 @@ describe("the first step on a host", () => {
         assert.deepEqual(contents(host()), before);
     });
 
+    it("refuses a new node with another node's hostname, but not a node of the cluster", async () => {
+        const withHostnames = (hostnames) => {
+            reported = "";
+            const exec = async ({ name }, command, { stdin } = {}) => {
+                if (hostnames[name] === undefined) throw new UnreachableError(name, "down");
+                return host().run(`export LC_ALL=C\nHOSTNAME=${hostnames[name]}\n${command}`, stdin);
+            };
+            const compared = ["cp1", "w2", "w3"].map((name) => ({ name }));
+            return acceptHost(
+                { host: { name: "w1" }, scripts: sharedScriptsDigest(), compared },
+                renderSettings(acceptScript().settings).join("\n"),
+                { remote: { exec }, clock: fakeClock(), report: (text) => (reported += text) },
+            );
+        };
+        const before = contents(makeAcceptable(host()));
+        const clones = { cp1: "vm-21", w1: "debian", w2: "debian" };
+        assert.equal(await withHostnames(clones), 1);
+        assert.match(reported, /its hostname, debian, is also that of w2, .*hostnamectl set-hostname w1/);
+        assert.deepEqual(contents(host()), before);
+        assert.equal(await withHostnames({ ...clones, w1: "w1" }), 0);
+        assert.equal(await withHostnames(clones), 0);
+    });
+
     it("waits for a host that boots, and for cloud-init to install its keys", async () => {
         makeAcceptable(host());
         const failures = [

@@ -109,6 +109,22 @@ describe("quorate drill", () => {
         assert.deepEqual(calls, []);
     });
 
+    it("kills the leading scheduler whatever its hostname, and none if two control planes have that hostname", async () => {
+        const killed = async (leader, hostnameOf = (name) => `vm-${name}`) => {
+            const { drill, calls, ports } = simDrill();
+            ports.hosts.services = async (name) => ({ hostnames: [hostnameOf(name)] });
+            ports.leaders.leases = async () => {
+                const holder = calls.length === 0 ? `${hostnameOf(leader)}_77` : "vm-cp1_78";
+                return [{ name: "kube-scheduler", holder, renewedAt: ports.clock.now(), durationSeconds: 15 }];
+            };
+            await drill(["scheduler-leader-killed"]);
+            return calls[0];
+        };
+        assert.deepEqual([await killed("cp2"), await killed("cp3")], ["crash cp2", "crash cp3"]);
+        const cloned = killed("cp2", () => "cp1");
+        await assert.rejects(cloned, /it needs the leading kube-scheduler/);
+    });
+
     it("needs a worker that is off to be out of service", async () => {
         const drillWith = (outOfService) => {
             const { drill, ports } = simDrill({ ...sampleInventory(), allowDrills: true, outOfService });
@@ -127,7 +143,7 @@ describe("quorate drill", () => {
             ports.leaders.leases = async () => {
                 // The control plane's clock is ahead.
                 if (isRenewed(calls)) renewedAt = new Date(ports.clock.now().getTime() + 20_000);
-                return [{ name: "kube-scheduler", holder: "cp1_77", renewedAt, durationSeconds: 15 }];
+                return [{ name: "kube-scheduler", holder: "vm-cp1_77", renewedAt, durationSeconds: 15 }];
             };
             return drill(["control-planes-restarted"]);
         };
@@ -275,7 +291,7 @@ describe("quorate drill on an existing cluster", () => {
         const setLeaseHolder = (holder) => (ports.leaders.leases = async () => [{ name: "kube-scheduler", holder }]);
         setLeaseHolder("machine-7_77");
         await assert.rejects(drill(["scheduler-leader-killed"]), /it needs the leading kube-scheduler/);
-        setLeaseHolder("CP3.example.org_77");
+        setLeaseHolder("vm-cp3_77");
         assert.equal(await drill(["scheduler-leader-killed"]), 0);
         assert.deepEqual(calls, ["crash cp3", "clear cp3"]);
     });

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { hostname } from "node:os";
 import { readServices } from "../../../../../maintenance/adapters/host/systemd";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { QUIET_SERVICES } from "../../../../fakes/sampleFacts";
@@ -10,6 +12,7 @@ const cp1 = sampleInventory().hosts.find(({ name }) => name === "cp1")!;
 describe("a host's services over SSH", () => {
     const host = bashHost();
     const read = () => readServices(bashRemote(host), { ...cp1, role: "control-plane" }, ["containerd", "kubelet"]);
+    beforeEach(() => host().fake("pgrep"));
     beforeEach(() =>
         host().fake(
             "systemctl",
@@ -19,7 +22,15 @@ describe("a host's services over SSH", () => {
 
     it("has the states of units, and no watchdog where none is installed", async () => {
         const units = { containerd: "active", kubelet: "inactive" };
-        assert.deepEqual(await read(), { units, controlPlane: QUIET_SERVICES });
+        assert.deepEqual(await read(), { units, hostnames: [hostname()], controlPlane: QUIET_SERVICES });
+    });
+
+    it("has the hostname that the scheduler was started with, after the host was renamed", async () => {
+        const scheduler = spawn("cat", { env: { PATH: process.env["PATH"], HOSTNAME: "template" } });
+        host().fake("pgrep", `echo ${scheduler.pid}`);
+        host().fake("ps", "echo /kubepods/pod0123456789abcdef0123456789abcdef");
+        const { hostnames } = await read().finally(() => scheduler.kill());
+        assert.deepEqual(hostnames, [hostname(), "template"]);
     });
 
     it("has unknown units where systemd prints nothing, and the copies of manifests", async () => {

@@ -140,7 +140,9 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
                 const next = controlPlanes(world).find((other) => other.hasNode && isReady(world, other));
                 // The next holder acquires them only after this poll.
                 if (!isReady(world, host(holder))) world.controllers = next?.host.name ?? holder;
-                return [{ name: "kube-scheduler", holder: `${holder}_77`, renewedAt: undefined, durationSeconds: 15 }];
+                return [
+                    { name: "kube-scheduler", holder: `vm-${holder}_77`, renewedAt: undefined, durationSeconds: 15 },
+                ];
             }),
         },
         hosts: hosts(world, request),
@@ -320,6 +322,10 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
             if (!isUp(world, host(name))) throw new Error(`${name}: no answer`);
             return String(host(name).boots);
         }),
+        services: async (name: string) => {
+            if (!isUp(world, host(name))) throw new Error(`${name}: no answer`);
+            return { hostnames: [`vm-${name}`] };
+        },
         emptyDirectories: request(() => []),
         rebootRequired: request(() => true),
         packageState: () => Promise.resolve(CLEAN_PACKAGES),
