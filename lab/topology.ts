@@ -29,6 +29,11 @@ export function managementAddress(address: string): string {
     return address.replace(/^10\.89\.0\./, "10.89.1.");
 }
 
+/** A host's hostname. As on a virtual machine from a template, it is unrelated to the name that the cluster has for the host. */
+export function hostnameOf({ address }: Pick<LabHost, "address">): string {
+    return `vm-${address.split(".")[3]}`;
+}
+
 /** The UDP port of a host's BMC, on this machine's loopback interface. */
 export function bmcPort({ address }: LabHost): number {
     return 62_300 + Number(address.split(".")[3]);

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { chmod, copyFile, mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { runInRoot } from "../process";
-import { type LabHost, labHosts, labNetwork, managementAddress } from "../topology";
+import { hostnameOf, type LabHost, labNetwork, managementAddress } from "../topology";
 import type { HostFolders } from "./folders";
 import { authorizedKey, hostKeyPath } from "./keys";
 import { traitFiles, traitScript } from "./traits";
@@ -19,7 +19,7 @@ ExecStart=-/bin/sh -c 'exec 2>/dev/null; cd /sys/fs/cgroup/cpu && mkdir -p syste
 /** The files that make a copy of the image one particular host, by path. */
 export function renderHostFiles(host: LabHost, authorizedKeys: string): Readonly<Record<string, string>> {
     return {
-        "etc/hostname": `${host.name}\n`,
+        "etc/hostname": `${hostnameOf(host)}\n`,
         "etc/hosts": renderHosts(host),
         // Without a machine ID, systemd would treat each boot as the first, and enable every installed service.
         "etc/machine-id": `${createHash("sha256").update(`quorate lab ${host.name}`).digest("hex").slice(0, 32)}\n`,
@@ -29,10 +29,9 @@ export function renderHostFiles(host: LabHost, authorizedKeys: string): Readonly
     };
 }
 
+/** Neither the host's declared name nor any other host's name resolves. */
 function renderHosts(host: LabHost): string {
-    const own = ["127.0.0.1 localhost", "::1 localhost ip6-localhost ip6-loopback", `127.0.1.1 ${host.name}`];
-    const all = labHosts.map(({ name, address }) => `${address} ${name}`);
-    return [...own, ...all, ""].join("\n");
+    return `127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n127.0.1.1 ${hostnameOf(host)}\n`;
 }
 
 /** A virtual machine's interface has a name from udev, such as ens3. */

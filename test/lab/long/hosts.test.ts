@@ -38,7 +38,7 @@ describe("lab hosts", function () {
         const { status, stderr } = await hosts.lab("power", "w1", "on");
         assert.equal(status, 0, stderr);
         assert.ok(Date.now() - started < 30_000);
-        assert.equal(await hosts.on("w1", "hostname; hostname -I"), "w1\n10.89.0.31");
+        assert.equal(await hosts.on("w1", "hostname; hostname -I"), "vm-31\n10.89.0.31");
     });
 
     it("start with every unit healthy", async () => {

@@ -1,20 +1,19 @@
 import assert from "node:assert/strict";
 import { renderHostFiles } from "../../../../lab/hosts/hostFiles";
 import { anonymousMemory } from "../../../../lab/hosts/status";
-import { findHost, labHosts } from "../../../../lab/topology";
+import { findHost } from "../../../../lab/topology";
 
 describe("lab hosts: a host's generated files", () => {
     const files = renderHostFiles(findHost("cp2"), "ssh-ed25519 AAAA");
 
     it("name the host and its address", () => {
-        assert.equal(files["etc/hostname"], "cp2\n");
+        assert.equal(files["etc/hostname"], "vm-22\n");
         assert.match(files["etc/systemd/network/10-host0.network"]!, /^Address=10\.89\.0\.22\/24$/m);
     });
 
-    it("let it resolve every other host by name, including spare hosts", () => {
-        for (const { name, address } of labHosts) {
-            assert.ok(files["etc/hosts"]!.split("\n").includes(`${address} ${name}`));
-        }
+    it("let it resolve its hostname, but no declared name", () => {
+        assert.match(files["etc/hosts"], /^127\.0\.1\.1 vm-22$/m);
+        assert.doesNotMatch(files["etc/hosts"], /cp\d/);
     });
 
     it("give it a unique machine ID that stays the same", () => {
