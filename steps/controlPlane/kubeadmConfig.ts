@@ -18,7 +18,7 @@ import {
     schedulerArgs,
 } from "./componentArgs";
 
-/** The KubeProxyConfiguration for kubeadm. Connection tracking limits are left to the host's sysctls. */
+/** The KubeProxyConfiguration for kubeadm. Connection tracking limits and timeouts are left to the host's sysctls. */
 export const KUBE_PROXY_BASE = {
     apiVersion: "kubeproxy.config.k8s.io/v1alpha1",
     kind: "KubeProxyConfiguration",

@@ -35,6 +35,11 @@ const NODE_SYSCTLS = {
     "vm.overcommit_memory": 1,
     "kernel.panic": 10,
 };
+/** kube-proxy's defaults, by its field. The kernel drops a half-closed connection after 60 s (kubernetes#32551). */
+const CONNTRACK_TIMEOUTS = {
+    tcpCloseWaitTimeout: ["net.netfilter.nf_conntrack_tcp_timeout_close_wait", 3600],
+    tcpEstablishedTimeout: ["net.netfilter.nf_conntrack_tcp_timeout_established", 86400],
+} as const;
 /**
  * The sysctls of a dedicated load balancer. On a node, the wide port range would let an outgoing connection occupy a
  * component's port or a NodePort.
@@ -99,11 +104,13 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
     };
 }
 
-/** A node's sysctls, except those that the step `kernel` overrides. */
+/** A node's sysctls, except those that the step `kernel` or kube-proxy overrides. */
 function nodeSysctls(config: ClusterConfig, host: HostConfig): Record<string, number> {
     const own = nodeSettingsOf(config, host).sysctls ?? {};
+    const ofProxy = (config.kubeProxy?.extraConfig?.["conntrack"] ?? {}) as Readonly<Record<string, unknown>>;
+    const timeouts = Object.entries(CONNTRACK_TIMEOUTS).flatMap(([field, sysctl]) => (ofProxy[field] ? [] : [sysctl]));
     return Object.fromEntries(
-        Object.entries(NODE_SYSCTLS).filter(([key, value]) => Number(own[key] ?? value) === value),
+        [...Object.entries(NODE_SYSCTLS), ...timeouts].filter(([key, value]) => Number(own[key] ?? value) === value),
     );
 }
 

@@ -36,6 +36,16 @@ describe("the step that prepares an accepted host", () => {
         assert.doesNotMatch(sysctls, /ip_local_port_range/);
     });
 
+    it("sets kube-proxy's default conntrack timeouts, unless kube-proxy is configured to set its own", () => {
+        const timeouts = (conntrack) => {
+            const config = configWith((input) => (input.kubeProxy = { extraConfig: { conntrack } }));
+            const { files } = renderPrepare(config.hosts.at(-1), config);
+            return files.flatMap(({ content }) => content.match(/(?<=nf_conntrack_tcp_timeout_).*/g) ?? []);
+        };
+        assert.deepEqual(timeouts({}), ["close_wait = 3600", "established = 86400"]);
+        assert.deepEqual(timeouts({ tcpCloseWaitTimeout: "5m" }), ["established = 86400"]);
+    });
+
     it("loads kernel modules on nodes, now and at every boot before their sysctls", () => {
         assert.match(
             file("cp1", "/etc/sysctl.d/90-quorate.conf")?.content ?? "",
