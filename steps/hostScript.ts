@@ -18,6 +18,8 @@ export interface HostFile {
     readonly content: string;
     /** The host replaces the versions in it by those of its active release. List its path in release/switch.sh, too. */
     readonly isVersioned?: true;
+    /** A variable of the prelude, with lines that only the host knows. Its value, if any, starts with a line break, and follows the content. */
+    readonly appends?: string;
 }
 
 /** Settings of a script by name; they become shell variables, arrays from lists. */
@@ -112,10 +114,11 @@ function renderValue(value: string | number | boolean | readonly string[]): stri
     return shellQuote(String(value));
 }
 
-function renderFile({ path: target, mode, content, isVersioned }: HostFile): string {
+function renderFile({ path: target, mode, content, isVersioned, appends }: HostFile): string {
     let end = FILE_END;
     while (content.includes(`${end}\n`) || content.endsWith(end)) end += "_";
     const text = content.endsWith("\n") || content === "" ? content : `${content}\n`;
     const put = isVersioned ? "put_versioned" : "put_file";
+    if (appends) return `${put} ${mode} ${shellQuote(target)} <<<${shellQuote(text.slice(0, -1))}"\${${appends}-}"`;
     return `${put} ${mode} ${shellQuote(target)} <<'${end}'\n${text}${end}`;
 }

@@ -1,6 +1,5 @@
 /**
- * containerd's configuration, version 3. The runtime step adds host-specific settings (cgroup driver, capabilities) in
- * conf.d.
+ * containerd's configuration, version 3. The runtime step adds host-specific settings (cgroup driver, capabilities).
  * @param sandboxImage the pause image, which must match kubelet's
  */
 export function renderContainerdConfig(sandboxImage: string): string {

@@ -3,16 +3,12 @@ capable() { # capable BIT: whether root holds a capability here
     (((16#$(sed -n 's/^CapEff:\t*//p' /proc/self/status) >> $1) & 1))
 }
 
-cgroup_v2=false
-[ "$(stat -f -c %T /sys/fs/cgroup)" = cgroup2fs ] && cgroup_v2=true
 # CAP_SYS_RESOURCE is bit 24; without it nothing may lower oom_score_adj, and no sandbox would start.
 keep_oom_score=true
 capable 24 && keep_oom_score=false
 
 # kubelet's cgroup driver holds for every runtime that runc's shim starts.
-cgroup_options=$(for runtime in runc "${runc_runtimes[@]}"; do
-    printf '\n%s\n  SystemdCgroup = %s\n' "[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.$runtime.options]" $cgroup_v2
-done)
+cgroup_options=$(for runtime in runc "${runc_runtimes[@]}"; do cgroup_driver_of "$runtime"; done)
 put_file 0644 /etc/containerd/conf.d/10-host.toml <<CONF
 version = 3
 

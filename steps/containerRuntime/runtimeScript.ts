@@ -52,6 +52,7 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig, pool?: Pool
                 mode: "0644",
                 content: renderContainerdConfig(pauseImage(versions)),
                 isVersioned: true,
+                appends: "runc_options",
             },
             ...extra.files,
             { path: "/etc/systemd/system/containerd.service", mode: "0644", content: CONTAINERD_UNIT },

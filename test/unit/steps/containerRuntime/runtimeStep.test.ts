@@ -35,6 +35,14 @@ describe("the step of the container runtime @slow", () => {
         assert.deepEqual(host().changes(step), []);
     });
 
+    for (const [filesystem, expected] of Object.entries({ cgroup2fs: true, tmpfs: false }))
+        it(`has runc's cgroup driver in the main file, from which NVIDIA's toolkit copies it: ${filesystem}`, () => {
+            host().fake("stat", `[ "$1" != -f ] || exec echo ${filesystem}; PATH=\${PATH#*:} exec stat "$@"`);
+            host().changes(step);
+            const text = host().read("/etc/containerd/config.toml");
+            assert.ok(text.endsWith(`.runtimes.runc.options]\n  SystemdCgroup = ${expected}\n`), text);
+        });
+
     it("loads what changed: units, containerd's configuration, the CNI program", () => {
         host().changes(step);
         host().changes(later);
