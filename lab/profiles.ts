@@ -19,6 +19,8 @@ export interface Profile {
     readonly stateful?: boolean;
     /** Whether its Pulumi program also installs Cilium; see `lab/cilium`. */
     readonly cilium?: boolean;
+    /** Whether its hosts have IPv6 addresses too. Its variant then needs the part `dualStack`. */
+    readonly dualStack?: boolean;
     /** Set if `lab/kubeadm` creates the cluster, without quorate or Pulumi. */
     readonly variant?: VariantName;
 }
@@ -87,6 +89,7 @@ export const profiles = {
     kubeadm: {
         about: "two load balancers, three control planes and two workers, set up by hand with kubeadm",
         hosts: EXISTING_CLUSTER_HOSTS,
+        dualStack: true,
         variant: "kubeadm",
     },
     kubespray: {

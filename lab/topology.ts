@@ -18,6 +18,8 @@ export const labNetwork = {
     gateway: "10.89.0.1",
     prefixLength: 24,
     cidr: "10.89.0.0/24",
+    /** Only the hosts of a dual-stack profile have an address in it. */
+    ipv6Cidr: "fd10:89::/64",
     /** The VIP that clients connect to, which keepalived moves between the load balancers. */
     virtualAddress: "10.89.0.10",
     /** The hosts' own name for their interface. */
@@ -27,6 +29,11 @@ export const labNetwork = {
 /** An address's counterpart in the management network: a second subnet of the same size on the same bridge. */
 export function managementAddress(address: string): string {
     return address.replace(/^10\.89\.0\./, "10.89.1.");
+}
+
+/** An address's counterpart in the lab's IPv6 network: fd10:89::21 for 10.89.0.21. */
+export function ipv6Address(address: string): string {
+    return address.replace(/^10\.89\.0\./, "fd10:89::");
 }
 
 /** A host's hostname. As on a virtual machine from a template, it is unrelated to the name that the cluster has for the host. */

@@ -67,7 +67,12 @@ export function ordinaryObjects({ namespace, name, host }: Application, variatio
             apiVersion: "v1",
             kind: "Service",
             metadata,
-            spec: { type: nodePort ? "NodePort" : "ClusterIP", selector: labels, ports },
+            spec: {
+                type: nodePort ? "NodePort" : "ClusterIP",
+                ...(nodePort && { ipFamilyPolicy: "PreferDualStack" }),
+                selector: labels,
+                ports,
+            },
         },
         ...(nodePort ? [] : [ingress]),
     ];

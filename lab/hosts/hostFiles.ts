@@ -2,7 +2,8 @@ import { createHash } from "node:crypto";
 import { chmod, copyFile, mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { runInRoot } from "../process";
-import { hostnameOf, type LabHost, labNetwork, managementAddress } from "../topology";
+import { labProfile } from "../profiles";
+import { hostnameOf, ipv6Address, type LabHost, labNetwork, managementAddress } from "../topology";
 import type { HostFolders } from "./folders";
 import { authorizedKey, hostKeyPath } from "./keys";
 import { traitFiles, traitScript } from "./traits";
@@ -48,6 +49,18 @@ IPv6AcceptRA=no
 `;
 }
 
+/** Without duplicate address detection, which would delay each boot. */
+function ipv6Files({ address }: LabHost): Readonly<Record<string, string>> {
+    return {
+        "etc/systemd/network/10-host0.network.d/ipv6.conf": `[Network]
+Address=${ipv6Address(address)}/64
+Gateway=${ipv6Address(labNetwork.gateway)}
+LinkLocalAddressing=ipv6
+IPv6DuplicateAddressDetection=0
+`,
+    };
+}
+
 /** sshd exits if it starts before the address is there, so it is restarted until it can listen. */
 function managementFiles(host: LabHost): Readonly<Record<string, string>> {
     const address = managementAddress(host.address);
@@ -64,6 +77,7 @@ export async function writeHostFiles(host: LabHost, folders: HostFolders, traits
     const key = await authorizedKey();
     const files = {
         ...renderHostFiles(host, key),
+        ...((await labProfile()).dualStack && ipv6Files(host)),
         ...traitFiles(traits, key),
         ...(traits.includes("management") && managementFiles(host)),
     };

@@ -28,6 +28,11 @@ export function webManifest(): string {
             spec: { replicas: 3, selector, template: { metadata: { labels }, spec: pod } },
         },
         { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata, spec: { maxUnavailable: 1, selector } },
-        { apiVersion: "v1", kind: "Service", metadata, spec: { type: "NodePort", selector: labels, ports } },
+        {
+            apiVersion: "v1",
+            kind: "Service",
+            metadata,
+            spec: { type: "NodePort", ipFamilyPolicy: "PreferDualStack", selector: labels, ports },
+        },
     );
 }

@@ -2,8 +2,9 @@ import { type ClusterConfig, type HostConfig, hostsWithRole, nodeHosts } from ".
 import { kubectl } from "../cluster/kubectl";
 import { ORDINARY, ORDINARY_NODE_PORT } from "../cluster/ordinaryApplication";
 import type { KeyPair } from "../cluster/tls";
-import { labNetwork } from "../topology";
+import { ipv6Address, labNetwork } from "../topology";
 import { WEB_NODE_PORT } from "./application";
+import { IPV6_FIRST } from "./dualStack";
 import { aptInstall, putFile } from "./hostShell";
 import { keepalivedScript } from "./keepalived";
 
@@ -31,10 +32,22 @@ defaults
     timeout check 10s
 `;
 
-/** Sets up a load balancer with the choices of kubeadm's guide: no admin socket, and health checks of /healthz. It terminates TLS. */
-export function balancerScript(config: ClusterConfig, host: HostConfig, certificate: KeyPair): string {
+/**
+ * Sets up a load balancer with the choices of kubeadm's guide: no admin socket, and health checks of /healthz. It terminates TLS.
+ * @param isDualStack it then reaches the applications over IPv4 on one worker, and over IPv6 on the other
+ */
+export function balancerScript(
+    config: ClusterConfig,
+    host: HostConfig,
+    certificate: KeyPair,
+    isDualStack = false,
+): string {
     const isFirst = hostsWithRole(config, "load-balancer")[0]?.name === host.name;
-    const sections = [DEFAULTS, ...(balancesApi(config) ? [renderApi(config)] : []), ...renderApplications(config)];
+    const sections = [
+        DEFAULTS,
+        ...(balancesApi(config) ? [renderApi(config)] : []),
+        ...renderApplications(config, isDualStack),
+    ];
     return [
         aptInstall("haproxy"),
         putFile(CERTIFICATE, Object.values(certificate).join(""), "0600"),
@@ -78,7 +91,10 @@ ${servers(hostsWithRole(config, "control-plane"), 6443, "check verify none")}
 `;
 }
 
-function renderApplications(config: ClusterConfig): string[] {
+function renderApplications(config: ClusterConfig, isDualStack: boolean): string[] {
+    const workers = hostsWithRole(config, "worker").map((host) =>
+        isDualStack && host.name === IPV6_FIRST ? { ...host, address: `[${ipv6Address(host.address)}]` } : host,
+    );
     const frontend = `frontend web
     bind *:80
     bind *:443 ssl crt ${CERTIFICATE} alpn h2,http/1.1
@@ -87,7 +103,7 @@ function renderApplications(config: ClusterConfig): string[] {
 `;
     const backends = SERVICES.map(({ name, nodePort, healthCheckNodePort }) => {
         const lines = balancesApi(config)
-            ? servers(hostsWithRole(config, "worker"), nodePort, "check")
+            ? servers(workers, nodePort, "check")
             : servers(nodeHosts(config), nodePort, `check port ${healthCheckNodePort} inter 1s fall 1 rise 1`);
         return `backend ${name}\n    balance roundrobin\n    option httpchk GET /healthz\n${lines}\n`;
     });

@@ -22,9 +22,18 @@ import { statePath } from "../settings";
 import { untilSucceeds } from "../wait";
 import { webManifest } from "./application";
 import { balancerScript, openHealthCheckPorts } from "./balancers";
+import { dualStack, dualStackFlannel, nodeAddresses } from "./dualStack";
 import { nodeName, onHost, putFile, renderSshConfig } from "./hostShell";
-import { caHashFrom, type InitChanges, newSecrets, podNetwork, renderInit, renderJoin } from "./kubeadmConfig";
-import { cniScript, nodeScript, usesDefaultTags } from "./nodes";
+import {
+    caHashFrom,
+    documents,
+    type InitChanges,
+    newSecrets,
+    podNetwork,
+    renderInit,
+    renderJoin,
+} from "./kubeadmConfig";
+import { cniScript, nodeScript, POD_SUBNETS, usesDefaultTags } from "./nodes";
 import type { Part, Site } from "./part";
 import { downloadVariant, variantConfig, type VariantName, VARIANTS } from "./variants";
 
@@ -54,16 +63,17 @@ export async function ensureKubeadmCluster(
     const certificate = await ensureCertificate();
     const parts: readonly Part[] = VARIANTS[variant].parts;
     const containerd = parts.find((part) => part.containerd)?.containerd;
+    const isDualStack = parts.includes(dualStack);
     const prepare = (host: HostConfig) =>
         onHost(
             host,
             host.role === "load-balancer"
-                ? balancerScript(config, host, certificate)
-                : nodeScript(config.hosts, release, containerd),
+                ? balancerScript(config, host, certificate, isDualStack)
+                : nodeScript(release, containerd),
         );
     await progress.during("packages and load balancers", () => Promise.all(config.hosts.map(prepare)));
     await initAndJoin({ config, bundle, progress }, parts);
-    await progress.during("pod network and applications", () => startWorkloads(config));
+    await progress.during("pod network and applications", () => startWorkloads(config, isDualStack));
     await recordApplied("cluster", variant);
 }
 
@@ -84,7 +94,11 @@ async function initAndJoin(site: Site, parts: readonly Part[]): Promise<void> {
     const [first, ...others] = hostsWithRole(config, "control-plane");
     if (first === undefined) throw new LabError("the profile has no control plane");
     const secrets = newSecrets();
-    const node = (host: HostConfig) => ({ ...host, name: nodeName(host) });
+    const node = (host: HostConfig) => ({
+        ...host,
+        name: nodeName(host),
+        ...(parts.includes(dualStack) && { addresses: nodeAddresses(host) }),
+    });
     const kubeadm = (host: HostConfig, command: string, settings: string) =>
         onHost(
             host,
@@ -105,17 +119,20 @@ async function initAndJoin(site: Site, parts: readonly Part[]): Promise<void> {
         await untilSucceeds("the variant's own changes", DEADLINE_MS, async () => part.afterJoin?.(site));
 }
 
-async function startWorkloads(config: ClusterConfig): Promise<void> {
+async function startWorkloads(config: ClusterConfig, isDualStack: boolean): Promise<void> {
     const retried = (words: readonly string[], input = "") =>
         untilSucceeds(`kubectl ${words.join(" ")}`, DEADLINE_MS, () => kubectl(words, { input }));
     const rollout = (verb: string, object: string, namespace = "kube-system") =>
         retried(["--namespace", namespace, "rollout", verb, object, ...(verb === "status" ? ["--timeout=60s"] : [])]);
-    await retried(["apply", "--filename", "-"], podNetwork(config));
+    await retried(
+        ["apply", "--filename", "-"],
+        isDualStack ? documents(...dualStackFlannel(config)) : podNetwork(config),
+    );
     await rollout("status", "daemonset/flannel");
     await Promise.all(
         nodeHosts(config).map(async (host) => {
-            const subnet = await retried(["get", "node", nodeName(host), "--output", "jsonpath={.spec.podCIDR}"]);
-            await onHost(host, cniScript(subnet));
+            const subnets = await retried(["get", "node", nodeName(host), POD_SUBNETS]);
+            await onHost(host, cniScript(subnets));
         }),
     );
     await retried(["wait", "--for=condition=Ready", "nodes", "--all", "--timeout=60s"]);

@@ -1,6 +1,7 @@
 import type { HostConfig } from "../../model/clusterConfig";
 import { machineCgroups } from "../hosts/cgroups";
 import { findHost, labNetwork } from "../topology";
+import { IPV6_PODS } from "./dualStack";
 import {
     ensureHistoryLayer,
     NETWORK_PACKAGE,
@@ -97,7 +98,7 @@ export const history: Part = {
     containerd: debianContainerd,
 
     async beforeInit({ config }) {
-        const networks = [labNetwork.cidr, config.network.pods.toString()];
+        const networks = [labNetwork.cidr, labNetwork.ipv6Cidr, config.network.pods.toString(), IPV6_PODS];
         await Promise.all(config.hosts.map((host) => onHost(host, historyScript(host, networks))));
         // containerd 1.7 cannot tell kubelet its cgroup driver.
         const cgroupDriver = machineCgroups().version === 2 ? "systemd" : "cgroupfs";

@@ -13,6 +13,9 @@ export interface JoinSecrets {
     readonly certificateKey: string;
 }
 
+/** A host under its node's name. `addresses` are those of a dual-stack node. */
+export type JoiningNode = HostConfig & { readonly addresses?: readonly string[] };
+
 /** Generates random secrets. */
 export function newSecrets(): JoinSecrets {
     return {
@@ -40,7 +43,7 @@ const UNSATISFIABLE = ["SystemVerification", "ExternalEtcdVersion"];
  */
 export function renderInit(
     config: ClusterConfig,
-    host: HostConfig,
+    host: JoiningNode,
     secrets: JoinSecrets,
     changes: InitChanges = {},
 ): string {
@@ -82,7 +85,7 @@ export function renderInit(
 }
 
 /** For `kubeadm join` of one host. @param caHash `sha256:...`, as `kubeadm init` prints it */
-export function renderJoin(config: ClusterConfig, host: HostConfig, secrets: JoinSecrets, caHash: string): string {
+export function renderJoin(config: ClusterConfig, host: JoiningNode, secrets: JoinSecrets, caHash: string): string {
     const { address, port } = config.endpoint;
     return documents({
         apiVersion: API_VERSION,
@@ -116,12 +119,12 @@ export function podNetwork(config: ClusterConfig): string {
     return documents(...flannelObjects(config));
 }
 
-function nodeRegistration(host: HostConfig) {
+function nodeRegistration(host: JoiningNode) {
     return {
         name: host.name,
         criSocket: "unix:///run/containerd/containerd.sock",
         ignorePreflightErrors: UNSATISFIABLE,
-        kubeletExtraArgs: [{ name: "node-ip", value: host.address }],
+        kubeletExtraArgs: [{ name: "node-ip", value: host.addresses?.join() ?? host.address }],
     };
 }
 

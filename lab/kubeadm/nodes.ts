@@ -1,7 +1,6 @@
-import type { HostConfig } from "../../model/clusterConfig";
 import { type ReleaseName, releaseVersions, upgradePath } from "../artifacts/labReleases";
 import { releaseOnHost } from "../image/hostImage";
-import { aptInstall, nodeName, putFile } from "./hostShell";
+import { aptInstall, putFile } from "./hostShell";
 import type { Part } from "./part";
 import { installPackages } from "./repositories";
 
@@ -66,16 +65,11 @@ export function usesDefaultTags(release: ReleaseName): boolean {
     return new Set(upgradePath(release).map((each) => releaseVersions(each).etcd)).size > 1;
 }
 
-/** Prepares a host for kubeadm. It gets no etcdctl, socat or zstd. @param hosts for /etc/hosts */
-export function nodeScript(
-    hosts: readonly Pick<HostConfig, "name" | "address">[],
-    release: ReleaseName,
-    containerd?: Part["containerd"],
-): string {
+/** Prepares a host for kubeadm. It gets no etcdctl, socat or zstd. */
+export function nodeScript(release: ReleaseName, containerd?: Part["containerd"]): string {
     const bundle = releaseOnHost(release);
     const pause = `registry.k8s.io/pause:${releaseVersions(release).pause}`;
     return [
-        ...hosts.map((host) => `echo '${host.address} ${nodeName(host)}' >>/etc/hosts`),
         putFile("/etc/sysctl.d/k8s.conf", SYSCTLS),
         "sysctl --quiet --ignore --load=/etc/sysctl.d/k8s.conf || true",
         installPackages(release),
@@ -88,9 +82,12 @@ export function nodeScript(
     ].join("\n");
 }
 
-/** Writes a node's CNI configuration. The lab has no flannel CNI plugin, which would derive it from the node's subnet. */
-export function cniScript(subnet: string): string {
-    const ipam = { type: "host-local", ranges: [[{ subnet }]] };
+/** The output format with which kubectl prints a node's subnets for {@link cniScript}. */
+export const POD_SUBNETS = "--output=jsonpath={.spec.podCIDRs[*]}";
+
+/** Writes a node's CNI configuration. The lab has no flannel CNI plugin, which would derive it from the node's subnets. */
+export function cniScript(subnets: string): string {
+    const ipam = { type: "host-local", ranges: subnets.split(" ").map((subnet) => [{ subnet }]) };
     const plugins = [
         { type: "bridge", bridge: "cni0", isDefaultGateway: true, hairpinMode: true, ipam },
         { type: "portmap", capabilities: { portMappings: true } },

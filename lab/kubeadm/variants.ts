@@ -2,6 +2,8 @@ import { z } from "zod";
 import { type ClusterConfig, type ClusterConfigInput, clusterSchema } from "../../model/clusterConfig";
 import type { Progress } from "../progress";
 import { findHost, labNetwork } from "../topology";
+import { companyCa } from "./companyCa";
+import { dualStack } from "./dualStack";
 import { etcdUnits } from "./etcdUnits";
 import { history } from "./history";
 import { kubeadm, kubespray } from "./installers";
@@ -22,7 +24,7 @@ const FIRST_CONTROL_PLANE = findHost("cp1").address;
 
 /** By a profile's `variant`. */
 export const VARIANTS = {
-    kubeadm: { endpoint: labNetwork.virtualAddress, parts: [kubeadm, history] },
+    kubeadm: { endpoint: labNetwork.virtualAddress, parts: [kubeadm, history, companyCa, dualStack] },
     kubespray: { endpoint: labNetwork.virtualAddress, parts: [kubespray, etcdUnits(["cp1", "cp2", "cp3"], "bundle")] },
     keepalived: { endpoint: CONTROL_PLANE_VIP, parts: [kubeadm, keepalivedOnControlPlanes] },
     "kube-vip": { endpoint: CONTROL_PLANE_VIP, parts: [kubeadm, kubeVip] },

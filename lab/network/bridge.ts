@@ -1,9 +1,10 @@
+import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { LabError } from "../errors";
 import { finish, run } from "../process";
 import { isInstalled } from "../programs";
 import { stateDirectory } from "../settings";
-import { labNetwork, managementAddress } from "../topology";
+import { ipv6Address, labNetwork, managementAddress } from "../topology";
 
 /** Kernel settings the hosts need of the machine, as minimum values; eight kubelets watch many files. */
 const kernelMinimums: Readonly<Record<string, number>> = {
@@ -14,7 +15,7 @@ const kernelMinimums: Readonly<Record<string, number>> = {
 
 const TABLE = "inet quorate-lab";
 
-/** The machine forwards packets, and the hosts run third-party software: none of their packets may leave the bridge. */
+/** The machine forwards packets, and the hosts run third-party software: none of their packets, IPv4 or IPv6, may leave the bridge. */
 const ISOLATION = `add table ${TABLE}
 flush table ${TABLE}
 add chain ${TABLE} forward { type filter hook forward priority filter; }
@@ -23,6 +24,8 @@ add rule ${TABLE} forward iifname "${labNetwork.bridge}" oifname != "${labNetwor
 
 /** With br_netfilter, packets between hosts pass iptables' FORWARD chain. An accept in another table would not override its policy. */
 const BETWEEN_HOSTS = ["FORWARD", "-i", labNetwork.bridge, "-o", labNetwork.bridge, "-j", "ACCEPT"];
+
+const IPTABLES = ["iptables", "ip6tables"];
 
 const ownerMark = (): string => `quorate ${stateDirectory()}`;
 
@@ -39,10 +42,20 @@ export async function ensureNetwork(): Promise<void> {
         throw new LabError(`network bridge ${bridge} ${use}; remove it (ip link del ${bridge}) or stop that lab first`);
     }
     await run("nft", [ISOLATION]);
-    await acceptBetweenHosts();
+    for (const program of IPTABLES) await acceptBetweenHosts(program);
     for (const address of [gateway, managementAddress(gateway)])
         await run("ip", ["address", "replace", `${address}/${prefixLength}`, "dev", bridge]);
+    await addIpv6Gateway();
     await run("ip", ["link", "set", bridge, "up"]);
+}
+
+/** Unless the kernel lacks IPv6. The machine accepts no router advertisement from a host. */
+async function addIpv6Gateway(): Promise<void> {
+    const { bridge, gateway } = labNetwork;
+    const settings = `/proc/sys/net/ipv6/conf/${bridge}`;
+    if (!existsSync(settings)) return;
+    for (const name of ["accept_ra", "disable_ipv6"]) await writeFile(`${settings}/${name}`, "0\n");
+    await run("ip", ["address", "replace", `${ipv6Address(gateway)}/64`, "dev", bridge, "nodad"]);
 }
 
 /** Removes the bridge and its firewall rules, unless the bridge is not this lab's. */
@@ -51,15 +64,16 @@ export async function removeNetwork(): Promise<void> {
     if (owner !== undefined && owner !== ownerMark()) return;
     await finish("ip", ["link", "del", labNetwork.bridge]);
     if (isInstalled("nft")) await finish("nft", [`delete table ${TABLE}`]);
-    if (isInstalled("iptables")) await finish("iptables", ["--wait", "--delete", ...BETWEEN_HOSTS]);
+    for (const program of IPTABLES.filter((name) => isInstalled(name)))
+        await finish(program, ["--wait", "--delete", ...BETWEEN_HOSTS]);
 }
 
 /** Only where the policy is DROP, as Docker and ufw set it. */
-async function acceptBetweenHosts(): Promise<void> {
-    if (!isInstalled("iptables")) return;
-    const { stdout } = await finish("iptables", ["--wait", "--list-rules", "FORWARD"]);
+async function acceptBetweenHosts(program: string): Promise<void> {
+    if (!isInstalled(program)) return;
+    const { stdout } = await finish(program, ["--wait", "--list-rules", "FORWARD"]);
     if (stdout.includes("-P FORWARD DROP") && !stdout.includes(`-A ${BETWEEN_HOSTS.join(" ")}`))
-        await run("iptables", ["--wait", "--insert", ...BETWEEN_HOSTS]);
+        await run(program, ["--wait", "--insert", ...BETWEEN_HOSTS]);
 }
 
 /** The name of a host's interface on the bridge. */

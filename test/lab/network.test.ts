@@ -59,6 +59,18 @@ describe("the lab's network", () => {
         assert.equal(await reaches(HOST, "192.0.2.2"), false);
     });
 
+    it("forwards nothing in IPv6 either, on a machine that forwards IPv6", async () => {
+        await shell(MACHINE, "sysctl net.ipv6.conf.all.forwarding=1; ip address add 2001:db8::1/64 dev uplink nodad");
+        const configure = (address: string, gateway: string) =>
+            `ip address add ${address}/64 dev eth0 nodad; ip -6 route add default via ${gateway}`;
+        await shell(HOST, configure("fd10:89::31", "fd10:89::1"));
+        await shell(OUTSIDE, configure("2001:db8::2", "2001:db8::1"));
+        assert.ok((await reaches(HOST, "fd10:89::1")) && (await reaches(MACHINE, "2001:db8::2")));
+        assert.equal(await reaches(HOST, "2001:db8::2"), false);
+        await shell(MACHINE, "nft flush table inet quorate-lab");
+        assert.ok(await reaches(HOST, "2001:db8::2"), "the lab's rule is what stops it");
+    });
+
     it("keeps its one rule when it is created again, or another lab is removed", async () => {
         await call("ensureNetwork");
         await call("removeNetwork", "/other");

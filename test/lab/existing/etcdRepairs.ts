@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { nodeName } from "../../../lab/kubeadm/hostShell";
-import { cniScript } from "../../../lab/kubeadm/nodes";
+import { cniScript, POD_SUBNETS } from "../../../lab/kubeadm/nodes";
 import { findHost } from "../../../lab/topology";
 import { untilSucceeds } from "../../../lab/wait";
 import { kubectlOk } from "../cluster/pods";
@@ -94,8 +94,11 @@ export function recoveryCase(current: () => Operator): void {
             await power(operator, host, "on");
             await untilSucceeds(`${host} to boot`, DEADLINE_MS, () => lab.on(host, "systemctl is-active containerd"));
             await lab.on(host, `${join} --node-name ${node(host)} --ignore-preflight-errors SystemVerification`);
-            const subnet = () => lab.kubectl("get", "node", node(host), "--output=jsonpath={.spec.podCIDR}");
-            await lab.on(host, cniScript((await untilPrinted("a pod subnet", DEADLINE_MS, subnet, /\//)).stdout));
+            const subnet = () => lab.kubectl("get", "node", node(host), POD_SUBNETS);
+            await lab.on(
+                host,
+                cniScript((await untilPrinted("a pod subnet", DEADLINE_MS, subnet, /\//)).stdout.trim()),
+            );
         }
         await untilSucceeds("discovery", DEADLINE_MS, () => operator.discover());
         await nothingLeft(operator);

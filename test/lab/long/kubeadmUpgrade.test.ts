@@ -4,6 +4,7 @@ import path from "node:path";
 import { stringify } from "yaml";
 import { imageReference } from "../../../lab/artifacts/imageCatalogue";
 import { releaseVersions } from "../../../lab/artifacts/labReleases";
+import { FORWARD_IPV6 } from "../../../lab/kubeadm/dualStack";
 import { cniScript, nodeScript } from "../../../lab/kubeadm/nodes";
 import { KUBERNETES_SOURCE, repositoryOf } from "../../../lab/kubeadm/repositories";
 import { ageKeys } from "../../contract/steps/snapshotHost";
@@ -97,10 +98,10 @@ describeUpgrade("kubeadm", "older", (lab, operatorOf) => {
         const wait = (condition: string) => kubectlOk(lab, "wait", "node/w3", `--for=${condition}`, "--timeout=3m");
         const field = (name: string) => kubectlOk(lab, "get", "node/w3", `--output=jsonpath={${name}}`);
         try {
-            await lab.on("w3", `set -e\n${nodeScript([], "current")}\n${join} ${IGNORED}`);
+            await lab.on("w3", `set -e\n${nodeScript("current")}\n${FORWARD_IPV6}\n${join} --node-name w3 ${IGNORED}`);
             await wait("create");
             await wait("jsonpath={.spec.podCIDR}");
-            await lab.on("w3", cniScript(await field(".spec.podCIDR")));
+            await lab.on("w3", cniScript(await field(".spec.podCIDRs[*]")));
             await wait("condition=Ready");
             assert.equal(await field(".status.nodeInfo.kubeletVersion"), `v${NEW}`);
         } finally {

@@ -4,6 +4,7 @@ import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { labClusterConfig } from "../../../../lab/cluster/stackConfig";
 import { balancerScript } from "../../../../lab/kubeadm/balancers";
+import { intermediateCaScript } from "../../../../lab/kubeadm/companyCa";
 import { certificatesScript } from "../../../../lab/kubeadm/etcdUnits";
 import { HISTORY, history, historyScript } from "../../../../lab/kubeadm/history";
 import { cniScript, nodeScript } from "../../../../lab/kubeadm/nodes";
@@ -24,7 +25,7 @@ describe("lab: a cluster that quorate has not created", () => {
     const balancers = hostsWithRole(config, "load-balancer").map((host) => balancerScript(config, host, CERTIFICATE));
 
     it("is set up by valid scripts that install nothing of quorate's", () => {
-        for (const input of [...balancers, nodeScript(config.hosts, "older"), cniScript("10.244.1.0/24")]) {
+        for (const input of [...balancers, nodeScript("older"), cniScript("10.244.1.0/24")]) {
             const { status, stderr } = spawnSync("bash", ["-n"], { input, encoding: "utf8" });
             assert.deepEqual({ status, stderr }, { status: 0, stderr: "" });
             assert.doesNotMatch(input, /quorate(?!\/bundle)|etcdctl|stats socket|nopreempt/);
@@ -51,9 +52,15 @@ describe("lab: a cluster that quorate has not created", () => {
 
     it("gets its history from valid scripts, on hosts that its profile has", () => {
         const scripts = config.hosts.map((host) => historyScript(host, ["10.89.0.0/24"]));
-        for (const input of [...scripts, nodeScript(config.hosts, "current", history.containerd)])
+        for (const input of [...scripts, nodeScript("current", history.containerd)])
             assert.equal(spawnSync("bash", ["-n"], { input, encoding: "utf8" }).stderr, "");
         for (const host of Object.values(HISTORY).flat()) assert.ok(profiles.kubeadm.hosts.includes(host), host);
+    });
+
+    it("has a CA that is an intermediate, without its root", () => {
+        execFileSync("bash", ["-ec", intermediateCaScript(statePath("pki"))], { stdio: "pipe" });
+        const { ca, subject, issuer } = new X509Certificate(readFileSync(statePath("pki/ca.crt")));
+        assert.deepEqual([ca, subject, issuer], [true, "CN=kubernetes", "CN=Lab Root CA"]);
     });
 
     it("gives Kubespray's members certificates for their addresses", () => {
