@@ -1,12 +1,16 @@
+import type { IpFamily } from "../../model/ipFamily";
+
 /** A running kube-proxy. */
 export interface ServiceProxy {
     readonly node: string;
     readonly address: string;
+    /** Those of its node's addresses. It syncs each by itself. */
+    readonly families: readonly IpFamily[];
     /** Changes when it restarts. */
     readonly instance: string;
 }
 
-/** When a kube-proxy last wrote its rules. */
+/** When a kube-proxy last wrote its rules, in the family that is most behind. */
 export interface LastSync {
     /** By its own clock; only for comparison with its other syncs. */
     readonly at: number;
@@ -24,6 +28,6 @@ export interface ProxyReadings {
 
 /** Shows whether kube-proxy follows the API. */
 export interface ProxyControl extends ProxyReadings {
-    /** Makes a change that affects no Service, and that every kube-proxy with a working watch syncs for. */
-    sendChange(): Promise<void>;
+    /** Makes a change that affects no Service, and that each of these proxies syncs for if its watch works. */
+    sendChange(proxies: readonly ServiceProxy[]): Promise<void>;
 }

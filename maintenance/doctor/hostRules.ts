@@ -1,6 +1,7 @@
 import type { V1Node } from "@kubernetes/client-node";
 import { Cidr } from "../../model/address";
 import { hasOwnCni } from "../../model/cluster/network";
+import { familyOf } from "../../model/ipFamily";
 import { UNINITIALIZED_TAINT } from "../../model/cluster/nodeSettings";
 import { layoutOf } from "../../model/hostLayout";
 import { isNode } from "../../model/hosts";
@@ -176,9 +177,11 @@ const cniMissing: Rule = ({ host, lines, cluster }) => {
     };
 };
 
-const sysctlOff: Rule = ({ lines, cluster }) => {
+const sysctlOff: Rule = ({ node, lines, cluster }) => {
+    const hasIpv6 = (node?.spec?.podCIDRs ?? []).some((cidr) => familyOf(cidr) === "IPv6");
     // Another CNI plugin may use no bridge.
-    const isNeeded = (line: string) => !hasOwnCni(cluster.inventory) || !line.startsWith("net.bridge.");
+    const isNeeded = (line: string) =>
+        line.startsWith("net.ipv6.") ? hasIpv6 : !hasOwnCni(cluster.inventory) || !line.startsWith("net.bridge.");
     const wrong = lines("sysctl").filter((line) => line.endsWith(" = 0") && isNeeded(line));
     if (wrong.length === 0) return undefined;
     const cause = "a kernel setting keeps the node's pods from reaching other pods or Services";

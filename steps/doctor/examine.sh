@@ -37,7 +37,7 @@ if [ "$is_node" = true ]; then
     failure resolves | say dns &
     timeout 5 ip -4 route | awk '{ print $1 }' | say route
     timeout 5 ip -o -4 addr show dev cni0 2>/dev/null | awk -F '[ /]+' '{ print $4 }' | say bridge
-    timeout 5 sysctl net.ipv4.ip_forward net.bridge.bridge-nf-call-iptables 2>&1 | say sysctl
+    timeout 5 sysctl net.ipv4.ip_forward net.ipv6.conf.all.forwarding net.bridge.bridge-nf-call-iptables 2>&1 | say sysctl
     find /etc/cni/net.d -name '*.conf*' 2>/dev/null | say cni
 fi
 active_fault | say drill

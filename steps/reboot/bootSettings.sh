@@ -120,6 +120,8 @@ if [ "$(unit_state is-enabled docker)" != enabled ] &&
     check_sysctl net.ipv4.ip_forward 0 "the host may not forward traffic" net.ipv4.conf.all.forwarding
 fi
 if [ "$is_node" = true ]; then
+    [ -z "$(timeout 10 ip -6 -o address show scope global 2>/dev/null)" ] ||
+        check_sysctl net.ipv6.conf.all.forwarding 0 "the host may not forward IPv6 traffic"
     check_bridge_module
     check_sysctl net.bridge.bridge-nf-call-iptables 1 "pods may not reach Services"
 fi

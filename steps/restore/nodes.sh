@@ -1,6 +1,6 @@
 # describe_nodes: for every node, the line `node UID NAME cordon|uncordon SUBNET`, which the first release neither writes nor reads. A
 # cordon that a quorate run made does not count. Then a line for each label and taint, and for the taints that quorate has set: KIND NODE
-# WHAT, as `kubectl KIND` takes it. And `provider NODE "ID"`. Needs `api`.
+# WHAT, as `kubectl KIND` takes it. And `provider NODE "ID"`, and `subnet NODE "CIDR"` for each address family. Needs `api`.
 describe_nodes() {
     api get nodes -o go-template='{{range .items}}{{$node := .metadata.name}}{{$cordon := .spec.unschedulable}}
 {{- range $key, $value := .metadata.annotations}}{{if eq $key "quorate.dev/cordoned-by-run"}}{{$cordon = false}}{{end}}{{end -}}
@@ -8,6 +8,7 @@ node {{.metadata.uid}} {{$node}} {{if $cordon}}cordon{{else}}uncordon{{end}} {{w
 {{- range $key, $value := .metadata.labels}}label {{$node}} {{$key}}={{$value}}{{"\n"}}{{end}}
 {{- range $key, $value := .metadata.annotations}}{{$one_line := eq (printf "%q" $value) (printf "\"%s\"" $value)}}
 {{- if and (eq $key "quorate.dev/taints") $one_line}}annotate {{$node}} {{$key}}={{$value}}{{"\n"}}{{end}}{{end}}
+{{- range .spec.podCIDRs}}subnet {{$node}} {{printf "%q" .}}{{"\n"}}{{end}}
 {{- with .spec.providerID}}provider {{$node}} {{printf "%q" .}}{{"\n"}}{{end}}
 {{- range .spec.taints}}taint {{$node}} {{.key}}={{with .value}}{{.}}{{end}}:{{.effect}}{{"\n"}}{{end}}{{end}}'
 }

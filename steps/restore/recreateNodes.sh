@@ -22,14 +22,15 @@ list_nodes() {
 # With its taints and cordon from the start, because its running kubelet reports Ready within seconds. A cloud controller
 # manager sets the provider ID only while a Node has the taint `uninitialized`.
 manifest() {
-    local labels taints provider unschedulable=false
+    local labels taints provider subnets unschedulable=false
     labels=$(sed -nE "s/^label ${1//./\\.} ([^=]*)=(.*)/\"\1\":\"\2\"/p" <<<"$saved" | paste -sd,)
     provider=$(sed -n "s/^provider ${1//./\\.} //p" <<<"$saved")
+    subnets=$(sed -n "s/^subnet ${1//./\\.} //p" <<<"$saved" | paste -sd,)
     taints=$({ settings_of <<<"$saved"; grep -F " node.cloudprovider.kubernetes.io/uninitialized=" <<<"$saved"; } |
         sed -nE "s/^taint ${1//./\\.} ([^=]*)=(.*):(.*)/{\"key\":\"\1\",\"value\":\"\2\",\"effect\":\"\3\"}/p" | paste -sd,)
     [ "${saved_cordon[$1]}" != cordon ] || unschedulable=true
     printf '{"apiVersion":"v1","kind":"Node","metadata":{"name":"%s","labels":{%s}},' "$1" "$labels"
-    printf '"spec":{"podCIDR":"%s","providerID":%s,"taints":[%s],"unschedulable":%s}}\n' "${saved_subnet[$1]}" "${provider:-null}" "$taints" "$unschedulable"
+    printf '"spec":{"podCIDR":"%s","podCIDRs":[%s],"providerID":%s,"taints":[%s],"unschedulable":%s}}\n' "${saved_subnet[$1]}" "$subnets" "${provider:-null}" "$taints" "$unschedulable"
 }
 
 # A Node's subnet is immutable. All wrong Nodes go first, because one may hold the subnet of another. A subnet that stays taken is given up.

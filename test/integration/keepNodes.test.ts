@@ -200,6 +200,15 @@ describe("nodes after a restore, on a real API server", function () {
         ]);
     });
 
+    it("keep their pod subnets of both families", () => {
+        setNodes({ metadata: { name: "a" }, spec: { podCIDRs: [subnet(0), "fd00:244::/64"] } });
+        const before = nodes();
+        run(keepNodesScript("0a"));
+        kubectl("delete node a");
+        run(recreateNodesScript("0a"));
+        assert.deepEqual(nodes(), before);
+    });
+
     it("keep their provider ID, or still wait for the cloud controller manager", () => {
         const taints = [taint("node.cloudprovider.kubernetes.io/uninitialized", "NoSchedule", "true")];
         const initialized = { metadata: { name: "a" }, spec: { providerID: 'cloud:///zone/"1"' } };

@@ -1,7 +1,9 @@
-import { isIPv4 } from "node:net";
+import { isIP } from "node:net";
+import type { V1PodStatus } from "@kubernetes/client-node";
 import { z } from "zod";
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
+import { bracketed, familyOf, type IpFamily } from "../../../model/ipFamily";
 import { showProxiesScript } from "../../../steps/proofs/proxyScripts";
 import type { LastSync, ProxyControl } from "../../cluster/proxies";
 import { type ApiCaller, ApiError, CONFLICT, orUndefined } from "../kubernetes/apiCaller";
@@ -19,22 +21,22 @@ const NAME = "quorate-sync-check";
  * An EndpointSlice that is written only to make every kube-proxy sync. It belongs to no existing Service. If a killed
  * run leaves it behind, the next run deletes it.
  */
-const SLICE = {
+const sliceOf = (addressType: IpFamily) => ({
     apiVersion: "discovery.k8s.io/v1",
     kind: "EndpointSlice",
     metadata: {
-        name: NAME,
+        name: addressType === "IPv4" ? NAME : `${NAME}-ipv6`,
         labels: { "kubernetes.io/service-name": NAME, "endpointslice.kubernetes.io/managed-by": "quorate.dev" },
     },
-    addressType: "IPv4",
+    addressType,
     endpoints: [],
-};
+});
 
 const time = z.string().transform(Date.parse).pipe(z.number());
 /** The `lastUpdated` at the top is always the current time (kubernetes/pkg/proxy/healthcheck/proxy_health.go). */
 const healthSchema = z.object({
     currentTime: time,
-    status: z.object({ IPv4: z.object({ lastUpdated: time, healthy: z.literal(true) }) }),
+    status: z.record(z.string(), z.object({ lastUpdated: time, healthy: z.boolean() })),
 });
 
 /** kube-proxy as kubeadm and Kubespray install it. One SSH command queries any number of nodes. */
@@ -42,37 +44,48 @@ export function openProxyControl(remote: Remote, inventory: ClusterInventory, ap
     const { run } = openHostScripts(remote, inventory, Duration.seconds(30));
     return {
         async list() {
-            return (await listPages<Pod>(api, PODS)).filter(serves).map(({ metadata, spec, status }) => ({
-                node: spec?.nodeName ?? "",
-                address: status?.hostIP ?? "",
-                instance: status?.containerStatuses?.[0]?.containerID ?? metadata?.uid ?? "",
-            }));
+            return (await listPages<Pod & { readonly status?: Pick<V1PodStatus, "hostIPs"> }>(api, PODS))
+                .filter(serves)
+                .map(({ metadata, spec, status }) => ({
+                    node: spec?.nodeName ?? "",
+                    address: status?.hostIP ?? "",
+                    families: (status?.hostIPs ?? [{ ip: status?.hostIP ?? "" }]).map(({ ip }) => familyOf(ip)),
+                    instance: status?.containerStatuses?.[0]?.containerID ?? metadata?.uid ?? "",
+                }));
         },
         async lastSyncs(from, proxies) {
-            const addresses = proxies.map(({ address }) => address).filter((address) => isIPv4(address));
+            const addresses = proxies.flatMap(({ address }) => (isIP(address) ? [bracketed(address)] : []));
             if (addresses.length === 0) return new Map();
             const lines = (await run(from, showProxiesScript(addresses), "querying kube-proxy")).split("\n");
             return new Map(
-                proxies.flatMap(({ node, address }) => {
-                    const line = lines.find((each) => each.startsWith(`${address} `)) ?? "";
-                    const sync = parseHealth(line.slice(address.length));
+                proxies.flatMap(({ node, address, families }) => {
+                    const prefix = `${bracketed(address)} `;
+                    const line = lines.find((each) => each.startsWith(prefix)) ?? "";
+                    const sync = parseHealth(line.slice(prefix.length), families);
                     return sync === undefined ? [] : [[node, sync] as const];
                 }),
             );
         },
-        async sendChange() {
-            await writeJson(api, "POST", { path: SLICES, object: SLICE }).catch((error: unknown) => {
-                if (!(error instanceof ApiError && error.code === CONFLICT)) throw error;
-            });
-            await orUndefined(writeJson(api, "DELETE", { path: `${SLICES}/${NAME}` }));
+        async sendChange(proxies) {
+            const families = new Set(proxies.flatMap((proxy) => proxy.families));
+            await Promise.all([...families].map((family) => createAndDelete(api, sliceOf(family))));
         },
     };
 }
 
-function parseHealth(body: string): LastSync | undefined {
+async function createAndDelete(api: ApiCaller, slice: ReturnType<typeof sliceOf>): Promise<void> {
+    await writeJson(api, "POST", { path: SLICES, object: slice }).catch((error: unknown) => {
+        if (!(error instanceof ApiError && error.code === CONFLICT)) throw error;
+    });
+    await orUndefined(writeJson(api, "DELETE", { path: `${SLICES}/${slice.metadata.name}` }));
+}
+
+function parseHealth(body: string, families: readonly IpFamily[]): LastSync | undefined {
     try {
         const { currentTime, status } = healthSchema.parse(JSON.parse(body));
-        return { at: status.IPv4.lastUpdated, age: currentTime - status.IPv4.lastUpdated };
+        if (!families.every((family) => status[family]?.healthy)) return undefined;
+        const at = Math.min(...families.map((family) => status[family]?.lastUpdated ?? 0));
+        return { at, age: currentTime - at };
     } catch {
         return undefined;
     }

@@ -103,7 +103,7 @@ class SyncRounds {
         if (pending === undefined) return;
         if (pending.length > 0) {
             const start = (this.start ??= clock.monotonic());
-            if (!(await this.attempt(() => proxies.sendChange().then(() => true)))) return;
+            if (!(await this.attempt(() => proxies.sendChange(pending).then(() => true)))) return;
             await clock.pause(SYNC_MILLISECONDS);
             const syncs = await this.attempt(() => proxies.lastSyncs(host.name, pending));
             if (syncs === undefined) return;

@@ -24,7 +24,9 @@ describe("kube-proxy over the API and its health port", () => {
 
     it("leaves out the pod of a dead node", async () => {
         const proxies = await open(() => list(pod("w1", "10.89.0.31"), pod("w2", "10.89.0.32", "False")));
-        assert.deepEqual(await proxies.list(), [{ node: "w1", address: "10.89.0.31", instance: "c" }]);
+        assert.deepEqual(await proxies.list(), [
+            { node: "w1", address: "10.89.0.31", families: ["IPv4"], instance: "c" },
+        ]);
     });
 
     it("reads the last sync of those that report one, and queries only IP addresses", async () => {
@@ -46,9 +48,21 @@ describe("kube-proxy over the API and its health port", () => {
         assert.equal(host().calls().length, 5);
     });
 
+    it("awaits both families on a dual-stack node, also with IPv6 first", async () => {
+        host().fake("curl", `[[ $* != *"//[fd00::31]:10256/livez" ]] || echo '${LIVEZ}'`);
+        const own = pod("w1", "fd00::31");
+        own.status.hostIPs = [{ ip: "fd00::31" }, { ip: "10.89.0.31" }];
+        const proxies = await open(({ method }) => (method === "GET" ? list(own) : { body: {} }));
+        const listed = await proxies.list();
+        const older = { at: Date.parse("2027-01-04T13:37:00.260Z"), age: 24134 };
+        assert.deepEqual([...(await proxies.lastSyncs("w1", listed))], [["w1", older]]);
+        await proxies.sendChange(listed);
+        assert.deepEqual(server.requests.flatMap(({ body }) => body?.addressType ?? []).sort(), ["IPv4", "IPv6"]);
+    });
+
     it("deletes its EndpointSlice, also one that a killed run has left", async () => {
         const proxies = await open(({ method }) => (method === "POST" ? refusal(409, "exists") : { body: {} }));
-        await proxies.sendChange();
+        await proxies.sendChange([{ families: ["IPv4"] }]);
         assert.deepEqual(
             server.requests.map(({ method }) => method),
             ["POST", "DELETE"],

@@ -31,7 +31,7 @@ describe("settings that the next boot would change", () => {
     const check = ({ host: name = "w1", files = {}, prints = {} }: State): string => {
         for (const [file, text] of Object.entries({ "/proc/cmdline": "ro", ...files })) host().write(file, `${text}\n`);
         const cases = Object.entries(prints).map(([command, output]) => `"${command}"*) echo '${output}' ;;`);
-        const programs = "systemctl getenforce grubby ufw sysctl lsmod swapon".split(" ");
+        const programs = "systemctl getenforce grubby ufw sysctl lsmod swapon ip".split(" ");
         const functions = programs.map((name) => `${name}() { case "${name} $*" in ${cases.join(" ")} esac; }`);
         const target = inventoryHost(inventory, name);
         const script = rebootObstaclesScript(target, unitsOf(inventory, target), Duration.seconds(30))
@@ -107,6 +107,10 @@ describe("settings that the next boot would change", () => {
         const unset = /^warning net.ipv4.ip_forward is 1, .* to 0, .*: add `net.ipv4.ip_forward = 1` to a file in/;
         findingCases({
             "forwarding that was turned on by hand": [forwarding({ "/etc/sysctl.d/a.conf": `#${FORWARD}=1` }), unset],
+            "IPv6 forwarding that was turned on by hand": [
+                { prints: { ...sysctlOn("net.ipv6.conf.all.forwarding"), "ip -6": "2: eth0 inet6 fd00::31/64" } },
+                /^warning net.ipv6.conf.all.forwarding is 1, .* to 0, /,
+            ],
             "a file in /run": [forwarding({ "/run/sysctl.d/a.conf": `${FORWARD}=1` }), unset],
             "a file without .conf": [forwarding({ "/etc/sysctl.d/k8s": `${FORWARD}=1` }), unset],
             "a sysctl.conf that has no link": [forwarding({ "/etc/sysctl.conf": `${FORWARD}=1` }), unset],
@@ -172,6 +176,7 @@ describe("settings that the next boot would change", () => {
             "forwarding on the kernel command line": forwarding({ "/proc/cmdline": `sysctl.${FORWARD}=1` }),
             "forwarding that a unit turns on": forwarding({}, { "systemctl cat": `ExecStartPre=sysctl ${FORWARD}=1` }),
             "forwarding that Docker turns on": forwarding({}, unit("docker", "enabled", "active")),
+            "IPv6 forwarding without an IPv6 address": { prints: sysctlOn("net.ipv6.conf.all.forwarding") },
             "a load balancer's forwarding and bridges": { ...bridge({}, sysctlOn(FORWARD)), host: "lb1" },
             "a worker's non-local binds": { prints: sysctlOn(NONLOCAL) },
             "br_netfilter in a file": bridge({ "/etc/modules-load.d/k8s.conf": "overlay\nbr-netfilter" }),
