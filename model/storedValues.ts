@@ -34,11 +34,12 @@ export const storedName = matching("a name", /^[A-Za-z0-9]([\w.-]{0,251}[A-Za-z0
 export const storedAddress = storedText("an IPv4 address", (text) => ipaddr.IPv4.isValidFourPartDecimal(text));
 export const storedPort = z.number().int().min(1).max(65535);
 export const storedDomain = matching("a domain", /^\w[\w.-]*$/);
-/** An etcd URL, with an IPv4 address or a DNS name, and a port. */
+/** An etcd URL, with an IP address or a DNS name, and a port. */
 export const storedEtcdUrl = storedText("a URL of etcd", (text) => {
-    const [, host = "", port] = /^https:\/\/([\w.-]+):(\d{1,5})$/.exec(text) ?? [];
+    const [, host = "", ipv6, port] = /^https:\/\/(?:([\w.-]+)|\[([\da-f:]+)]):(\d{1,5})$/i.exec(text) ?? [];
     const hostSchema = /^[\d.]*$/.test(host) ? storedAddress : storedDomain;
-    return hostSchema.safeParse(host).success && storedPort.safeParse(Number(port)).success;
+    const isValid = ipv6 === undefined ? hostSchema.safeParse(host).success : ipaddr.IPv6.isValid(ipv6);
+    return isValid && storedPort.safeParse(Number(port)).success;
 });
 /** A DNS name, or an IPv4 or IPv6 address. */
 export const storedMachine = matching("the name or address of a host", /^[\w:][\w.:-]*$/);

@@ -1,8 +1,9 @@
 import { isMemberByDefault } from "../../model/clusterFile";
 import { hostLayoutSchema } from "../../model/hostLayout";
+import { hostOfUrl } from "../../model/ipFamily";
 import { openEtcd } from "../adapters/etcd/etcdctl";
 import { type FoundHost, type FoundNodes, hostname, refuseAny, withUniqueNames } from "./findHosts";
-import { type HostDescription, observedLayout } from "./hostDescription";
+import { type HostDescription, observedLayout, ownIpv4 } from "./hostDescription";
 import { hostAt, type Login, reach, resolveOn } from "./reachHosts";
 
 const NOT_RUNNING = "runs no etcd member as a static pod or a systemd unit";
@@ -52,7 +53,7 @@ async function usedByApiServers(login: Login, nodes: FoundNodes, mayBeLost: bool
     if (controlPlanes.every(({ found }) => found["etcd"])) return controlPlanes;
     const serversOf = ({ found }: FoundHost) =>
         hostnames(found["api.etcd-servers"]?.split(",") ?? ["https://localhost"]);
-    const isLocal = (name: string) => name === "localhost" || name.startsWith("127.");
+    const isLocal = (name: string) => ["localhost", "::1"].includes(name) || name.startsWith("127.");
     const names = [...new Set(controlPlanes.flatMap(serversOf))].filter((name) => !isLocal(name));
     const located = await Promise.all(names.map((name) => locate(login, nodes[0], nodes, name)));
     const failures = located.filter((host) => typeof host === "string");
@@ -78,7 +79,7 @@ async function peerUrls(login: Login, on: FoundHost | undefined): Promise<string
 }
 
 function hostnames(urls: readonly string[]): string[] {
-    return [...new Set(urls.filter((url) => URL.canParse(url)).map((url) => new URL(url).hostname))];
+    return [...new Set(urls.filter((url) => URL.canParse(url)).map(hostOfUrl))];
 }
 
 /** The host at this name or address, or why there is none. */
@@ -91,7 +92,7 @@ async function locate(
     const address = (await resolveOn(login, resolver, name)).find((each) => !each.startsWith("127."));
     if (address === undefined)
         return known.find(({ entry }) => entry.name === name) ?? `etcd server ${name} has no IPv4 address`;
-    const hasAddress = (found: HostDescription) => found["addresses"]?.split(" ").includes(address);
+    const hasAddress = (found: HostDescription) => ownIpv4(found, address) !== undefined;
     const host = known.find(({ entry }) => entry.address === address) ?? known.find(({ found }) => hasAddress(found));
     if (host !== undefined) return host;
     const mismatch = (found: HostDescription) => {
@@ -100,5 +101,8 @@ async function locate(
     };
     const result = await reach(login, { name, address, mismatch });
     if (typeof result === "string") return `etcd server ${name} cannot be read (${result})`;
-    return { ...result, entry: { name: hostname(result), role: "etcd", address } };
+    return {
+        ...result,
+        entry: { name: hostname(result), role: "etcd", address: ownIpv4(result.found, address) ?? address },
+    };
 }

@@ -27,6 +27,13 @@ export async function describeHost(
     );
 }
 
+/** An address of the host as IPv4: for an IPv6 address, that of the same interface. Undefined if the host does not have it. */
+export function ownIpv4(found: HostDescription, address: string): string | undefined {
+    if (found["addresses"]?.split(" ").includes(address)) return address;
+    const pairs = found["ipv6"]?.split(" ").map((pair) => pair.split("="));
+    return pairs?.find(([ipv6]) => ipv6 === address)?.[1];
+}
+
 /** The parts of the layout that the host's running processes show. */
 export function observedLayout(found: HostDescription): { [Key in keyof HostLayout]?: HostLayout[Key] | undefined } {
     const ca = found["api.client-ca-file"];
@@ -63,7 +70,7 @@ function etcdClient(found: HostDescription): readonly (string | undefined)[] {
 function etcdEndpoint(listened = ""): string | undefined {
     const urls = listened
         .split(",")
-        .filter((url) => /^https:\/\/[\d.]+:/.test(url))
-        .map((url) => url.replace("//0.0.0.0:", "//127.0.0.1:"));
-    return urls.find((url) => url.includes("//127.0.0.1:")) ?? urls[0];
+        .filter((url) => /^https:\/\/([\d.]+|\[[\da-f:]+]):/i.test(url))
+        .map((url) => url.replace("//0.0.0.0:", "//127.0.0.1:").replace("//[::]:", "//[::1]:"));
+    return urls.find((url) => /\/\/(127\.0\.0\.1|\[::1]):/.test(url)) ?? urls[0];
 }

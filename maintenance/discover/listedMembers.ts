@@ -1,13 +1,16 @@
+import { isIPv4, isIPv6 } from "node:net";
 import { z } from "zod";
 import { defaultMember, type HostInput, isMemberByDefault } from "../../model/clusterFile";
 import { hostLayoutSchema } from "../../model/hostLayout";
+import { hostOfUrl } from "../../model/ipFamily";
 import { listMembersScript } from "../../steps/discover/discoverScripts";
 import { execOk } from "../adapters/ssh/remote";
 import { errorLine } from "../base/errorLine";
+import { RefusedError } from "../base/refusedError";
 import { withoutName } from "../base/withoutName";
 import { withoutDefaults } from "./clusterFileText";
 import type { FoundHost } from "./findHosts";
-import { type HostDescription, observedLayout } from "./hostDescription";
+import { type HostDescription, observedLayout, ownIpv4 } from "./hostDescription";
 import { hostAt, type Login, reach, type Reached, resolveOn } from "./reachHosts";
 
 // Finds the etcd hosts of an existing cluster from etcd's own member list.
@@ -99,16 +102,18 @@ async function locate(
     { name, peerUrl, source }: ListedMember,
     identify: Parameters<typeof withListedMembers>[2],
 ): Promise<FoundHost> {
-    const { hostname } = new URL(peerUrl);
+    const hostname = hostOfUrl(peerUrl);
     const [address = hostname] = await resolveOn(login, source, hostname);
-    const hasAddress = (found: HostDescription) => found["addresses"]?.split(" ").includes(address) === true;
+    const hasAddress = (found: HostDescription) => ownIpv4(found, address) !== undefined;
     const host = known.find(({ entry, found }) => entry.address === address || hasAddress(found));
     if (host !== undefined) return host;
     const mismatch = (found: HostDescription) =>
         hasAddress(found) ? undefined : `does not have the address ${address}`;
     const result = await reach(login, { name, address, mismatch, withManifests: true });
-    const identified = typeof result === "string" ? undefined : identify(result, address);
-    const etcdEndpoint = source.entry.layout?.etcdEndpoint?.replace(`//${source.entry.address}:`, `//${address}:`);
+    const own = typeof result === "string" ? undefined : ownIpv4(result.found, address);
+    const ipv4 = own ?? (isIPv6(address) ? await formerIpv4(login, source, name) : address);
+    const identified = typeof result === "string" ? undefined : identify(result, ipv4);
+    const etcdEndpoint = source.entry.layout?.etcdEndpoint?.replace(`//${source.entry.address}:`, `//${ipv4}:`);
     const assumed: HostInput["layout"] = { ...source.entry.layout, etcdEndpoint };
     if (identified !== undefined) {
         // Start from the assumed layout, because none can be read from an etcd unit that is down.
@@ -120,6 +125,15 @@ async function locate(
         destination: address,
         found: {},
         failure,
-        entry: { name, role: source.entry.role, address, layout: assumed },
+        entry: { name, role: source.entry.role, address: ipv4, layout: assumed },
     };
+}
+
+/** A cluster file lists each host by IPv4 address, also a lost one that etcd knows only by IPv6. @throws RefusedError */
+async function formerIpv4(login: Login, source: FoundHost, name: string): Promise<string> {
+    const given = Object.hasOwn(login.destinations, name) ? login.destinations[name] : undefined;
+    const address = (await resolveOn(login, source, given ?? name)).find((each) => isIPv4(each));
+    if (address !== undefined) return address;
+    const found = `SSH does not reach the host of etcd member ${name}, and its IPv4 address is unknown`;
+    throw new RefusedError("discover", [found], `pass the address that it has or had: --ssh-address ${name}=ADDRESS`);
 }

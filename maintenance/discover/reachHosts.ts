@@ -1,4 +1,4 @@
-import { isIPv4 } from "node:net";
+import { isIP, isIPv4 } from "node:net";
 import type { HostInput } from "../../model/clusterFile";
 import type { Duration } from "../../model/duration";
 import { resolveScript } from "../../steps/discover/discoverScripts";
@@ -103,9 +103,9 @@ export function hostAt(login: Login, { destination, ssh: own }: Omit<Reached, "f
     return { name, address: destination, ssh: { user, port: port && Number(port) } };
 }
 
-/** The IPv4 addresses of a name, as a host resolves it: its /etc/hosts or DNS may know more than the operator's. */
+/** An address, or the IPv4 addresses of a name as a host resolves it: its /etc/hosts or DNS may know more than the operator's. */
 export async function resolveOn(login: Login, on: Reached, name: string): Promise<readonly string[]> {
-    if (isIPv4(name)) return [name];
+    if (isIP(name)) return [name];
     const what = `resolving ${name}`;
     const output = await execOk(login.remote, hostAt(login, on), resolveScript([name], 20), { what });
     return parseDescribed(output).values(name).filter(isIPv4).sort();

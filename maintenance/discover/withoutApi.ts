@@ -10,7 +10,7 @@ import { rootCaHashes } from "./differences";
 import { type Discovery, type DiscoveryRequest, endpointOf, entryOf, installerOf, SUBJECT } from "./discover";
 import { withEtcdHosts } from "./etcdHosts";
 import { FIX_SSH, type FoundHost, hostname, nodeHost, refuseAny } from "./findHosts";
-import type { HostDescription } from "./hostDescription";
+import { type HostDescription, ownIpv4 } from "./hostDescription";
 import { withListedMembers } from "./listedMembers";
 import { refuseOtherCluster, withFileSettings } from "./previousFile";
 import { type Login, reach, type Reached } from "./reachHosts";
@@ -78,11 +78,12 @@ async function findControlPlane(login: Login, destination: string): Promise<Foun
     const refuse = (problem: string, next: string) => new RefusedError("discover", [problem], next);
     const result = await reach(login, { name: destination, withManifests: true });
     if (typeof result === "string") throw refuse(`SSH does not reach ${destination} (${result})`, FIX_SSH);
-    const { own, runtime = "containerd", "api.advertise-address": address = "" } = result.found;
+    const { own, runtime = "containerd", "api.advertise-address": advertised = "" } = result.found;
+    const address = ownIpv4(result.found, advertised) ?? advertised;
     if (own !== undefined) throw ownClusterError();
     if (!isIPv4(address))
         throw refuse(
-            `${destination} has no kube-apiserver manifest with an IPv4 --advertise-address`,
+            `${destination} has no kube-apiserver manifest whose --advertise-address is IPv4, or on an interface that also has IPv4`,
             "pass only control planes to --control-plane",
         );
     const name = nodeName(result.found);

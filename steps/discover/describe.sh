@@ -36,6 +36,11 @@ etcd_unit() {
 echo "boot-id $(cat /proc/sys/kernel/random/boot_id)"
 echo "hostname $HOSTNAME"
 echo "addresses $(timeout 10 ip -4 -o address show | awk '{ sub("/.*", "", $4); printf "%s ", $4 }')"
+# Each IPv6 address, with the first IPv4 address of its interface.
+echo "ipv6 $(timeout 10 ip -o address show scope global | awk '
+    { sub("/.*", "", $4) }
+    $3 == "inet" && !($2 in first) { first[$2] = $4 }
+    $3 == "inet6" && $2 in first { printf "%s=%s ", $4, first[$2] }')"
 [ -z "$peer" ] || echo "source $(timeout 10 ip -4 -o route get "$peer" | sed -n 's/.* src \([0-9.]*\).*/\1/p')"
 [ ! -e /var/lib/quorate/owner ] && [ ! -e /etc/kubernetes/quorate/cluster.yaml ] || echo "own yes"
 

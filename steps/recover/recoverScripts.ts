@@ -1,6 +1,7 @@
 import { Duration } from "../../model/duration";
 import { layoutOf } from "../../model/hostLayout";
 import type { InventoryMember } from "../../model/inventory";
+import { hostOfUrl } from "../../model/ipFamily";
 import { memberUnit } from "../host/hostUnits";
 import { profileOf } from "../hostProfile";
 import { loadScript } from "../hostScript";
@@ -110,9 +111,7 @@ export function recoverDataScript(run: string, cluster: RecoveredCluster, host: 
         ...workOf(run, host),
         name: own.name,
         url: own.peerUrl,
-        names: ["127.0.0.1", ...topology.etcd.members.map(({ peerUrl }) => new URL(peerUrl).hostname)]
-            .map(asName)
-            .join(","),
+        names: ["127.0.0.1", ...topology.etcd.members.map(({ peerUrl }) => hostOfUrl(peerUrl))].map(asName).join(","),
         token,
         later: revision,
         must_be_intact: mustBeIntact ? "yes" : "",

@@ -9,7 +9,7 @@ trap 'kill "${running[@]}" 2>/dev/null; wait' EXIT
 # begin NAME URL [FLAGS]: a member that listens at URL, and to root alone. With a quota it would raise an alarm that stays in the data. The
 # socket is a file in this directory; etcd 3.5 requires the form HOST:PORT.
 begin() {
-    timeout 5 ip address add "$(sed 's|.*//||; s|:.*||' <<<"$2")/32" dev lo
+    timeout 5 ip address add "$(sed 's|.*//||; s|:[0-9]*$||; s|[][]||g' <<<"$2")" dev lo
     ./etcd --name "$1" --data-dir "$1" --listen-peer-urls "$2" --initial-advertise-peer-urls "$2" --listen-client-urls "unix://$1.client:0" \
         --advertise-client-urls http://127.0.0.1:1 --peer-cert-file peer.crt --peer-key-file peer.key --peer-trusted-ca-file peer.crt \
         --heartbeat-interval 300 --election-timeout 3000 --quota-backend-bytes=-1 "${@:3}" >"$1.log" 2>&1 &

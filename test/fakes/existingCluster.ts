@@ -140,8 +140,8 @@ export class ExistingCluster implements Remote {
         if (!command.includes(" member list ")) return "";
         const listed = members.map(({ name, address, prints }) => ({
             name: prints["member"] ?? name,
-            peerURLs: [`https://${address}:2380`],
-            clientURLs: [`https://${address}:2379`],
+            peerURLs: [`https://${prints["member.host"] ?? address}:2380`],
+            clientURLs: [`https://${prints["member.host"] ?? address}:2379`],
         }));
         const all = [...listed, ...this.staleMembers.map((url) => ({ peerURLs: [url] }))];
         return JSON.stringify({ members: all.map((member, index) => ({ ID: index + 1, ...member })) });

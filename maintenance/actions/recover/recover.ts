@@ -1,6 +1,7 @@
-import { isIPv4 } from "node:net";
+import { isIP } from "node:net";
 import { layoutOf } from "../../../model/hostLayout";
 import { type ClusterInventory, hasApiServer, inventoryMembers } from "../../../model/inventory";
+import { hostOfUrl } from "../../../model/ipFamily";
 import { memberUnit } from "../../../steps/host/hostUnits";
 import { refuseMissingHook } from "../../endpoints/hook/refuseMissingHook";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
@@ -108,10 +109,10 @@ export function recoverJob(
 /** Chooses the survivor. @throws RefusedError, also if a later step could not handle a member's configuration */
 async function planNew({ inventory, recovery }: SshCluster, members: readonly SurvivingData[]): Promise<RecoveryPlan> {
     // Peer URLs must be IP addresses, because the recovery's temporary members listen on them.
-    const named = inventory.etcd.members.filter(({ peerUrl }) => !isIPv4(new URL(peerUrl).hostname));
+    const named = inventory.etcd.members.filter(({ peerUrl }) => !isIP(hostOfUrl(peerUrl)));
     refuseProblems(SUBJECT, [
         ...members.map(({ host, dataProblem }) => [host, dataProblem] as const),
-        ...named.map(({ host, peerUrl }) => [host, `its peer URL ${peerUrl} has no IPv4 address`] as const),
+        ...named.map(({ host, peerUrl }) => [host, `its peer URL ${peerUrl} has no IP address`] as const),
     ]);
     const plan = planRecovery(await withLogs(members, recovery), readMemberLog(inventory));
     const others = members.filter(({ host }) => plan.others.includes(host));

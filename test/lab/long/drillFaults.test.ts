@@ -3,6 +3,7 @@ import { until } from "../../../lab/wait";
 import { runDrill } from "../cluster/drilled";
 import { succeeds } from "../cluster/hardened";
 import { healthy } from "../cluster/healthy";
+import { equalHostnamesCase, leaderDrillsCase } from "../cluster/hostnames";
 import { kubectlOk } from "../cluster/pods";
 import { HOSTS, assertNoDrift } from "../cluster/traces";
 import { suiteCluster } from "../clusterLab";
@@ -61,6 +62,9 @@ describe("quorate drill", function () {
         "cpu-pressure",
     ])
         it(`leaves a cluster that heals itself when it is killed during ${name}`, () => abandon(name));
+
+    leaderDrillsCase(lab);
+    equalHostnamesCase(lab);
 
     it("does the same during memory-pressure, whose expired unit does not block the next fault", async () => {
         const first = await abandon("memory-pressure", "--seed", "1");

@@ -312,6 +312,27 @@ describe("quorate discover --save", function () {
             assert.match(warnings.join("\n"), /^.*etcd3.*no route to host.*\n.*etcd4.*no longer a server.*$/);
         });
 
+        it("finds members by their IPv6 addresses, and asks for the IPv4 address of a lost one", async () => {
+            const cluster = new ExistingCluster(ca.pem);
+            const request = "req -x509 -newkey ed25519 -nodes -subj /CN=system:node:cp1 -keyout - -out -";
+            const certificate = execFileSync("openssl", request.split(" "), { encoding: "utf8", stdio: "pipe" });
+            Object.assign(cluster.machine("cp1").prints, {
+                ...{ "api.advertise-address": "fd00::1", ipv6: "fd00::1=192.0.2.21" },
+                ...{ "root-ca": btoa(ca.pem), "kubelet-certificate": btoa(certificate) },
+            });
+            const members = [1, 2].map((last) => ({ name: `cp${last}`, peerURLs: [`https://[fd00::${last}]:2380`] }));
+            cluster.machine("cp1").scripts = { "list-members": JSON.stringify(members) };
+            cluster.machine("cp2").reachedAt = [];
+            const run = (destinations) =>
+                discoverWithoutApi({ login: { remote: cluster, ssh: {}, destinations, timeout } }, ["192.0.2.21"]);
+            await assert.rejects(run({}), /--ssh-address cp2=ADDRESS/);
+            const { hosts, etcd } = (await run({ cp2: "192.0.2.22" })).inventory;
+            assert.deepEqual(
+                hosts.map(({ address }, index) => `${address} ${etcd.members[index].peerUrl}`),
+                ["192.0.2.21 https://[fd00::1]:2380", "192.0.2.22 https://[fd00::2]:2380"],
+            );
+        });
+
         it("guesses no node name, and replaces no complete file", async () => {
             const login = controlPlane();
             await assert.rejects(

@@ -39,6 +39,17 @@ describe("quorate doctor", () => {
         });
     }
 
+    it("names IPv6 forwarding that is off only on a node whose pods have IPv6", async () => {
+        const found = (...podCIDRs) => {
+            const nodes = [{ metadata: { name: "w1" }, spec: { podCIDRs }, status: { conditions: READY } }];
+            return rules({ ...cluster({ lines: { sysctl: ["net.ipv6.conf.all.forwarding = 0"] } }), nodes });
+        };
+        assert.deepEqual(
+            [await found("10.244.1.0/24"), await found("10.244.1.0/24", "fd00::/64")],
+            [[], ["sysctl-off"]],
+        );
+    });
+
     it("does not advise on kube-proxy or a bridge where the operator's CNI plugin replaces them", async () => {
         const sysctl = ["net.bridge.bridge-nf-call-iptables = 0"];
         const examined = cluster({ lines: { dns: ["no address from 10.96.0.10"], sysctl } });
