@@ -3,7 +3,7 @@ import { Duration } from "../../../model/duration";
 import { type ClusterInventory, dnsServiceName } from "../../../model/inventory";
 import type { CheckResult, Reachable } from "../../cluster/hosts";
 import { orUndefined, type ApiCaller } from "../kubernetes/apiCaller";
-import { networkScript, ROUNDS, type NetworkTarget } from "../../../steps/proofs/networkScript";
+import { networkScript, ROUNDS } from "../../../steps/proofs/networkScript";
 import { readJson } from "../kubernetes/apiRead";
 import { readPage } from "../kubernetes/listPages";
 import { podPath } from "../kubernetes/podDeletion";
@@ -11,6 +11,7 @@ import { inventoryHost } from "../ssh/inventoryHost";
 import { isFinished, isReady } from "../kubernetes/podView";
 import { isProbePod } from "../kubernetes/probePod";
 import { execOk, type Remote } from "../ssh/remote";
+import { addressesOf, type PodTarget, probesByFamily } from "./familyProbes";
 import { isolatedNamespaces, probeFromPod } from "./probeFromPod";
 
 /** Pods to probe, each on another node: enough to test routes and tunnels, and few enough for hundreds of nodes. */
@@ -21,11 +22,11 @@ const TIMEOUT = Duration.seconds(30);
 /** For a pod that declares no port. It refuses the connection, which also shows that it is reachable. */
 const ANY_PORT = 1;
 
-type Target = NetworkTarget & { readonly node: string };
+type Target = PodTarget & { readonly node: string };
 
 /**
- * Probes pods on other nodes and the DNS Service, first from the host and then from a pod on it (TRAPS 63, 64). A refused connection
- * counts as a response. One kind of target is enough: a new cluster has only its DNS.
+ * Probes pods on other nodes and the DNS Service, in each address family, first from the host and then from a pod on it (TRAPS 63, 64).
+ * A refused connection counts as a response. One kind of target is enough: a new cluster has only its DNS.
  * @param before the targets that responded before the maintenance; only those must respond now
  * @param isTrial set when a run tries this check before it starts: a running pod is used if possible, and no probe pod is kept
  */
@@ -38,30 +39,36 @@ export async function podNetworkCheck(
     isTrial = false,
 ): Promise<CheckResult> {
     const { outOfService = [] } = inventory;
-    const [targets, resolver] = await Promise.all([
+    const [targets, resolvers] = await Promise.all([
         before ? remainingTargets(api, host, outOfService, before) : targetsFor(api, host, outOfService),
-        before?.dns === false ? undefined : dnsService(inventory, api),
+        before?.dns === false ? [] : dnsAddresses(inventory, api),
     ]);
-    if (targets.length === 0 && resolver === undefined) {
+    if (targets.length === 0 && resolvers.length === 0) {
         if (before?.dns !== false) return { passed: false, seen: noTargetsMessage(inventory, host) };
         const whyInconclusive = `neither DNS nor any pod that still runs responded to ${host} before; allow nodes to query CoreDNS`;
         return { passed: true, seen: "nothing to probe", whyInconclusive };
     }
-    const failed = await probe(remote, inventory, host, targets, resolver);
-    if (failed !== "") return { passed: false, seen: failed };
-    const fromPod = await probeFromPod(
-        { remote, inventory, api, host, isTrial },
-        {
-            script: networkScript(targets, resolver, inventory.network.domain),
-            targets: [...targets.map(({ pod }) => `pod ${pod} at `), ...(resolver === undefined ? [] : ["DNS at "])],
-        },
-    );
-    if (!fromPod.passed) return { ...fromPod, failures: { "from a pod": fromPod.seen } };
+    const families = probesByFamily(targets, resolvers, inventory.network.domain);
+    const fromHost = await Promise.all(families.map(({ script }) => probe(remote, inventory, host, script)));
+    const passed = families.filter((_, index) => fromHost[index] === "");
+    const fromPod = passed.length === 0 ? [] : await probeFromPod({ remote, inventory, api, host, isTrial }, passed);
+    // Each family has its own keys, so that a failure from before the run excuses none in the other family.
+    const failures = [
+        ...families.map(({ key }, index) => [key, fromHost[index]] as const),
+        ...passed.map(({ key }, index) => [`${key} from a pod`.trim(), fromPod[index]?.seen] as const),
+    ].flatMap(([key, seen]) => (seen ? [[key, seen] as const] : []));
+    if (failures.length > 0)
+        return {
+            passed: false,
+            seen: failures.map(([, seen]) => seen).join("; "),
+            failures: Object.fromEntries(failures),
+        };
     const probed = [
         ...(targets.length === 0 ? [] : [`${targets.length} pods on other nodes`]),
-        ...(resolver === undefined ? [] : ["DNS"]),
+        ...(resolvers.length === 0 ? [] : ["DNS"]),
     ];
-    return { ...fromPod, seen: `${probed.join(" and ")} responded ${ROUNDS} times in a row` };
+    const seen = `${probed.join(" and ")} responded ${ROUNDS} times in a row${families.length > 1 ? ", in IPv4 and IPv6" : ""}`;
+    return { ...fromPod.find(({ whyInconclusive }) => whyInconclusive), passed: true, seen };
 }
 
 /** The targets of {@link podNetworkCheck} that respond before the maintenance. A network policy may block the others. */
@@ -71,11 +78,11 @@ export async function reachable(
     api: ApiCaller,
     host: string,
 ): Promise<Reachable> {
-    const [targets, resolver] = await Promise.all([
+    const [targets, [resolver]] = await Promise.all([
         targetsFor(api, host, inventory.outOfService ?? []),
-        dnsService(inventory, api),
+        dnsAddresses(inventory, api),
     ]);
-    const failed = await probe(remote, inventory, host, targets, resolver);
+    const failed = await probe(remote, inventory, host, networkScript(targets, resolver, inventory.network.domain));
     const unresponsive = targets.filter(({ pod }) => failed.includes(`pod ${pod} at `));
     return {
         pods: targets.filter((target) => !unresponsive.includes(target)).map(({ pod }) => pod),
@@ -85,22 +92,17 @@ export async function reachable(
 }
 
 /** A line for each target that did not respond; see askNetwork.sh. */
-async function probe(
-    remote: Remote,
-    inventory: ClusterInventory,
-    host: string,
-    targets: readonly NetworkTarget[],
-    resolver: string | undefined,
-): Promise<string> {
-    const script = networkScript(targets, resolver, inventory.network.domain);
+async function probe(remote: Remote, inventory: ClusterInventory, host: string, script: string): Promise<string> {
     const options = { timeout: TIMEOUT, what: "probing pods on other nodes" };
     return (await execOk(remote, inventoryHost(inventory, host), script, options)).trim();
 }
 
-async function dnsService(inventory: ClusterInventory, api: ApiCaller): Promise<string | undefined> {
+/** The addresses of the DNS Service, the primary one first; none without that Service. */
+async function dnsAddresses(inventory: ClusterInventory, api: ApiCaller): Promise<string[]> {
     const path = `/api/v1/namespaces/kube-system/services/${encodeURIComponent(dnsServiceName(inventory))}`;
     const service = await orUndefined(readJson<V1Service>(api, path));
-    return service?.spec?.clusterIP;
+    const { clusterIP, clusterIPs } = service?.spec ?? {};
+    return clusterIPs ?? (clusterIP === undefined ? [] : [clusterIP]);
 }
 
 /** The pods that were reachable or have replaced such a pod, and are ready on another node that should respond. */
@@ -158,14 +160,20 @@ export function networkTargets(pods: readonly V1Pod[], host: string): Target[] {
     const byNode = new Map<string, Target>();
     for (const pod of pods) {
         const node = pod.spec?.nodeName ?? host;
-        const address = pod.status?.podIP;
+        const { address, ipv6 } = addressesOf(pod);
         if (node === host || address === undefined || pod.spec?.hostNetwork === true || isProbePod(pod)) continue;
         if (!isReady(pod) || isFinished(pod) || pod.metadata?.deletionTimestamp !== undefined) continue;
         const ports = pod.spec?.containers.flatMap((container) => container.ports ?? []) ?? [];
         const port = ports.find(({ protocol = "TCP" }) => protocol === "TCP")?.containerPort ?? ANY_PORT;
         const known = byNode.get(node);
         if (known !== undefined && (known.port !== ANY_PORT || port === ANY_PORT)) continue;
-        byNode.set(node, { pod: `${pod.metadata?.namespace}/${pod.metadata?.name}`, node, address, port });
+        byNode.set(node, {
+            pod: `${pod.metadata?.namespace}/${pod.metadata?.name}`,
+            node,
+            address,
+            ...(ipv6 && { ipv6 }),
+            port,
+        });
     }
     return [...byNode.values()].slice(0, MAX_TARGETS);
 }

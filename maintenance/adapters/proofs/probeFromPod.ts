@@ -31,13 +31,18 @@ export interface HostProbes {
 /**
  * Repeats the host's probes from a pod's network namespace, whose packets the host must forward. After a failure the probe pod stays,
  * except in a trial, for the next attempt and for `quorate doctor`.
+ * @returns a result for each of `all`, whose `seen` is empty if it has passed
  */
-export async function probeFromPod(context: ProbeContext, probes: HostProbes): Promise<CheckResult> {
-    let result: CheckResult | undefined;
+export async function probeFromPod(context: ProbeContext, all: readonly HostProbes[]): Promise<CheckResult[]> {
+    const results: CheckResult[] = [];
     try {
-        return (result = await verify(context, probes));
+        const isolated = await isolatedNamespaces(context.api);
+        const pod = await sourcePod(context, isolated);
+        for (const probes of all) results.push(await verify(context, pod, isolated, probes));
+        return results;
     } finally {
-        await removeProbePods(context, result?.passed || context.isTrial ? undefined : context.host);
+        const hasPassed = results.filter(({ passed }) => passed).length === all.length;
+        await removeProbePods(context, hasPassed || context.isTrial ? undefined : context.host);
     }
 }
 
@@ -49,15 +54,18 @@ export async function isolatedNamespaces(api: ApiCaller): Promise<ReadonlySet<st
     return new Set(policies?.map(({ metadata }) => metadata?.namespace));
 }
 
-async function verify(context: ProbeContext, { script, targets }: HostProbes): Promise<CheckResult> {
-    const { api, inventory, host } = context;
+async function verify(
+    context: ProbeContext,
+    pod: V1Pod | string,
+    isolated: ReadonlySet<string | undefined>,
+    { script, targets }: HostProbes,
+): Promise<CheckResult> {
+    const { inventory, host } = context;
     const inconclusive = (whyInconclusive: string): CheckResult => ({
         passed: true,
         seen: "",
         whyInconclusive: `only the host was verified: ${whyInconclusive}`,
     });
-    const isolated = await isolatedNamespaces(api);
-    const pod = await sourcePod(context, isolated);
     if (typeof pod === "string")
         return inconclusive(
             `${host} has no pod on the pod network, and a probe pod is refused (${pod}); admit it in kube-system`,

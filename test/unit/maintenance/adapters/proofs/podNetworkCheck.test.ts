@@ -92,7 +92,8 @@ describe("the pod network check of a host", () => {
 
     it("fails if a target does not respond", async () => {
         const seen = "DNS at 10.96.0.10 does not resolve kubernetes.default.svc.cluster.local";
-        assert.deepEqual((await verify({ dns: "10.96.0.10", silent: `${seen}\n` })).proof, { passed: false, seen });
+        const { proof } = await verify({ dns: "10.96.0.10", silent: `${seen}\n` });
+        assert.deepEqual(proof, { passed: false, seen, failures: { "": seen } });
     });
 
     it("does not pass without any target, and reports what it needs", async () => {

@@ -43,6 +43,41 @@ function cluster({ mode = "host-gw", fromPods = {}, isolated = [], pods = [agent
     return { probes, verify: (isTrial?) => podNetworkCheck({ exec }, inventory, api, "w1", undefined, isTrial) };
 }
 
+describe("the network check of a dual-stack cluster", () => {
+    const [V4, V6] = ["10.244.1.7", "fd00:244::7"];
+    /** @param lost what does not respond: a script's name, and an address */
+    async function check(addresses, ...lost) {
+        const target = agent("w3");
+        Object.assign(target.status, { podIP: addresses[0], podIPs: addresses.map((ip) => ({ ip })) });
+        const reads = {
+            networkpolicies: () => ({ items: [] }),
+            pods: ({ fieldSelector }) => ({ items: fieldSelector ? [] : [target] }),
+            "services/name": () => ({ spec: { clusterIP: "10.96.0.10", clusterIPs: ["10.96.0.10"] } }),
+        };
+        const exec = async (_, script) => {
+            const hits = lost.filter(([name, ip]) => script.startsWith(`# quorate: ${name}`) && script.includes(ip));
+            return { code: 0, stdout: hits.map(([, ip]) => `no route to pod logs/agent-w3 at ${ip}\n`).join("") };
+        };
+        const probes = [];
+        const result = await podNetworkCheck({ exec }, sampleInventory(), withProbePods(reads, probes), "w1");
+        return { ...result, keys: Object.keys(result.failures ?? {}), probes };
+    }
+
+    for (const addresses of [
+        [V4, V6],
+        [V6, V4],
+    ])
+        it(`verifies each family under its own keys, with ${addresses[0]} first`, async () => {
+            const { passed, seen, probes } = await check(addresses);
+            assert.deepEqual([passed, probes], [true, []]);
+            assert.match(seen, /in IPv4 and IPv6/);
+            assert.deepEqual((await check(addresses, ["in-pod", V6])).keys, ["IPv6 from a pod"]);
+            assert.deepEqual((await check(addresses, ["ask-network", V4])).keys, [""]);
+            const both = await check(addresses, ["ask-network", V6], ["in-pod", V4]);
+            assert.deepEqual([both.passed, both.keys], [false, ["IPv6", "from a pod"]]);
+        });
+});
+
 describe("the network check from a pod", () => {
     it("uses a running pod in a trial", async () => {
         const admit = () => assert.fail("a pod was created");
