@@ -55,7 +55,7 @@ verify_leader() {
             [ "$verified" != "$sum" ] || return 0
             [ -z "$strategy" ] || { warn "$1 was not verified as the leader, because it uses coordinated leader election"; return 0; }
             seen="its Lease is held by ${holder:-nobody}, and was renewed at $renewed"
-            if [ "${holder%_*}" != "$(hostname)" ]; then
+            if [ "${holder%_*}" != "$(uname -n)" ]; then
                 ((transfers++ < max_transfers)) || break
                 transfer_lease "$1" "${process%@*}" "$holder" "${duration:-0}"
                 deadline=$(($(date +%s) + 120)) renewed='' since=''

@@ -14,7 +14,7 @@ export function fakeElection(host: BashHost, component: string): void {
     host.write(log, "");
     for (const [name, value] of Object.entries({ clock: "1000", holder: "cp2_a", verified: "", since: "0" }))
         host.write(`/lease/${name}`, value);
-    host.fake("hostname", "echo cp1");
+    host.fake("uname", "echo cp1");
     host.fake("systemd-run");
     host.fake("date", `[ "$1" = +%s ] || exec /bin/date "$@"; cat ${clock}`);
     // The watchdog of `bounded` sleeps for 1 s.
