@@ -49,6 +49,9 @@ export interface Attempt {
  */
 const IDLE = Duration.milliseconds(200);
 
+/** Its name is the field manager of a write that names none. `quorate` is that of the cluster's own objects, which no export has. */
+const USER_AGENT = `quorate-cli/${QUORATE_VERSION}`;
+
 /** Short-lived keep-alive connections to the API servers of one cluster. */
 export class ApiConnections {
     private pool: { readonly secureContext: SecureContext; readonly agent: Agent } | undefined;
@@ -75,7 +78,7 @@ export class ApiConnections {
             ...credentials.headers,
             accept,
             "accept-encoding": "gzip",
-            "user-agent": `quorate/${QUORATE_VERSION}`,
+            "user-agent": USER_AGENT,
             ...(body && { "content-type": contentType, "content-length": body.length }),
         };
         const outgoing =
