@@ -15,18 +15,18 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       # The executable includes this Node.js.
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 24
           check-latest: true
       - name: Remove its symbol table, which takes 18 MB
         run: sudo strip "$(command -v node)"
       # It builds nfpm, which builds the .deb and the .rpm.
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v7
         with:
           go-version: stable
           cache: false
@@ -45,7 +45,7 @@ jobs:
         run: |
           npm pack --pack-destination out
           cp "$(dirname "$(command -v node)")/../LICENSE" out/LICENSE.nodejs
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.runner }}
           path: out/*
@@ -59,7 +59,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           merge-multiple: true
       - run: sha256sum quorate* > SHA256SUMS

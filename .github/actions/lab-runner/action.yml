@@ -11,7 +11,7 @@ runs:
         sudo rm -rf /usr/local/lib/android /usr/share/dotnet /usr/share/swift /usr/local/.ghcup /opt/hostedtoolcache/CodeQL
         sudo docker image prune --all --force
         df -h /
-    - uses: actions/setup-go@v5
+    - uses: actions/setup-go@v7
       with:
         go-version-file: lab/artifacts/modules/lab/go.mod
         cache: false
