@@ -1,44 +1,58 @@
-# Checks a pull request with the policy pack, and posts the violations as a comment. Copy it to .github/workflows/ of a
-# project that has quorate installed, and replace `prod` with the name of your stack.
+# Previews your stacks with the policy pack, and posts the result as a comment. Copy it to .github/workflows/ of a
+# project that has quorate installed, and write your stacks into STACKS.
 #
-# It previews a new stack in a directory on the runner, so it needs no account, no state, no secret and no cluster.
-name: policies
+# It runs the pull request's code with the cluster's secrets. First give the environment `preview` required reviewers,
+# as docs/guide/policies.md describes.
+name: preview
 on: pull_request
 
 permissions:
   contents: read
   pull-requests: write
 
+concurrency:
+  group: preview-${{ github.ref }}
+  cancel-in-progress: true
+
 jobs:
-  policies:
-    runs-on: ubuntu-latest
+  preview:
+    # GitHub gives no secrets to forks and Dependabot; fork.yml checks those.
+    if: github.event.pull_request.head.repo.full_name == github.repository && github.actor != 'dependabot[bot]'
+    # It must reach the Pulumi backend and, for workloads, the cluster's API.
+    runs-on: self-hosted
+    environment: preview
     env:
-      PULUMI_BACKEND_URL: file://${{ github.workspace }}/.policies
-      PULUMI_CONFIG_PASSPHRASE: only for this run
-      PULUMI_DEBUG_COMMANDS: "true" # makes --event-log known
+      STACKS: prod # separated by spaces
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
         with:
-          node-version: 22
-          cache: npm
-      - uses: pulumi/actions@v6
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - uses: pulumi/actions@v7
       - run: npm ci
-      - name: Copy the stack, with placeholders for its secrets
-        run: |
-          mkdir .policies
-          yq 'del(.encryptionsalt, .encryptedkey, .secretsprovider, .config["quorate:sshPrivateKey"])
-            | del(.config["quorate:snapshotSecrets"].webhook)
-            | (.. | select(tag == "!!map" and has("secure"))) = "placeholder"' \
-            Pulumi.prod.yaml > Pulumi.policies.yaml
-          pulumi stack init policies
       - name: Preview with the policy pack
         id: preview
-        run: pulumi preview --stack policies --policy-pack node_modules/quorate/dist/policies --event-log events.ndjson
-      - name: Comment the findings
+        env:
+          # Add the credentials of your backend here.
+          PULUMI_BACKEND_URL: ${{ secrets.PULUMI_BACKEND_URL }}
+          PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
+          PULUMI_DEBUG_COMMANDS: "true" # makes --event-log known
+        run: |
+          status=0
+          for stack in $STACKS; do
+            pulumi preview --stack "$stack" --policy-pack node_modules/quorate/dist/policies \
+              --event-log "$RUNNER_TEMP/${stack##*/}.ndjson" || status=1
+          done
+          exit "$status"
+      - name: Comment the result
         if: ${{ !cancelled() && steps.preview.outcome != 'skipped' }}
         env:
           GH_TOKEN: ${{ github.token }}
+          PULL_REQUEST: ${{ github.event.pull_request.number }}
         run: |
-          node node_modules/quorate/dist/policies/comment/main.js events.ndjson > comment.md
-          gh pr comment ${{ github.event.pull_request.number }} --edit-last --create-if-none --body-file comment.md
+          logs=()
+          for stack in $STACKS; do logs+=("$RUNNER_TEMP/${stack##*/}.ndjson"); done
+          node node_modules/quorate/dist/policies/comment/main.js "${logs[@]}" > comment.md
+          gh pr comment "$PULL_REQUEST" --edit-last --create-if-none --body-file comment.md

@@ -1,27 +1,34 @@
-import type {
-    PolicyConfigSchema,
-    ResourceValidationArgs,
-    ResourceValidationPolicy,
-    StackValidationPolicy,
-} from "@pulumi/policy";
-import type { GraphResource } from "../graph/resource";
-import { UNKNOWN, type Value } from "../graph/value";
-import { type Change, type ResourceRule, type Rule, type Settings, type StackRule, findingsOf } from "../rules/rule";
+import type { PolicyConfigSchema, ResourceValidationPolicy, StackValidationPolicy } from "@pulumi/policy";
+import { type Change, type ResourceRule, type Rule, type Settings, type StackRule, evaluate } from "../rules/rule";
+import { type SkippedRule, notCheckedPolicy } from "./notChecked";
 import { plainProperties } from "./plainProperties";
+import { PreviewResources } from "./previewResources";
 
-/** Adapts a rule to the policy SDK. */
-export function policyOf(rule: Rule): ResourceValidationPolicy | StackValidationPolicy {
-    return rule.scope === "resource" ? resourcePolicy(rule) : stackPolicy(rule);
+/** What the policies of one preview share. */
+interface Shared {
+    readonly resources: PreviewResources;
+    readonly skips: SkippedRule[];
 }
 
-function resourcePolicy(rule: ResourceRule): ResourceValidationPolicy {
+/** Adapts the rules to the policy SDK, and adds the policy that reports what they could not check. */
+export function policiesOf(rules: readonly Rule[]): (ResourceValidationPolicy | StackValidationPolicy)[] {
+    const shared: Shared = { resources: new PreviewResources(), skips: [] };
+    return [
+        ...rules.map((rule) => (rule.scope === "resource" ? resourcePolicy(rule, shared) : stackPolicy(rule, shared))),
+        notCheckedPolicy(shared.skips),
+    ];
+}
+
+function resourcePolicy(rule: ResourceRule, { resources, skips }: Shared): ResourceValidationPolicy {
     const { remedy } = rule;
     return {
         ...description(rule),
         async validateResource(args, report) {
+            resources.remember(args);
             if (!rule.concerns(args)) return;
-            const resource = await graphResource(args);
-            for (const { message } of findingsOf(rule, [resource], args.getConfig())) report(message);
+            const { findings, skipped } = evaluate(rule, [await resources.read(args)], args.getConfig());
+            for (const { message } of findings) report(message);
+            for (const skip of skipped) skips.push({ ...skip, rule: rule.name });
         },
         ...(remedy && {
             async remediateResource(args) {
@@ -34,18 +41,18 @@ function resourcePolicy(rule: ResourceRule): ResourceValidationPolicy {
     };
 }
 
-function stackPolicy(rule: StackRule): StackValidationPolicy {
+function stackPolicy(rule: StackRule, { resources, skips }: Shared): StackValidationPolicy {
     return {
         ...description(rule),
         async validateStack(args, report) {
             // Sorted, because the engine's order differs from run to run.
-            const concerned = args.resources
+            const sorted = args.resources
                 .filter((resource) => rule.concerns(resource))
                 .toSorted((one, other) => (one.urn < other.urn ? -1 : 1));
-            const resources = await Promise.all(concerned.map(graphResource));
-            for (const { resource, message } of findingsOf(rule, resources, args.getConfig())) {
-                report(message, resource.urn);
-            }
+            const all = await Promise.all(sorted.map((resource) => resources.read(resource)));
+            const { findings, skipped } = evaluate(rule, all, args.getConfig());
+            for (const { resource, message } of findings) report(message, resource.urn);
+            for (const skip of skipped) skips.push({ ...skip, rule: rule.name });
         },
     };
 }
@@ -63,25 +70,11 @@ function description(rule: Rule) {
 }
 
 function configSchema(settings: Settings): PolicyConfigSchema {
-    return {
-        properties: Object.fromEntries(
-            Object.entries(settings).map(([name, { default: byDefault, minimum, means }]) => [
-                name,
-                { type: "integer", default: byDefault, minimum, description: means },
-            ]),
-        ),
-    };
-}
-
-type PolicyArgs = Pick<ResourceValidationArgs, "urn" | "type" | "name" | "props" | "opts">;
-
-async function graphResource({ urn, type, name, props, opts }: PolicyArgs): Promise<GraphResource> {
-    // While a provider's kubeconfig is unknown, the engine gives stack rules no properties of its resources.
-    // A Helm chart is no API object, and may have none anyway.
-    const isUnknown = /^kubernetes:(?!helm\.sh\/)/.test(type) && Object.keys(props).length === 0;
-    const properties: Value = isUnknown ? UNKNOWN : await plainProperties(props);
-    const deleteBeforeReplace = opts.deleteBeforeReplace === true;
-    return { urn, type, name, properties, protect: opts.protect, deleteBeforeReplace };
+    const thresholds = Object.entries(settings).map(
+        ([name, { default: byDefault, minimum, means }]) =>
+            [name, { type: "integer", default: byDefault, minimum, description: means }] as const,
+    );
+    return { properties: { ...Object.fromEntries(thresholds), exempt: { type: "array", items: { type: "string" } } } };
 }
 
 /** Writes through the SDK's proxies, which keep secrets secret and unknown values as they are. */

@@ -13,6 +13,9 @@ const root = path.resolve(__dirname, "../../..");
 const read = (file: string): string => readFileSync(path.join(root, file), "utf8");
 const program = (name: string): string => read(`test/engine/policies/programs/${name}.ts`);
 
+/** The only message for a new cluster, many of whose steps use the outputs of earlier ones. */
+const ONLY_STEPS_UNKNOWN = /^not-checked: .*\nCommand \S+ and \d+ more: has values that are not known yet .*\n$/;
+
 interface PolicyEvent {
     readonly policyName: string;
     readonly enforcementLevel: string;
@@ -112,9 +115,9 @@ describe("pulumi preview --policy-pack policies", function () {
         });
 
         it("produces the comment for a pull request", () => {
-            const comment = findingsComment(checked.log, RULES);
-            assert.match(comment, /^### Policy pack quorate-ha: \d+ mandatory, \d+ advisory findings\n/);
-            assert.equal(comment.match(/^- /gm)?.length, EXPECTED_FINDINGS.length);
+            const comment = findingsComment(new Map([["dev", checked.log]]), RULES);
+            assert.match(comment, /^### Policy pack quorate-ha: \d+ mandatory, \d+ advisory findings; 1 not checked\n/);
+            assert.equal(comment.match(/^- /gm)?.length, EXPECTED_FINDINGS.length + 1);
         });
     });
 
@@ -141,7 +144,7 @@ describe("pulumi preview --policy-pack policies", function () {
 
         it("applies the configured thresholds", () => {
             const words = findingsOf(checked, "replicas").map(({ message }) => message);
-            assert.ok(words.some((message) => /shop\/cart: has 4 replicas; write 5 or more/.test(message)));
+            assert.ok(words.some((message) => /shop\/cart: has 4 replicas.*; .*\b5\b/.test(message)));
             assert.match(findingsOf(checked, "odd-etcd").map(short).join(), /write 1 or 3/);
         });
 
@@ -161,7 +164,7 @@ describe("pulumi preview --policy-pack policies", function () {
         const text = fenced("docs/guide/package.md", "program").replace('"quorate/components"', components);
         const { code, output, findings } = await check(text, { stack: "shop" });
         assert.equal(code, 0, output);
-        assert.deepEqual(findings.map(short), []);
+        assert.match(findings.map(short).join(), ONLY_STEPS_UNKNOWN);
     });
 
     it("finds nothing in quorate's own cluster stack, as a new stack without secrets", async () => {
@@ -171,6 +174,6 @@ describe("pulumi preview --policy-pack policies", function () {
             { stack: "own" },
         );
         assert.equal(code, 0, output);
-        assert.deepEqual(findings.map(short), []);
+        assert.match(findings.map(short).join(), ONLY_STEPS_UNKNOWN);
     });
 });

@@ -101,9 +101,14 @@ class PulumiProject {
 
     /** Starts `pulumi` and collects its output. */
     start(...args: string[]): { child: ChildProcess; end: Promise<PulumiResult>; soFar: () => string } {
-        const child = spawn("pulumi", ["--non-interactive", "--color", "never", ...args], {
+        return this.startProgram("pulumi", ["--non-interactive", "--color", "never", ...args]);
+    }
+
+    /** Starts a program in the program's directory, with `pulumi` on its PATH, and collects its output. */
+    startProgram(program: string, args: readonly string[], variables: NodeJS.ProcessEnv = {}) {
+        const child = spawn(program, args, {
             cwd: this.program,
-            env: this.environment,
+            env: { ...this.environment, ...variables },
             stdio: ["ignore", "pipe", "pipe"],
         });
         let output = "";

@@ -132,3 +132,17 @@ new k8s.policy.v1.PodDisruptionBudget("dns", {
         selector: { matchLabels: { "k8s-app": "kube-dns" } },
     },
 });
+new k8s.apps.v1.DaemonSet("logs", {
+    metadata: { ...metadata, name: "logs" },
+    spec: {
+        selector: { matchLabels: { app: "logs" } },
+        template: {
+            metadata: { labels: { app: "logs" } },
+            spec: {
+                containers: [
+                    { name: "logs", image: "logs:1.0.0", resources: { limits: { cpu: "10m", memory: "16Mi" } } },
+                ],
+            },
+        },
+    },
+});
