@@ -1,4 +1,5 @@
 import type { KubernetesObject } from "@kubernetes/client-node";
+import { IGNORE_ANNOTATION } from "../../policies/rules/exemptions";
 import { redact, redactLines } from "../base/redact";
 
 /** A cause that a rule has found. */
@@ -30,9 +31,6 @@ export function withoutSecrets<T extends Cause>(found: T): T {
 
 /** In the API's error for a pod that Pod Security refuses. */
 export const POD_SECURITY_REFUSAL = /is forbidden: violates PodSecurity/;
-
-/** On a pod or Service: the rules whose findings are intended there, separated by commas. */
-export const IGNORE_ANNOTATION = "quorate.dev/doctor-ignore";
 
 /** Whether an object's annotation silences this cause. */
 export function isIgnored({ metadata }: KubernetesObject, { rule }: Cause): boolean {

@@ -1,10 +1,11 @@
 import type { V1Pod, V1Service, V1ServicePort } from "@kubernetes/client-node";
 import { hasOwnCni } from "../../model/cluster/network";
 import { dnsServiceName } from "../../model/inventory";
+import { IGNORE_ANNOTATION } from "../../policies/rules/exemptions";
 import { labelTest } from "../adapters/kubernetes/labelSelector";
 import { isReady } from "../adapters/kubernetes/podView";
 import { remediesFor } from "../distributions/distribution";
-import { type Cause, IGNORE_ANNOTATION, kubectl, subjectOf } from "./diagnosis";
+import { type Cause, kubectl, subjectOf } from "./diagnosis";
 import type { Examination, Probes } from "./examination";
 import { dnsFailsEverywhere } from "./hostRules";
 

@@ -1,38 +1,32 @@
-import type { V1Pod } from "@kubernetes/client-node";
-import { INVENTORY_RECORD } from "../../model/inventory";
 import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { readBody, readJson } from "../adapters/kubernetes/apiRead";
 import { budgetRefusals } from "../adapters/kubernetes/budgetRefusals";
 import { freshReads, METADATA_ONLY, type Resources } from "../adapters/kubernetes/clusterReads";
+import { readInventoryRecord } from "../adapters/kubernetes/inventoryRecord";
+import { listedIn } from "../adapters/kubernetes/listResponse";
 import { openNodeControl } from "../adapters/kubernetes/nodeControl";
 import { nodeManagerOf } from "../adapters/kubernetes/nodeManagers";
 import { isForbidden, partialReads } from "../adapters/kubernetes/partialReads";
 import { openPodControl } from "../adapters/kubernetes/podControl";
 import { openRolloutControl } from "../adapters/kubernetes/rolloutControl";
 import { sharedReads } from "../adapters/kubernetes/sharedReads";
+import { checkReferences } from "../adapters/kubernetes/tryReplacements";
 import { systemClock } from "../base/clock";
-import type { ServingPod } from "../cluster/pods";
+import type { DrainFacts } from "../checks/disruption/liveFacts";
 import { baselineOf } from "../cluster/runBaseline";
-import type { PodFacts } from "../facts/disruption/disruptionFacts";
-import type { ImpactFacts } from "../facts/disruption/gatherImpactFacts";
-import { cpuRequestWarnings } from "./cpuRequests";
-import type { Diagnosis } from "./diagnosis";
-import { listedIn } from "../adapters/kubernetes/listResponse";
+import { withHostPathClaims } from "../facts/disruption/localVolumes";
+import { liveObjects } from "./liveObjects";
 
-const INVENTORY_PATH = `/api/v1/namespaces/kube-system/configmaps/${INVENTORY_RECORD.name}`;
-
-/** What GET requests alone reveal about a drain of each node. */
-export interface WorkloadFacts extends PodFacts, ImpactFacts {
-    /** The only namespace that was read; undefined for all. */
-    readonly namespace: string | undefined;
+/** What the API reveals about a drain of each node. */
+export interface WorkloadFacts extends DrainFacts {
     /** Why resources could not be read. The other facts treat them as empty. */
     readonly failures: ReadonlyMap<keyof Resources, string>;
-    /** The tool that manages the nodes, such as k3s or EKS, if quorate does not maintain such clusters. */
-    readonly manager: string | undefined;
     /** Whether quorate is known to have created the cluster. */
     readonly isOwnCluster: boolean;
-    readonly serving: readonly ServingPod[];
-    readonly warnings: readonly Diagnosis[];
+    /** The key `disposable` of the stack that created the cluster. */
+    readonly disposable: readonly string[] | undefined;
+    /** The input of the workload rules. */
+    readonly objects: readonly object[];
 }
 
 /** Whether the credentials may list the pods of all namespaces. @throws if the API is unreachable, or rejects the credentials */
@@ -47,15 +41,25 @@ export async function mayListAllPods(api: ApiCaller): Promise<boolean> {
     }
 }
 
-/** Sends only GET requests: a dry run needs the permission to write, and is a write in the audit log. Never throws. */
-export async function gatherWorkloadFacts(api: ApiCaller, namespace?: string): Promise<WorkloadFacts> {
+/** What is read. */
+export interface WorkloadScope {
+    readonly namespace?: string | undefined;
+    /** The nodes whose pods would be evicted; by default all. */
+    readonly nodes?: readonly string[];
+    /** Try each workload's new pod. That needs the permission to write, and is a write in the audit log. */
+    readonly dryRun?: boolean;
+}
+
+/** Sends only GET requests, except with `dryRun`. Never throws. */
+export async function gatherWorkloadFacts(api: ApiCaller, scope: WorkloadScope): Promise<WorkloadFacts> {
+    const { namespace } = scope;
     const partial = partialReads(freshReads(api), namespace);
     // With a stopped clock no list expires, so all rules see the same objects.
     const reads = sharedReads(partial, { ...systemClock, monotonic: () => 0 });
     const control = openPodControl(api, reads);
     const [allPods, allNodes] = await Promise.all([reads.list("v1/pods"), reads.list("v1/nodes")]);
-    const names = [...new Set(allPods.flatMap(({ spec }) => spec?.nodeName ?? []))];
-    const pods = await control.evictable(names);
+    const names = scope.nodes ?? [...new Set(allPods.flatMap(({ spec }) => spec?.nodeName ?? []))];
+    const pods = await withHostPathClaims(await control.evictable(names), { pods: control });
     const [nodes, obstacles, budgets, risks, singles, serving] = await Promise.all([
         openNodeControl(api, reads).list(),
         control.obstacles(names),
@@ -65,13 +69,18 @@ export async function gatherWorkloadFacts(api: ApiCaller, namespace?: string): P
         control.serving(names),
     ]);
     const blocked = await budgetRefusals(reads, pods, budgets);
+    const [objects, replacements, inventory] = await Promise.all([
+        liveObjects(api, reads),
+        scope.dryRun ? control.tryReplacements(pods) : checkReferences(api, reads, pods),
+        readInventoryRecord(api).catch(() => undefined),
+    ]);
     return {
-        ...{ namespace, nodes, pods, obstacles, budgets, blocked, risks, singles, serving },
+        ...{ namespace, nodes, pods, obstacles, budgets, blocked, risks, singles, serving, objects, replacements },
         baseline: baselineOf([]),
         failures: partial.failures,
         manager: await managerOf(api, allNodes),
-        isOwnCluster: await readBody(api, { path: INVENTORY_PATH }).then(Boolean, () => false),
-        warnings: cpuRequestWarnings(allPods as readonly V1Pod[]),
+        isOwnCluster: inventory !== undefined,
+        disposable: inventory?.disposable,
     };
 }
 

@@ -1,17 +1,14 @@
 import { groupBy } from "../../model/groupBy";
 import type { Resources } from "../adapters/kubernetes/clusterReads";
+import { NO_PERMISSION } from "../adapters/kubernetes/partialReads";
+import { liveFactsOf } from "../checks/disruption/liveFacts";
 import { ownerKey } from "../cluster/evictionQueues";
+import { RULE_INPUTS } from "./liveObjects";
 import type { WorkloadFacts } from "./workloadFacts";
-import { type WorkloadFinding, workloadFindings } from "./workloadFindings";
-
-/** Something that could not be checked, and why. */
-export interface NotChecked {
-    readonly what: string;
-    readonly why: string;
-}
+import { type Exemptions, type NotChecked, type WorkloadVerdict, workloadVerdict } from "./workloadVerdict";
 
 /** The result of `quorate doctor` with only a kubeconfig, as `-o json` prints it. */
-export interface WorkloadReport {
+export interface WorkloadReport extends WorkloadVerdict {
     readonly schemaVersion: number;
     readonly context: string;
     /** Only if no other namespace was checked. */
@@ -19,15 +16,11 @@ export interface WorkloadReport {
     /** Missing if they cannot be listed. */
     readonly nodes?: number | undefined;
     readonly workloads?: number | undefined;
-    /** Whether everything that the checks need could be read. */
-    readonly complete: boolean;
-    readonly impact: readonly WorkloadFinding[];
-    readonly notChecked: readonly NotChecked[];
     readonly next: string;
 }
 
 /** How the cluster was selected. */
-export interface WorkloadRequest {
+export interface WorkloadRequest extends Pick<Exemptions, "configuration"> {
     readonly context: string;
     /** The namespace is the context's, because the pods of all namespaces may not be listed. */
     readonly isConfined: boolean;
@@ -37,11 +30,18 @@ export interface WorkloadRequest {
 const NEEDED_FOR: Partial<Record<keyof Resources, string>> = {
     "v1/pods": "any workload",
     "v1/nodes": "capacity, and pods that can run on only one node",
-    "v1/persistentvolumes": "volumes that tie a pod to its node",
+    "v1/persistentvolumes": "volumes that tie a pod to its node, or that it leaves behind",
     "v1/persistentvolumeclaims": "volumes that rule out a surge",
     "v1/resourcequotas": "quotas that would reject new pods",
-    "v1/services": "traffic policies, and readiness probes of pods that declare no port",
+    "v1/services": "which containers serve requests, and traffic policies",
     "v1/namespaces": "pods of namespaces that are being deleted",
+    "apps/v1/daemonsets": "DaemonSets",
+    "autoscaling/v2/horizontalpodautoscalers": "the replicas of autoscaled workloads",
+    "keda.sh/v1alpha1/scaledobjects": "the replicas of autoscaled workloads",
+    "networking.k8s.io/v1/ingresses": "which workloads have a route",
+    "gateway.networking.k8s.io/v1/grpcroutes": "which workloads have a route",
+    "gateway.networking.k8s.io/v1/httproutes": "which workloads have a route",
+    "batch/v1/cronjobs": "CronJobs",
     "batch/v1/jobs": "Jobs that fail at an eviction",
     "discovery.k8s.io/v1/endpointslices": "preStop hooks, and DaemonSets behind a Service",
     "policy/v1/poddisruptionbudgets": "PodDisruptionBudgets",
@@ -59,16 +59,29 @@ export function workloadReport(facts: WorkloadFacts, request: WorkloadRequest): 
     const { namespace, failures, pods, nodes } = facts;
     const workloads = new Set(pods.map((pod) => (pod.owner === "" ? pod.uid : ownerKey(pod))));
     const hasPods = !failures.has("v1/pods");
+    const verdict = liveVerdict(facts, request.configuration);
     return {
         schemaVersion: 1,
         context: request.context,
         namespace,
         nodes: failures.has("v1/nodes") ? undefined : nodes.length,
         workloads: hasPods ? workloads.size : undefined,
-        complete: failures.size === 0 && !request.isConfined,
-        impact: workloadFindings(facts),
-        notChecked: [...otherNamespaces(facts, request), ...unread(facts), ...ALWAYS],
+        ...verdict,
+        complete: verdict.complete && !request.isConfined,
+        notChecked: [...otherNamespaces(facts, request), ...verdict.notChecked, ...ALWAYS],
         next: nextStep(facts),
+    };
+}
+
+/** The workload rules on a cluster's objects and facts. Pure. */
+export function liveVerdict(facts: WorkloadFacts, configuration: Exemptions["configuration"]): WorkloadVerdict {
+    const { objects, failures, disposable } = facts;
+    const unreadKinds = [...failures.keys()].flatMap((resource) => RULE_INPUTS.get(resource) ?? []);
+    const verdict = workloadVerdict(objects, { live: liveFactsOf(facts), unreadKinds, configuration, disposable });
+    return {
+        ...verdict,
+        complete: verdict.complete && failures.size === 0,
+        notChecked: [...unread(facts), ...verdict.notChecked],
     };
 }
 
@@ -87,7 +100,10 @@ function unread({ failures }: WorkloadFacts): NotChecked[] {
 }
 
 function nextStep({ failures, manager, isOwnCluster }: WorkloadFacts): string {
-    if (failures.has("v1/pods")) return "name a namespace whose pods you may list: `quorate doctor --namespace NAME`";
+    const unlisted = failures.get("v1/pods");
+    if (unlisted?.startsWith(NO_PERMISSION))
+        return "name a namespace whose pods you may list: `quorate doctor --namespace NAME`";
+    if (unlisted !== undefined) return "run `quorate doctor` again when the API server responds";
     if (manager !== undefined)
         return `run \`quorate doctor\` again before maintenance; quorate does not reboot ${manager} nodes`;
     if (isOwnCluster) return "run `quorate doctor --stack NAME`, which also checks the hosts";

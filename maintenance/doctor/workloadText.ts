@@ -1,75 +1,120 @@
 import { groupBy } from "../../model/groupBy";
-import { printable } from "../base/textWidth";
+import type { ObjectName, WorkloadFinding } from "../../policies/checkWorkloads";
+import { oneLine } from "../base/textWidth";
+import { verbatim } from "../base/verbatim";
+import { ownerLabel } from "../cluster/awaitedOwners";
 import { plural } from "../report/availability/words";
-import { impactRow } from "../report/impactText";
 import type { Paint } from "../report/paint";
-import { HEADINGS, type WorkloadFinding } from "./workloadFindings";
+import type { ManifestReport } from "./manifestReport";
 import type { WorkloadReport } from "./workloadReport";
+import type { NotChecked, WorkloadVerdict } from "./workloadVerdict";
 
-/** A terminal has 24 lines, and one is left for the prompt. */
-const SCREEN_LINES = 23;
-/** The lines reserved for findings: a heading and a workload for each of the six effects. */
-const MIN_FINDING_LINES = 12;
+/** How many workloads are named for one risk or one skipped check, unless all are wanted. */
+const EXAMPLES = 3;
+const ONLY_ADVICE = "There is only advice.";
 
-/** The findings that share a heading and a fix. */
-type Section = readonly WorkloadFinding[];
-
-/** The report for a terminal, on one screen and without a final newline. */
-export function workloadText(report: WorkloadReport, paint: Paint): string {
-    const { impact, notChecked, next } = report;
-    const end = [
-        paint.title("Not checked:"),
-        ...notChecked.map(({ what, why }) => `  ${oneLine(`${what} (${why})`)}`),
-        `${paint.title("Next:")} ${oneLine(next)}`,
-    ];
-    const sections = [...groupBy(impact, ({ check, fix }) => `${check} ${fix}`).values()];
-    const free = SCREEN_LINES - 1 - end.length;
-    const isSummary = sections.length + impact.length > free;
-    const shown = shownRows(sections, isSummary ? Math.max(MIN_FINDING_LINES, free - 1) : free);
-    const lines = sections.flatMap((section) => sectionLines(section, shown.get(section) ?? 0, paint));
-    const more = isSummary ? [`  -o json lists all ${impact.length} findings; --namespace shows fewer.`] : [];
-    return [paint.title(oneLine(title(report))), ...lines, ...more, ...end].join("\n");
+/** How a report is printed. */
+export interface TextStyle {
+    readonly paint: Paint;
+    /** Also list all advice, all skipped checks, and exempted findings. */
+    readonly all: boolean;
 }
 
-function title({ context, namespace, nodes, workloads, impact, complete }: WorkloadReport): string {
+/** The lists of a report. */
+export interface ReportParts extends Pick<WorkloadVerdict, "exempted" | "notChecked"> {
+    /** These are always listed in full. */
+    readonly main: readonly WorkloadFinding[];
+    readonly advice: readonly WorkloadFinding[];
+}
+
+/** The report on a cluster, without a final newline. */
+export function workloadText(report: WorkloadReport, style: TextStyle): string {
+    const { context, namespace, nodes, workloads, next } = report;
     const name = `Context ${context}${namespace === undefined ? "" : `, namespace ${namespace}`}`;
-    if (workloads === undefined) return `${name}: no workload was checked.`;
-    const size = `${name}: ${nodes === undefined ? "" : `${plural(nodes, "node")}, `}${plural(workloads, "workload")}.`;
-    if (impact.length > 0) return `${size} If the nodes are drained one at a time:`;
-    if (!complete) return `${size} No finding, but the checks are incomplete.`;
-    return `${size} ${workloads === 0 ? "There is no pod to evict." : "No risk found for a drain."}`;
+    const size = `${nodes === undefined ? "" : `${plural(nodes, "node")}, `}${plural(workloads ?? 0, "workload")}`;
+    const clean = workloads === 0 ? "There is no pod to evict." : "No risk found for a drain.";
+    const title = workloads === undefined ? "no workload was checked." : `${size}. ${summary(report, clean)}`;
+    return [...verdictLines(`${name}: ${title}`, report, style), `${style.paint.title("Next:")} ${oneLine(next)}`].join(
+        "\n",
+    );
+}
+
+/** The report on manifests, without a final newline. */
+export function manifestText(report: ManifestReport, style: TextStyle): string {
+    const { files, objects, workloads, risks } = report;
+    const name = files.map((file) => (file === "-" ? "Standard input" : file)).join(", ");
+    const clean = workloads === 0 ? "There is no workload to check." : "No finding in the manifests.";
+    const size = `${plural(objects, "object")}, ${plural(workloads, "workload")}`;
+    const title = `${name}: ${size}. ${summary(report, risks.length > 0 ? ONLY_ADVICE : clean)}`;
+    return verdictLines(title, report, style).join("\n");
+}
+
+/** @param clean the sentence for a complete check without any finding or exemption */
+function summary({ impact, risks, exempted, complete, notChecked }: WorkloadVerdict, clean: string): string {
+    if ([...impact, ...risks].some(({ gating }) => gating)) return "If kubectl drains one node at a time:";
+    if (!complete || notChecked.some(({ objects }) => objects)) return "No finding, but the checks are incomplete.";
+    if (impact.length > 0) return ONLY_ADVICE;
+    return exempted.length > 0 ? "No finding without an exemption." : clean;
+}
+
+function verdictLines(title: string, verdict: WorkloadVerdict, style: TextStyle): string[] {
+    const found = [...verdict.impact, ...verdict.risks];
+    const [main, advice] = [found.filter(({ gating }) => gating), found.filter(({ gating }) => !gating)];
+    return [style.paint.title(oneLine(title)), ...reportLines({ ...verdict, main, advice }, style)];
+}
+
+/** The lines below a report's title. */
+export function reportLines({ main, advice, exempted, notChecked }: ReportParts, { paint, all }: TextStyle): string[] {
+    const limit = all ? Infinity : EXAMPLES;
+    const part = (heading: string, lines: readonly string[]) =>
+        lines.length > 0 ? [paint.title(heading), ...lines] : [];
+    return [
+        ...findingLines(main, paint),
+        ...part("Advice, which does not change the exit code:", findingLines(advice, paint, limit)),
+        ...(all ? part("Exempted:", findingLines(exempted, paint)) : []),
+        ...(!all && exempted.length > 0
+            ? [`${paint.title("Exempted:")} ${plural(exempted.length, "finding")}; see --all`]
+            : []),
+        ...part(
+            "Not checked:",
+            notChecked.map((each) => notCheckedLine(each, limit)),
+        ),
+    ];
 }
 
 /**
- * How many workloads each section shows. The lines go first to one workload of each effect, then to one of each
- * section, and then round-robin.
+ * One section for the findings that share a rule and a fix, in their order. No line is cut.
+ * @param limit the most workloads that a section about a mere risk lists
  */
-function shownRows(sections: readonly Section[], lines: number): Map<Section, number> {
-    const firstOfEffect = [...groupBy(sections, ([first]) => first?.effect).values()].flatMap((own) => own.slice(0, 1));
-    const ordered = [...new Set([...firstOfEffect, ...sections])];
-    const shown = new Map<Section, number>();
-    let free = lines;
-    for (let row = 0; row < lines; row++) {
-        const cost = row === 0 ? 2 : 1;
-        for (const section of ordered) {
-            if (free < cost || row >= section.length || (shown.get(section) ?? 0) < row) continue;
-            shown.set(section, row + 1);
-            free -= cost;
-        }
-    }
-    return shown;
+function findingLines(findings: readonly WorkloadFinding[], paint: Paint, limit = Infinity): string[] {
+    const sections = groupBy(findings, ({ rule, effect, heading, fix, handled }) =>
+        [rule, effect, heading, fix, handled].join("\n"),
+    );
+    return [...sections.values()].flatMap((section) =>
+        section.slice(0, 1).flatMap(({ rule, effect, heading, fix, handled }) => {
+            const shown = effect === "risk" ? section.slice(0, limit) : section;
+            return [
+                `  ${paint.warn(`${heading} (${rule}).`)} Fix: ${oneLine(fix)}.`,
+                ...shown.map(row),
+                ...(shown.length < section.length ? [`    and ${section.length - shown.length} more; see --all`] : []),
+                ...(handled === undefined ? [] : [`    ${paint.good(`Handled by quorate: ${oneLine(handled)}.`)}`]),
+            ];
+        }),
+    );
 }
 
-function sectionLines(section: Section, shown: number, paint: Paint): string[] {
-    const [first] = section;
-    if (first === undefined || shown === 0) return [];
-    const count = shown < section.length ? ` (${shown} of ${section.length})` : "";
-    return [
-        `  ${paint.warn(`${HEADINGS.get(first.check)}${count}.`)} Fix: ${oneLine(first.fix)}.`,
-        ...section.slice(0, shown).map((finding) => impactRow(finding, "summary")),
-    ];
+function row({ pods, detail, ...object }: WorkloadFinding): string {
+    const nodes = [...new Set(pods.map(({ node }) => node))].sort();
+    const where = nodes.length === 0 ? "" : ` on ${nodes.length > 3 ? `${nodes.length} nodes` : nodes.join(", ")}`;
+    return `    ${verbatim(oneLine(`${label(object)}${where}: ${detail}`))}`;
 }
 
-function oneLine(text: string): string {
-    return printable(text.replace(/\s+/g, " "));
+function notCheckedLine({ what, why, objects = [] }: NotChecked, limit: number): string {
+    const more = objects.length > limit ? ` and ${objects.length - limit} more` : "";
+    const which = objects.length === 0 ? "" : ` for ${objects.slice(0, limit).map(label).join(", ")}${more}`;
+    return `  ${oneLine(`${what}${which} (${why})`)}`;
+}
+
+function label({ namespace, workload }: ObjectName): string {
+    return namespace === "" ? workload.replace("/", " ") : ownerLabel({ namespace, owner: workload });
 }

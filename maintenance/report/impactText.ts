@@ -44,10 +44,7 @@ export function impactText(impact: readonly Impact[], title: string, jsonOptions
 }
 
 /** One workload under its heading. */
-export function impactRow(
-    { namespace, workload, pods, detail }: Omit<Impact, "effect">,
-    width: keyof typeof COLUMNS,
-): string {
+function impactRow({ namespace, workload, pods, detail }: Omit<Impact, "effect">, width: keyof typeof COLUMNS): string {
     const nodes = [...new Set(pods.map(({ node }) => node))].sort();
     const where = nodes.length === 0 ? "" : ` on ${nodes.length > 3 ? `${nodes.length} nodes` : nodes.join(", ")}`;
     const label = namespace === "" ? workload.replace("/", " ") : ownerLabel({ namespace, owner: workload });

@@ -14,25 +14,30 @@ import { openPodControl } from "../../maintenance/adapters/kubernetes/podControl
 import { systemClock } from "../../maintenance/base/clock";
 import { until } from "../../maintenance/base/until";
 import { run } from "../../maintenance/cli/main";
+import { cpuRequestWarnings, rebootImpact, rebootImpactText } from "../../maintenance/doctor/rebootImpact";
+import { noColours } from "../../maintenance/report/paint";
 import { Duration } from "../../model/duration";
 import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
 import { etcdTools } from "../contract/steps/etcdTools";
 import { fakeIo } from "../fakes/fakeIo";
+import { sampleInventory } from "../fakes/sampleCluster";
 import { testCa } from "../fakes/testCertificates";
 import { fenced } from "../unit/docs/manualText";
-import { planter, plantShop, PROBED } from "./plantedWorkloads";
+import { HOOKED, planter, plantShop, PROBED } from "./plantedWorkloads";
 
 /** What Kubernetes' role `view` covers of the resources that doctor reads. */
 const VIEW = [
     ...["pods", "services", "persistentvolumeclaims", "resourcequotas", "namespaces", "replicationcontrollers"],
     ...["deployments", "replicasets", "statefulsets", "jobs", "endpointslices", "poddisruptionbudgets", "configmaps"],
+    ...["daemonsets", "cronjobs", "horizontalpodautoscalers", "ingresses", "serviceaccounts"],
 ];
 const PLANTED = [
-    "blocks-drain shop/Deployment/checkout",
+    "blocks-drain shop/PodDisruptionBudget/checkout",
     "loses-data shop/StatefulSet/prometheus",
     "loses-work shop/Job/import",
     "down shop/StatefulSet/db",
     "down shop/Deployment/admin",
+    "fails-requests shop/Deployment/web",
     "fails-requests shop/Deployment/web",
 ];
 
@@ -249,16 +254,21 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
         assert.deepEqual(refused, ["lenient-1", "pending-1", "short-0", "short-1", "twice-0", "twice-1", "used-up-1"]);
     });
 
-    it("finds a quota, a lack of capacity, a fragile probe and kube-proxy without a CPU request, on one screen", async () => {
+    it("finds a quota, a lack of capacity, a fragile probe and kube-proxy without a CPU request", async () => {
         await plant.namespace("more");
         const big = { resources: { requests: { cpu: "3" } } };
         await plant.workload("Deployment", "more/big", ["w1", "w2", "w3"], { container: big });
         const quotas = "/api/v1/namespaces/more/resourcequotas";
-        const fragile = { name: "kube-proxy", livenessProbe: { ...PROBED.readinessProbe, failureThreshold: 1 } };
+        const fragile = {
+            name: "kube-proxy",
+            resources: {},
+            livenessProbe: { ...PROBED.readinessProbe, failureThreshold: 1 },
+        };
         await plant.workload("DaemonSet", "kube-system/kube-proxy", ["w1"], { container: fragile });
         await plant.create(quotas, { metadata: { name: "low" }, spec: { hard: { pods: "1" } } });
         await plant.patch(`${quotas}/low/status`, { status: { hard: { pods: "1" }, used: { pods: "3" } } });
-        const checks = (await report()).impact.map(({ check, workload }) => `${check} ${workload}`);
+        const { impact, risks } = await report();
+        const checks = [...impact, ...risks].map(({ check, workload }) => `${check} ${workload}`);
         for (const expected of [
             "pods-can-move Deployment/big",
             "capacity Node/w1",
@@ -267,11 +277,8 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
         ])
             assert.ok(checks.includes(expected), `${expected} in ${checks}`);
         const { out } = await doctor();
-        assert.ok(out.split("\n").length <= 24, out);
-        assert.match(
-            out,
-            /Blocks a drain.*Loses local data.*Loses running.*Down .*No readiness.*lists all \d+ findings/s,
-        );
+        for (const { detail, fix, gating } of impact)
+            assert.ok(!gating || (out.includes(detail) && out.includes(fix)), `${detail}; ${fix} in ${out}`);
     });
 
     it("finds a DaemonSet whose Service cannot fail over", async () => {
@@ -281,15 +288,107 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
         assert.deepEqual(names(await report(["-n", "agents"])), ["fails-requests agents/DaemonSet/alone"]);
     });
 
+    it("finds replicas that share one node and have no PDB", async () => {
+        await plant.namespace("crowd");
+        await plant.endpoints(
+            await plant.workload("Deployment", "crowd/web", ["w1", "w1", "w1"], { container: HOOKED }),
+        );
+        const found = await report(["-n", "crowd"]);
+        assert.deepEqual([found.code, [...new Set(names(found))]], [4, ["down crowd/Deployment/web"]]);
+        assert.match((await doctor(["-n", "crowd"])).out, /crowd\/web on w1: .*\n +Handled by quorate/);
+    });
+
+    it("finds a missing Secret, ConfigMap and ServiceAccount, or says that it may not look", async () => {
+        await plant.namespace("refs");
+        const envFrom = [{ secretRef: { name: "db" } }, { configMapRef: { name: "settings" } }];
+        await plant.workload("Deployment", "refs/api", ["w1", "w2"], {
+            container: { envFrom },
+            spec: { serviceAccountName: "api" },
+        });
+        const { code, impact } = await report(["-n", "refs"]);
+        assert.deepEqual(
+            [code, impact.map(({ effect, detail }) => `${effect}: ${detail}`)],
+            [4, ["not-replaced: missing Secret db, ConfigMap settings, ServiceAccount api"]],
+        );
+        await plant.create("/api/v1/namespaces/refs/configmaps", { metadata: { name: "settings" } });
+        await plant.create("/api/v1/namespaces/refs/serviceaccounts", { metadata: { name: "api" } });
+        const blind = [...(await asReader("no-secrets", [...VIEW, "nodes", "persistentvolumes"])), "-n", "refs"];
+        const unchecked = await doctor(blind);
+        assert.equal(unchecked.code, 4);
+        assert.match(unchecked.out, /incomplete.*Not checked:.*refs\/api \(no permission to list secrets\)/s);
+        const exempting = write("policies.json", { "unchecked-replacements": "disabled" });
+        assert.equal((await doctor([...blind, "--policy-config", exempting])).code, 0);
+        await plant.create("/api/v1/namespaces/refs/secrets", { metadata: { name: "db" }, stringData: { a: "b" } });
+        assert.equal((await report(["-n", "refs"])).code, 0);
+    });
+
+    it("finds claims on a hostPath or a local volume, and does not advise a second replica of a database", async () => {
+        await plant.namespace("claims");
+        const onW1 = { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["w1"] }] };
+        for (const [name, source] of Object.entries({
+            host: { hostPath: { path: "/srv/db" } },
+            local: { local: { path: "/srv/db" }, nodeAffinity: { required: { nodeSelectorTerms: [onW1] } } },
+            network: { nfs: { server: "nfs.invalid", path: "/db" } },
+        }))
+            await plant.workload("StatefulSet", `claims/${name}`, ["w1"], await plant.claim(`claims/${name}`, source));
+        const { impact } = await report(["-n", "claims"]);
+        assert.deepEqual(impact.map(({ check, workload }) => `${check} ${workload}`).sort(), [
+            "bound-pods StatefulSet/local",
+            "local-data StatefulSet/host",
+            "single-pods StatefulSet/host",
+            "single-pods StatefulSet/network",
+        ]);
+        for (const { fix } of impact) assert.doesNotMatch(fix, /^run (two|a) (ready )?replica|replicas: 2/);
+    });
+
+    it("honours an annotation, and the key disposable that a stack has stored in the cluster", async () => {
+        await plant.namespace("lossy");
+        const mounting = (mountPath) => ({
+            container: { volumeMounts: [{ name: "files", mountPath }] },
+            spec: { volumes: [{ name: "files", emptyDir: {} }] },
+        });
+        const annotations = { "quorate.dev/doctor-ignore": "local-data" };
+        await plant.workload("Deployment", "lossy/scratch", ["w1", "w2"], mounting("/tmp"));
+        await plant.workload("Deployment", "lossy/annotated", ["w1", "w2"], { ...mounting("/data"), annotations });
+        await plant.workload("Deployment", "lossy/cache", ["w1", "w2"], mounting("/data"));
+        assert.deepEqual(names(await report(["-n", "lossy"])), ["loses-data lossy/Deployment/cache"]);
+        await plant.create("/api/v1/namespaces/kube-system/configmaps", {
+            metadata: { name: "quorate-inventory" },
+            data: { inventory: JSON.stringify({ ...sampleInventory(), disposable: ["lossy/cache"] }) },
+        });
+        const { code, impact, exempted } = await report(["-n", "lossy"]);
+        assert.deepEqual([code, impact, exempted.length], [0, [], 2]);
+    });
+
+    it("reports for a cluster file what a run does not handle, with exemptions and in full", async () => {
+        const hosts = ["w1", "w2", "w3"].map((name) => ({ name, role: "worker" }));
+        const found = await rebootImpact({ ...sampleInventory(), hosts, disposable: ["shop/prom*"] }, server.api);
+        const inShop = (impact) => names({ impact }).filter((name) => name.includes(" shop/"));
+        assert.ok(inShop(found.impact).includes("blocks-drain shop/PodDisruptionBudget/checkout"));
+        assert.ok(inShop(found.handled).includes("down shop/Deployment/admin"));
+        assert.deepEqual(names({ impact: found.exempted }).sort(), [
+            "loses-data lossy/Deployment/annotated",
+            "loses-data shop/StatefulSet/prometheus",
+        ]);
+        const text = rebootImpactText(found, { paint: noColours, all: false });
+        for (const { detail, fix } of found.impact) assert.ok(text.includes(detail) && text.includes(fix), text);
+        assert.deepEqual(
+            cpuRequestWarnings(found).map(({ subject, next }) => `${subject}: ${next}`),
+            [
+                "DaemonSet kube-system/kube-proxy: run `kubectl -n kube-system set resources daemonset/kube-proxy -c kube-proxy --requests=cpu=100m`",
+            ],
+        );
+    });
+
     it("gives no advice about quorate's own drain on k3s", async () => {
         await plant.patch("/api/v1/nodes/w1/status", { status: { nodeInfo: { kubeletVersion: "v1.36.3+k3s1" } } });
         const { out } = await doctor(["-n", "shop"]);
-        assert.match(
-            out,
-            /preStop hook.*\n +Deployment shop\/web on w1, w2: can get SIGTERM.*does not reboot k3s nodes/s,
-        );
-        assert.doesNotMatch(out, /--surge|discover/);
-        assert.match((await doctor(["-n", "agents"])).out, /DaemonSet agents\/spread on w2, w3: a drain leaves it/);
+        assert.match(out, /preStop.*\n +Deployment shop\/web on w1, w2: .*does not reboot k3s nodes/s);
+        assert.doesNotMatch(out, /surge|discover|Handled by quorate/);
+        const agents = (await doctor(["-n", "agents"])).out;
+        assert.match(agents, /DaemonSet agents\/spread on w2, w3: a drain leaves it/);
+        assert.doesNotMatch(agents, /run it as a Deployment/);
+        assert.equal((await report(["-n", "crowd"])).code, 4);
     });
 
     it("has sent nothing but get and list, according to the audit log", () => {
@@ -298,6 +397,6 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
             .split("\n")
             .map((line) => JSON.parse(line));
         assert.deepEqual([...new Set(events.map(({ verb }) => verb))].sort(), ["get", "list"]);
-        assert.ok(!events.some(({ objectRef }) => objectRef?.resource === "secrets"));
+        assert.ok(!events.some(({ objectRef, verb }) => objectRef?.resource === "secrets" && verb === "get"));
     });
 });

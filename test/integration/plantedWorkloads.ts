@@ -2,7 +2,11 @@ import { patchBody, writeJson } from "../../maintenance/adapters/kubernetes/apiR
 
 const HOSTNAME = "kubernetes.io/hostname";
 const READY = { conditions: [{ type: "Ready", status: "True" }] };
+const RESOURCES = { requests: { cpu: "10m" }, limits: { memory: "16Mi" } };
+const SPREAD = { maxSkew: 1, topologyKey: HOSTNAME, whenUnsatisfiable: "ScheduleAnyway" };
+const LENIENT = { unhealthyPodEvictionPolicy: "AlwaysAllow" };
 export const PROBED = { readinessProbe: { tcpSocket: { port: 80 } }, ports: [{ containerPort: 80 }] };
+export const HOOKED = { ...PROBED, lifecycle: { preStop: { sleep: { seconds: 5 } } } };
 
 /**
  * Returns functions that create objects with the status that controllers and kubelets would write, since the test API
@@ -23,11 +27,16 @@ export function planter(api) {
     }
 
     /** One pod on each of the nodes. @param statuses by pod, where it is not running and ready */
-    async function workload(kind, key, nodes, { container = {}, spec = {}, statuses = [] } = {}) {
+    async function workload(kind, key, nodes, { container = {}, spec = {}, statuses = [], annotations = {} } = {}) {
         const [namespace, name] = key.split("/");
         const labels = { app: name };
-        const podSpec = { containers: [{ name: "app", image: "app:1", ...container }], ...spec };
-        const template = { metadata: { labels }, spec: podSpec };
+        const containers = [{ name: "app", image: "app:1", resources: RESOURCES, ...container }];
+        const podSpec = {
+            containers,
+            topologySpreadConstraints: [{ ...SPREAD, labelSelector: { matchLabels: labels } }],
+            ...spec,
+        };
+        const template = { metadata: { labels, annotations }, spec: podSpec };
         const replicated = { selector: { matchLabels: labels }, template, replicas: nodes.length };
         const make = (resource, metadata, spec) =>
             create(`/apis/${resource === "jobs" ? "batch" : "apps"}/v1/namespaces/${namespace}/${resource}`, {
@@ -39,7 +48,7 @@ export function planter(api) {
             owner = await make("replicasets", { name: `${name}-1`, ownerReferences: ownedBy(owner) }, replicated);
         const pods = [];
         for (const [index, nodeName] of nodes.entries()) {
-            const metadata = { name: `${name}-${index}`, labels, ownerReferences: ownedBy(owner) };
+            const metadata = { name: `${name}-${index}`, labels, annotations, ownerReferences: ownedBy(owner) };
             const path = `/api/v1/namespaces/${namespace}/pods`;
             pods.push(await create(path, { metadata, spec: { ...podSpec, nodeName } }));
             const status = { phase: "Running", startTime: "2026-01-01T00:00:00Z", ...READY, ...statuses[index] };
@@ -58,8 +67,13 @@ export function planter(api) {
         await patch(`${path}/${name}/status`, { status });
     }
 
-    function endpoints(pods) {
+    /** A Service for the pods, with its EndpointSlice. */
+    async function endpoints(pods, spec = {}) {
         const { namespace, labels } = pods[0].metadata;
+        await create(`/api/v1/namespaces/${namespace}/services`, {
+            metadata: { name: labels.app },
+            spec: { selector: labels, ports: [{ name: "http", port: 80 }], ...spec },
+        });
         return create(`/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices`, {
             metadata: { name: labels.app, labels: { "kubernetes.io/service-name": labels.app } },
             addressType: "IPv4",
@@ -70,6 +84,23 @@ export function planter(api) {
                 targetRef: { kind: "Pod", namespace, name, uid },
             })),
         });
+    }
+
+    /** A bound PersistentVolumeClaim. Returns the settings of a workload that mounts it. */
+    async function claim(key, source) {
+        const [namespace, name] = key.split("/");
+        const accessModes = ["ReadWriteOnce"];
+        const spec = { accessModes, capacity: { storage: "1Gi" }, claimRef: { namespace, name }, ...source };
+        await create("/api/v1/persistentvolumes", { metadata: { name }, spec });
+        await patch(`/api/v1/persistentvolumes/${name}/status`, { status: { phase: "Bound" } });
+        await create(`/api/v1/namespaces/${namespace}/persistentvolumeclaims`, {
+            metadata: { name },
+            spec: { accessModes, volumeName: name, resources: { requests: { storage: "1Gi" } } },
+        });
+        return {
+            container: { ...HOOKED, volumeMounts: [{ name: "data", mountPath: "/var/lib/db" }] },
+            spec: { volumes: [{ name: "data", persistentVolumeClaim: { claimName: name } }] },
+        };
     }
 
     /** The token of a new user who may get and list these resources, in all namespaces or in one. */
@@ -88,7 +119,7 @@ export function planter(api) {
     }
 
     const namespace = (name) => create("/api/v1/namespaces", { metadata: { name } });
-    return { create, patch, node, namespace, workload, budget, endpoints, reader };
+    return { create, patch, node, namespace, workload, budget, endpoints, claim, reader };
 }
 
 /** Creates three nodes, a workload with each kind of risk in the namespace `shop`, and a safe workload in `fine`. */
@@ -97,16 +128,16 @@ export async function plantShop({ node, namespace, workload, budget, endpoints }
     for (const name of [...two, "w3"]) await node(name);
     for (const name of ["shop", "fine"]) await namespace(name);
     await workload("Deployment", "shop/checkout", two, { container: PROBED });
-    await budget("shop/checkout", { minAvailable: 2 }, 2);
+    await budget("shop/checkout", { minAvailable: 2, ...LENIENT }, 2);
     await workload("StatefulSet", "shop/prometheus", two, {
         container: { volumeMounts: [{ name: "data", mountPath: "/data" }] },
         spec: { volumes: [{ name: "data", emptyDir: {} }] },
     });
+    await budget("shop/prometheus", { minAvailable: 1, ...LENIENT }, 2);
     await workload("Job", "shop/import", ["w3"], { spec: { restartPolicy: "Never" } });
-    await workload("Deployment", "shop/admin", ["w2"], { container: PROBED });
+    await endpoints(await workload("Deployment", "shop/admin", ["w2"], { container: HOOKED }));
     await workload("StatefulSet", "shop/db", ["w3"], { spec: { nodeSelector: { [HOSTNAME]: "w3" } } });
     await endpoints(await workload("Deployment", "shop/web", two, { container: { ports: PROBED.ports } }));
-    const hooked = { ...PROBED, lifecycle: { preStop: { sleep: { seconds: 5 } } } };
-    await endpoints(await workload("Deployment", "fine/api", two, { container: hooked }));
-    await budget("fine/api", { minAvailable: 1 }, 2);
+    await endpoints(await workload("Deployment", "fine/api", two, { container: HOOKED }));
+    await budget("fine/api", { minAvailable: 1, ...LENIENT }, 2);
 }

@@ -10,6 +10,9 @@ const CLUSTER_SCOPED: readonly (keyof Resources)[] = [
     "storage.k8s.io/v1/volumeattachments",
 ];
 
+/** How the reason for a forbidden read starts. */
+export const NO_PERMISSION = "no permission";
+
 /** Whether the credentials lack the permission for a request. */
 export function isForbidden(error: unknown): boolean {
     return error instanceof ApiError && error.code === FORBIDDEN;
@@ -30,7 +33,7 @@ export function partialReads(reads: ClusterReads, namespace?: string): PartialRe
         read.catch((error: unknown) => {
             const name = resource.split("/").at(-1);
             const reason = isForbidden(error)
-                ? `no permission to ${verb} ${name}`
+                ? `${NO_PERMISSION} to ${verb} ${name}`
                 : `cannot ${verb} ${name}: ${errorLine(error)}`;
             if (!failures.has(resource)) failures.set(resource, reason);
             return empty;

@@ -8,6 +8,9 @@ import { oneOf } from "../options/optionValues";
 export interface DoctorOptions extends ClusterOptions {
     readonly namespace?: string;
     readonly bundle?: string;
+    readonly filename?: readonly string[];
+    readonly policyConfig?: string;
+    readonly all: boolean;
 }
 
 const KINDS = ["pod", "node", "service"];
@@ -29,9 +32,10 @@ export function doctorCommand(io: Io): Command {
         .summary("show what a drain would break, or find the cause of a problem")
         .description(
             [
-                "With only a kubeconfig, on any cluster: lists the workloads that would fail requests, be down, lose data or block a drain, each with its fix. It only reads, and needs no SSH.",
+                "With only a kubeconfig, on any cluster: lists the workloads that would block `kubectl drain`, lose data, be down or fail requests, each with its fix. It only reads, and needs no SSH.",
+                "With -f: applies the same rules to manifests, and needs no cluster.",
                 "With a cluster file or a stack: inspects pods, Services, nodes, events and the hosts themselves, and reports causes before their symptoms, each with its evidence and the next command. Changes nothing.",
-                "Exits with 0 if it finds nothing, and 4 otherwise. With only a kubeconfig, a missing permission is 4, too.",
+                "Exits with 0 if it finds nothing, and 4 otherwise; advice does not count. With only a kubeconfig, a missing permission is 4, too.",
             ].join("\n"),
         )
         .addArgument(
@@ -47,14 +51,28 @@ export function doctorCommand(io: Io): Command {
     [
         new Option(
             "-n, --namespace <name>",
-            "namespace of the pod or Service, or of the workloads to check (default: the only one that has it, or all)",
+            "namespace of the pod or Service, or of the workloads to check (default: the only one that has it, or all); with -f, also that of manifests without one",
         ),
-        ...inGroup("Output:", [new Option("--bundle <file>", "also write a support archive, as .tar.gz")]),
+        new Option(
+            "-f, --filename <path>",
+            "check a manifest, a directory (read recursively), or - for standard input (repeatable)",
+        )
+            .argParser((path, before: readonly string[] = []) => [...before, path])
+            .conflicts("bundle"),
+        new Option(
+            "--policy-config <file>",
+            "the policy pack's JSON configuration, with exemptions and levels by rule",
+        ),
+        ...inGroup("Output:", [
+            new Option("--all", "also list all advice, and exempted findings").default(false),
+            new Option("--bundle <file>", "also write a support archive, as .tar.gz"),
+        ]),
     ].forEach((option) => command.addOption(option));
     command.addHelpText(
         "after",
         examples(command, [
             ["--context prod", "what a drain would do to the workloads; needs only a kubeconfig"],
+            ["-f manifests/ --policy-config policies.json", "the same for manifests, as a gate in CI"],
             ["--stack prod", "the whole cluster, with its hosts"],
             ["service shop/web --cluster cluster.yaml", "why a Service refuses connections"],
             ["--stack prod --bundle support.tar.gz", "collect data for a bug report"],
@@ -63,9 +81,16 @@ export function doctorCommand(io: Io): Command {
     return command.action(async (subject: Subject | undefined, name: string | undefined, options: DoctorOptions) => {
         if (subject?.name !== undefined && name !== undefined)
             command.error("error: too many arguments for 'doctor'; write KIND NAME or KIND/NAME");
-        if ((subject ?? options.bundle ?? options.cluster ?? options.outputs ?? options.stack) === undefined) {
-            if (options.namespace !== undefined && !/^[a-z0-9-]+$/.test(options.namespace))
-                command.error("error: option '-n, --namespace <name>' expects the name of a namespace");
+        const { filename, namespace, bundle, cluster, outputs, stack } = options;
+        if (filename !== undefined && subject !== undefined) command.error("error: -f takes no KIND or NAME");
+        const hasHosts = filename === undefined && (subject ?? bundle ?? cluster ?? outputs ?? stack) !== undefined;
+        if (!hasHosts && namespace !== undefined && !/^[a-z0-9-]+$/.test(namespace))
+            command.error("error: option '-n, --namespace <name>' expects the name of a namespace");
+        if (filename !== undefined) {
+            const { runManifestDoctor } = require("./runManifestDoctor") as typeof import("./runManifestDoctor");
+            return io.exit(await runManifestDoctor(filename, options, io));
+        }
+        if (!hasHosts) {
             const { runWorkloadDoctor } = require("./runWorkloadDoctor") as typeof import("./runWorkloadDoctor");
             return io.exit(await runWorkloadDoctor(options, io));
         }

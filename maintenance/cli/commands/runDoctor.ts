@@ -6,7 +6,6 @@ import { errorLine } from "../../base/errorLine";
 import { markDrained } from "../../cluster/drains";
 import { describeHost } from "../../discover/hostDescription";
 import { distributionOf } from "../../distributions/distribution";
-import { cpuRequestWarnings } from "../../doctor/cpuRequests";
 import { automaticRebootWarnings } from "../../doctor/automaticReboots";
 import type { Diagnosis } from "../../doctor/diagnosis";
 import { bootstrapWarnings } from "../../doctor/etcdBootstrap";
@@ -21,12 +20,13 @@ import { diagnose, type Focus } from "../../doctor/diagnose";
 import { doctorText, warningsText } from "../../doctor/doctorText";
 import { examine, openProbes, type Examination } from "../../doctor/examination";
 import { previousBootWarnings } from "../../doctor/previousBoot";
-import { type RebootImpact, rebootImpact, rebootImpactText } from "../../doctor/rebootImpact";
+import { cpuRequestWarnings, type RebootImpact, rebootImpact, rebootImpactText } from "../../doctor/rebootImpact";
 import { supportFiles, writeSupportBundle } from "../../doctor/supportBundle";
 import { dataText } from "../../report/dataText";
 import { paintFor } from "../../report/paint";
 import { outputsSource } from "../clusterSource";
 import { dataFormat } from "../options/commonOptions";
+import { readPolicyConfig } from "../policyConfig";
 import type { DoctorOptions } from "./doctorCommand";
 import { withStatus } from "./runStatus";
 
@@ -39,6 +39,7 @@ export async function runDoctor(
 ): Promise<number> {
     const focus = focusOf(kind, name, options.namespace);
     if (options.bundle !== undefined) refuseUnwritable(options.bundle, "--bundle");
+    const configuration = readPolicyConfig(options.policyConfig);
     const outputs = await readStackOutputs(outputsSource(options));
     return withStatus(outputs, options, io, async (status, remote, access) => {
         const inventory = markDrained(
@@ -52,19 +53,19 @@ export async function runDoctor(
         const { outOfService = [] } = inventory;
         // Gaps are only warnings: they explain no symptom, and do not change the exit status.
         const gaps = focus === undefined ? await availabilityGaps(remote, inventory) : [];
+        const impact: RebootImpact =
+            focus === undefined && cluster.apiError === "" ? await rebootImpact(inventory, api, configuration) : {};
         const warnings =
             focus === undefined
                 ? [
                       ...(await etcdWarnings(cluster, remote, options.timeout)),
-                      ...cpuRequestWarnings(cluster.pods),
+                      ...cpuRequestWarnings(impact),
                       ...automaticRebootWarnings(status.findings),
                       ...previousBootWarnings(cluster),
                   ]
                 : previousBootWarnings(cluster).filter(
                       ({ subject }) => focus.kind === "node" && subject === `host ${focus.name}`,
                   );
-        const impact: RebootImpact =
-            focus === undefined && cluster.apiError === "" ? await rebootImpact(inventory, api) : {};
         const data = {
             schemaVersion: 1,
             cluster: inventory.clusterName,
@@ -80,7 +81,9 @@ export async function runDoctor(
                 : `${doctorText(findings, paintFor(io.stdout, io.environment), outOfService, gaps)}\n`,
         );
         if (!format) io.stdout.write(warningsText(warnings, paintFor(io.stdout, io.environment)));
-        const notice = format ? "" : rebootImpactText(impact);
+        const notice = format
+            ? ""
+            : rebootImpactText(impact, { paint: paintFor(io.stdout, io.environment), all: options.all });
         if (notice !== "") io.stdout.write(`\n${notice}\n`);
         if (options.bundle !== undefined) {
             writeSupportBundle(options.bundle, supportFiles(cluster, status, findings));

@@ -195,12 +195,16 @@ describe("a plan's forecast of user impact", () => {
         const all = await impact();
         assert.equal(new Set(all.map(({ workload }) => workload)).size, 500);
         const surging = all.filter(({ detail }) => !detail.includes("--no-surge"));
-        assert.deepEqual(await rebootImpact(cluster.world.inventory, api), { impact: surging });
+        const names = (findings) => findings.map(({ check, workload }) => `${check} ${workload}`).sort();
+        assert.deepEqual(
+            names((await rebootImpact(cluster.world.inventory, api)).impact),
+            names(surging.filter(({ effect }) => effect !== "unknown")),
+        );
     }).timeout(120_000);
 
     it("is reported as not checked by doctor if the API refuses", async () => {
         cluster.answer = () => refusal(403, "forbidden");
         const found = await rebootImpact(cluster.world.inventory, cluster.server.api);
-        assert.match(rebootImpactText(found), /not checked \(.*forbidden/);
+        assert.match(rebootImpactText(found, { all: false }), /not checked \(no permission to list pods/);
     });
 });

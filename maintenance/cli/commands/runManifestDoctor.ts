@@ -1,0 +1,66 @@
+import { ConfigError } from "../../../model/configError";
+import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";
+import { EXIT } from "../../base/exitCodes";
+import type { Io } from "../../base/io";
+import { manifestReport } from "../../doctor/manifestReport";
+import { manifestText } from "../../doctor/workloadText";
+import { passes } from "../../doctor/workloadVerdict";
+import type { ApiObject } from "../../objects/apiObject";
+import { readObjects } from "../../objects/readObjects";
+import { selectObjects } from "../../objects/selectObjects";
+import { dataText } from "../../report/dataText";
+import { paintFor } from "../../report/paint";
+import { outputsSource } from "../clusterSource";
+import { dataFormat } from "../options/commonOptions";
+import { readPolicyConfig } from "../policyConfig";
+import { warner } from "../warner";
+import type { DoctorOptions } from "./doctorCommand";
+
+/** `quorate doctor -f`: prints the report, and returns the exit status. Contacts no cluster. @throws ConfigError */
+export async function runManifestDoctor(files: readonly string[], options: DoctorOptions, io: Io): Promise<number> {
+    const configuration = readPolicyConfig(options.policyConfig);
+    const objects = await readManifests(files, options.namespace, warner(io));
+    const report = manifestReport(files, objects, { configuration, disposable: await disposableOf(options) });
+    const format = dataFormat(options);
+    const style = { paint: paintFor(io.stdout, io.environment), all: options.all };
+    io.stdout.write(format ? dataText(report, format) : `${manifestText(report, style)}\n`);
+    return passes(report) ? EXIT.ok : EXIT.unhealthy;
+}
+
+/** Each object once, and in its namespace. Unlike `import`, it keeps the objects of other namespaces. */
+async function readManifests(
+    files: readonly string[],
+    namespace: string | undefined,
+    warn: (message: string) => void,
+): Promise<readonly ApiObject[]> {
+    const found = [];
+    for (const path of files) {
+        found.push(await readObjects(path, warn, { generatedNames: true }));
+        // A `helm template` that fails leaves the pipe empty, which must not pass.
+        const message = "no objects found; expected YAML or JSON manifests";
+        if (found.at(-1)?.length === 0) throw new ConfigError("command line", [{ path: `-f ${path}`, message }]);
+    }
+    const given = found.flat();
+    const defaultNamespace = namespace ?? "default";
+    if (namespace === undefined && isMixed(given))
+        warn("objects without a namespace are taken to be in default, and others are not; see --namespace");
+    const placed = given.map((object) => ({
+        ...object,
+        metadata: { namespace: defaultNamespace, ...object.metadata },
+    }));
+    return selectObjects(placed, [], { namespaces: [], defaultNamespace, likeKubectl: true }, warn);
+}
+
+/** `helm template --namespace` writes the namespace only where the chart asks for it, so a PDB can miss its pods. */
+function isMixed(objects: readonly ApiObject[]): boolean {
+    const related = objects.filter(({ kind }) => /^(Deployment|StatefulSet|Service|PodDisruptionBudget)$/.test(kind));
+    const namespaces = new Set(related.map(({ metadata }) => metadata.namespace));
+    return namespaces.has(undefined) && !namespaces.has("default") && namespaces.size > 1;
+}
+
+async function disposableOf(options: DoctorOptions): Promise<readonly string[] | undefined> {
+    if ((options.cluster ?? options.outputs ?? options.stack) === undefined) return undefined;
+    const source = outputsSource(options);
+    const outputs = await readStackOutputs(source.kind === "stack" ? { ...source, showSecrets: false } : source);
+    return outputs.inventory.disposable;
+}

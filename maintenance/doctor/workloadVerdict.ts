@@ -1,0 +1,93 @@
+import { groupBy } from "../../model/groupBy";
+import {
+    checkWorkloads,
+    type ObjectName,
+    type WorkloadFinding,
+    type WorkloadOptions,
+} from "../../policies/checkWorkloads";
+import type { RuleConfiguration } from "../../policies/rules/configuration";
+import { isDisposableOwner } from "../checks/disruption/losses";
+
+/** A finding of the workload rules, as `-o json` prints it. */
+export interface DoctorFinding extends WorkloadFinding {
+    /** Whether it makes the exit code 4. */
+    readonly gating: boolean;
+}
+
+/** Something that could not be checked, and why. */
+export interface NotChecked {
+    readonly what: string;
+    readonly why: string;
+    /** The objects, if it is not all of them. */
+    readonly objects?: readonly ObjectName[];
+}
+
+/** What the workload rules say about a set of objects. Each list is sorted worst first. */
+export interface WorkloadVerdict {
+    /** Whether everything that the rules need could be read. */
+    readonly complete: boolean;
+    /** Findings with a known effect on a drain. */
+    readonly impact: readonly DoctorFinding[];
+    /** Findings because of which no drain is known to fail. */
+    readonly risks: readonly DoctorFinding[];
+    readonly exempted: readonly WorkloadFinding[];
+    readonly notChecked: readonly NotChecked[];
+}
+
+/** The operator's exemptions. */
+export interface Exemptions {
+    readonly configuration?: RuleConfiguration | undefined;
+    /** Entries of the key `disposable`. */
+    readonly disposable?: readonly string[] | undefined;
+}
+
+/** Evaluates the workload rules, for manifests and for a cluster alike. Pure. */
+export function workloadVerdict(objects: readonly object[], options: WorkloadOptions & Exemptions): WorkloadVerdict {
+    const { disposable = [] } = options;
+    const { findings, exempted, notChecked } = checkWorkloads(objects, options);
+    const isGivenUp = ({ effect, namespace, workload }: WorkloadFinding) =>
+        (effect === "loses-data" || effect === "loses-work") && isDisposableOwner(disposable, namespace, workload);
+    const reported = findings
+        .filter((finding) => finding.effect !== "unknown" && !isGivenUp(finding))
+        .map((finding) => ({ ...finding, gating: isGating(finding, options) }));
+    const unknown = findings.filter(({ effect }) => effect === "unknown");
+    const skipped = [...unknown.map((finding) => ({ ...finding, why: finding.detail })), ...notChecked];
+    return {
+        complete: unknown.length === 0,
+        impact: reported.filter(({ effect }) => effect !== "risk"),
+        risks: reported.filter(({ effect }) => effect === "risk"),
+        exempted: [...exempted, ...findings.filter(isGivenUp)],
+        notChecked: [...groupBy(skipped, ({ why }) => why)].map(([why, same]) => ({
+            what: [...new Set(same.map(({ rule }) => rule))].join(", "),
+            why,
+            objects: distinct(same),
+        })),
+    };
+}
+
+/** Whether a pipeline may continue. */
+export function passes({ complete, impact, risks }: WorkloadVerdict): boolean {
+    return complete && ![...impact, ...risks].some(({ gating }) => gating);
+}
+
+/**
+ * A level that the operator has set decides. Otherwise a finding gates if users would notice the drain. Manifests
+ * cannot show whether a risk is real, so there every mandatory rule gates too, as in the policy pack.
+ */
+function isGating(
+    { rule, effect, level, isGuess }: WorkloadFinding,
+    { configuration = {}, live }: WorkloadOptions,
+): boolean {
+    const isSet = [configuration[rule], configuration["all"]].some(
+        (entry) => typeof entry === "string" || entry?.enforcementLevel !== undefined,
+    );
+    const isNoticed = effect !== "risk" && effect !== "degraded" && !isGuess;
+    return isSet ? level === "mandatory" : isNoticed || (live === undefined && level === "mandatory");
+}
+
+function distinct(objects: readonly ObjectName[]): ObjectName[] {
+    const byName = objects.map(
+        ({ namespace, workload }) => [`${namespace}/${workload}`, { namespace, workload }] as const,
+    );
+    return [...new Map(byName).values()];
+}
