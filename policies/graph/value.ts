@@ -16,10 +16,13 @@ export interface Fields {
 
 /** The value at a path of keys. Everything below an unknown value is unknown. */
 export function at(value: Value, ...keys: readonly string[]): Value {
-    return keys.reduce<Value>((inner, key) => {
+    let inner = value;
+    for (const key of keys) {
         if (inner === UNKNOWN) return UNKNOWN;
-        return isRecord(inner) ? inner[key] : undefined;
-    }, value);
+        if (!isRecord(inner)) return undefined;
+        inner = inner[key];
+    }
+    return inner;
 }
 
 /** Known not to be there. */

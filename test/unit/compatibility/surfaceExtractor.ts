@@ -78,7 +78,7 @@ export function extractSurface(root: string): Surface {
     addSchema(surface.configuration, "clusterFile", clusterFileJsonSchema());
     for (const { name, configSchema } of load(sourceOf(manifest.exports["./policies"])).policies) {
         add(surface["policy-rules"], name, "rule");
-        addSchema(surface["policy-rules"], name, configSchema);
+        addSchema(surface["policy-rules"], name, configSchema ?? {});
     }
     for (const [name, location] of Object.entries(JSON_OUTPUTS)) {
         const node = locate(source, location);
@@ -97,6 +97,9 @@ export function extractSurface(root: string): Surface {
         entries.filter(([, file]) => existsSync(file)),
     );
     addNames(surface.names, source);
+    const workloadRules = path.join(root, "policies/rules/workloadRules.ts");
+    const { WORKLOAD_RULES = [], LIVE_RULES = [] } = existsSync(workloadRules) ? load(workloadRules) : {};
+    for (const { name, alias } of [...WORKLOAD_RULES, ...LIVE_RULES]) add(surface.names, `check ${alias ?? name}`);
     addMonitoring(surface.names, path.join(root, "steps"));
     return surface;
 }

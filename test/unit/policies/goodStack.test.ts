@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { GraphResource } from "../../../policies/graph/resource";
 import { UNKNOWN, type Value, isRecord } from "../../../policies/graph/value";
 import { RULES } from "../../../policies/rules/rules";
-import { findingsOf } from "../../../policies/rules/rule";
+import { evaluate, findingsOf } from "../../../policies/rules/rule";
 import {
     autoscaler,
     budget,
@@ -11,6 +11,7 @@ import {
     deployment,
     goodStack,
     haproxy,
+    ingress,
     kubeadm,
     object,
     podSpec,
@@ -169,5 +170,83 @@ describe("rules decide what does not depend on an unknown value", () => {
             "pre-stop",
             "spread-over-nodes",
         ]);
+    });
+});
+
+describe("a rule whose finding an unknown value hides", () => {
+    const strict = {
+        maxSkew: 1,
+        topologyKey: "kubernetes.io/hostname",
+        whenUnsatisfiable: "DoNotSchedule",
+        labelSelector: {},
+    };
+    const probe = { tcpSocket: { port: 8080 } };
+    const volumeMounts = [{ name: "data", mountPath: "/data" }];
+    const FAULTY: Record<string, readonly GraphResource[]> = {
+        "unprepared replicas": [
+            deployment(
+                "web",
+                { strategy: { type: "Recreate" } },
+                { containers: [{ name: "app", image: "app", ports: [{ containerPort: 8080 }] }] },
+            ),
+            service("web"),
+        ],
+        "one replica behind an Ingress": [
+            deployment(
+                "web",
+                { replicas: 1 },
+                podSpec({ readinessProbe: probe, livenessProbe: probe }, { terminationGracePeriodSeconds: 5 }),
+            ),
+            service("web"),
+            ingress("web"),
+            budget("web", { minAvailable: 1, unhealthyPodEvictionPolicy: "IfHealthyBudget" }),
+        ],
+        "data, a strict spread and two PDBs": [
+            deployment(
+                "web",
+                {},
+                podSpec(
+                    { volumeMounts },
+                    { volumes: [{ name: "data", emptyDir: {} }], topologySpreadConstraints: [strict] },
+                ),
+            ),
+            autoscaler("web", { minReplicas: 1 }),
+            budget("one", {}, "web"),
+            budget("two", {}, "web"),
+        ],
+        "a single replica and a typo": [deployment("web", { replicas: 1 }), service("typo")],
+        "a command": [
+            command("cp1", {
+                connection: { host: "cp1" },
+                create: "kubeadm init; password=hunter2hunter2",
+                delete: "x",
+                triggers: [1],
+            }),
+        ],
+    };
+
+    for (const [title, stack] of Object.entries(FAULTY)) {
+        it(`counts as not checked: ${title}`, () => {
+            const broken = RULES.filter((rule) => findingsOf(rule, stack).length > 0);
+            assert.ok(broken.length > 1);
+            for (const hidden of stacksWithUnknownParts(stack)) {
+                const silent = broken.filter((rule) => {
+                    const { findings, skipped } = evaluate(rule, hidden);
+                    return findings.length + skipped.length === 0;
+                });
+                assert.deepEqual(
+                    silent.map(({ name }) => name),
+                    [],
+                    JSON.stringify(hidden.find((each) => !stack.includes(each))),
+                );
+            }
+        });
+    }
+
+    it("still reports other objects, whichever kind is wholly unknown", () => {
+        const stack = FAULTY["one replica behind an Ingress"];
+        const found = (all) => RULES.flatMap((rule) => findingsOf(rule, all).map(({ message }) => message));
+        for (const { type } of [...stack, autoscaler("web"), object("example.com/v1:Thing", "x", {})])
+            assert.deepEqual(found([...stack, { ...command("x", {}), type, properties: UNKNOWN }]), found(stack), type);
     });
 });

@@ -32,8 +32,8 @@ describe("the rules of the pack", () => {
         for (const [name, value] of Object.entries(example)) {
             const rule = RULES.find((candidate) => candidate.name === name);
             assert.ok(rule, name);
-            const { enforcementLevel, ...settings } =
-                typeof value === "string" ? { enforcementLevel: value } : (value as { enforcementLevel?: string });
+            const { enforcementLevel, exempt, ...settings } =
+                typeof value === "string" ? { enforcementLevel: value } : value;
             const levels = ["mandatory", "advisory", "disabled", ...("remedy" in rule ? ["remediate"] : [])];
             assert.ok(levels.includes(enforcementLevel ?? rule.level), name);
             for (const setting of Object.keys(settings)) assert.ok(setting in rule.settings, `${name}.${setting}`);

@@ -1,0 +1,108 @@
+import assert from "node:assert/strict";
+import { checkPlannedDrain, checkWorkloads } from "../../../policies/checkWorkloads";
+import { app, budget, object, service, workload } from "./sampleObjects";
+
+const IDLE = {
+    isSafeToEvict: false,
+    isWorking: false,
+    hasClaims: false,
+    lostVolumes: [],
+    jobFailures: [],
+    unprobed: [],
+};
+const running = (nodes, more = {}, owner = "Deployment/web") => ({
+    namespace: "shop",
+    owner,
+    readyReplicas: nodes.length,
+    pods: nodes.map((node, i) => ({
+        ...IDLE,
+        name: `web-${i}`,
+        node,
+        serves: true,
+        isLast: nodes.length === 1,
+        ...more,
+    })),
+});
+const check = (objects, state, options = {}) =>
+    checkWorkloads(objects, { live: { workloads: [state], ...options.live }, ...options.rest }).findings;
+const effects = (...given) => check(...given).map(({ rule, effect }) => `${rule}: ${effect}`);
+
+describe("workload rules with the facts of a cluster", () => {
+    it("know that a drain takes down replicas that share a node and have no PDB", () => {
+        const objects = [workload(), service()];
+        assert.deepEqual(effects(objects, running(["w1", "w1", "w1"])), ["budget-present: down"]);
+        assert.deepEqual(effects(objects, running(["w1", "w1", "w2"])), ["budget-present: risk"]);
+        assert.deepEqual(effects([...objects, budget()], running(["w1", "w1", "w1"])), []);
+    });
+
+    it("promise nothing of a run on a cluster that quorate does not drain", () => {
+        const handled = (isUnmaintained) =>
+            check([workload(), service()], running(["w1", "w1"]), { live: { isUnmaintained } })[0].handled;
+        assert.deepEqual([handled(false), handled(true)], ["evicts its pods one at a time", undefined]);
+    });
+
+    it("report a problem once, and not at all if its object is exempt or its rule disabled", () => {
+        const state = running(["w1"], { refusal: { detail: "allows no disruption", fix: "relax it" } });
+        const objects = [workload({ spec: { replicas: 1 } }), service(), budget({ maxUnavailable: 0 })];
+        assert.deepEqual(effects(objects, state), ["budget-allows-eviction: blocks-drain", "replicas: down"]);
+        const configuration = { replicas: "disabled", "budget-allows-eviction": { exempt: ["shop/web"] } };
+        assert.deepEqual(effects(objects, state, { rest: { configuration } }), []);
+        assert.deepEqual(effects([workload(), service(), budget()], state), [
+            "blocking-budget: blocks-drain",
+            "single-pods: down",
+        ]);
+    });
+
+    it("do not claim that a PDB blocks while an autoscaler keeps enough replicas", () => {
+        const scaler = object("autoscaling/v2", "HorizontalPodAutoscaler", "web", {
+            scaleTargetRef: { kind: "Deployment", name: "web" },
+            minReplicas: 2,
+        });
+        const objects = [workload(), service(), scaler, budget({ maxUnavailable: undefined, minAvailable: 2 })];
+        assert.deepEqual(effects(objects, running(["w1", "w2", "w3"])), ["budget-allows-eviction: risk"]);
+    });
+
+    it("read an operator's workload from its pods, whose roles have separate PDBs", () => {
+        const ownerReferences = [{ apiVersion: "example.com/v1", kind: "Database", name: "web", controller: true }];
+        const pods = ["primary", "replica"].map((role, index) => ({
+            ...object("v1", "Pod", "", { containers: [{ ...app, readinessProbe: undefined }] }),
+            metadata: { namespace: "shop", name: `web-${index}`, labels: { app: "web", role }, ownerReferences },
+        }));
+        const budgets = ["primary", "replica"].map((role) => budget({ selector: { matchLabels: { role } } }, role));
+        const found = check([...pods, ...budgets, service()], running(["w1", "w2"], {}, "Database.example.com/web"));
+        assert.deepEqual(
+            found.map(({ rule, workload }) => `${rule}: ${workload}`),
+            ["readiness-probe: Database.example.com/web", "spread-over-nodes: Database.example.com/web"],
+        );
+        assert.match(found[0].fix, /in the Database.example.com that manages it/);
+    });
+
+    it("leave a DaemonSet that is only scraped alone, and keep one that serves a DaemonSet", () => {
+        const nodePods = [{ name: "web-0", node: "w1", failsOver: true }];
+        const fixes = (front) =>
+            check([workload({ kind: "DaemonSet" }), front], {
+                namespace: "shop",
+                owner: "DaemonSet/web",
+                pods: [],
+                nodePods,
+            }).map(({ fix }) => fix);
+        assert.deepEqual(fixes(service({ clusterIP: "None" })), []);
+        assert.deepEqual(fixes(service({}, "node-exporter")), []);
+        assert.deepEqual(fixes(service()), ["add a preStop sleep, and enable graceful node shutdown"]);
+    });
+
+    it("do not report a missing PDB if PDBs could not be listed", () => {
+        const { findings, notChecked } = checkWorkloads([workload(), service()], {
+            unreadKinds: ["PodDisruptionBudget"],
+        });
+        assert.deepEqual(findings, []);
+        assert.match(notChecked.find(({ rule }) => rule === "budget-present").why, /could not be listed/);
+    });
+
+    it("give a plan the same loss as doctor", () => {
+        const state = running(["w1", "w2"], { lostVolumes: ["emptyDir data at /data"] });
+        const found = check([workload(), service(), budget()], state);
+        assert.equal(found.length, 1);
+        assert.deepEqual(checkPlannedDrain({ workloads: [state] }), found);
+    });
+});
