@@ -22,12 +22,23 @@ const password = config.requireSecret("redisPassword");
 const credentials = secret("credentials", { REDIS_PASSWORD: password });
 const certificate = { "tls.crt": config.require("tlsCertificate"), "tls.key": config.requireSecret("tlsKey") };
 
-// redis-0 is the primary. While its node reboots, redis-1 serves reads and writes wait; there is no failover.
+// redis-0 is the primary. While its node reboots, redis-1 serves reads and writes wait; there is no failover. The pod's
+// own DNS name would not resolve meanwhile, and a Redis replica serves nothing during a slow lookup.
+const PRIMARY = "redis-primary";
+new kubernetes.core.v1.Service(
+    PRIMARY,
+    {
+        metadata: { name: PRIMARY, namespace },
+        spec: { selector: { "statefulset.kubernetes.io/pod-name": "redis-0" }, ports: [{ port: 6379 }] },
+    },
+    on,
+);
+
 const quoted = pulumi.jsonStringify(password);
 const settings = pulumi.interpolate`dir /data\nappendonly yes\nrequirepass ${quoted}\nmasterauth ${quoted}\n`;
 const redisSettings = secret("redis-settings", {
     "redis-0.conf": settings,
-    "redis-1.conf": pulumi.interpolate`${settings}replicaof redis-0.redis-peers 6379\n`,
+    "redis-1.conf": pulumi.interpolate`${settings}replicaof ${PRIMARY} 6379\n`,
 });
 
 const redis = new HaStatefulWorkload(
@@ -56,7 +67,7 @@ const image = config.require("image");
 const container = {
     envFrom: [{ secretRef: { name: credentials } }],
     env: [
-        { name: "REDIS_PRIMARY", value: pulumi.interpolate`${redis.statefulSetName}-0.${redis.peerServiceName}` },
+        { name: "REDIS_PRIMARY", value: PRIMARY },
         { name: "REDIS_READ", value: redis.serviceName },
     ],
 };
