@@ -7,25 +7,32 @@ import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import redis
-from redis.backoff import ConstantBackoff
-from redis.retry import Retry
 
 SCHEMA = 1
 
 
 def connect(host):
-    # A pooled connection breaks when its Redis pod stops, so a command is retried on a new one.
-    retry = Retry(ConstantBackoff(0.1), 3)
-    return redis.Redis(host, password=os.environ["REDIS_PASSWORD"], decode_responses=True, socket_timeout=2, retry=retry)
+    password = os.environ["REDIS_PASSWORD"]
+    return redis.Redis(host, password=password, decode_responses=True, socket_timeout=2, retry=None)
 
 
 primary = connect(os.environ["REDIS_PRIMARY"])
 any_replica = connect(os.environ["REDIS_READ"])
 
 
+def read_stats():
+    # A connection breaks when its Redis pod stops, and a replica refuses reads while it loads the primary's data.
+    for _ in range(4):
+        try:
+            return any_replica.hgetall("stats")
+        except redis.RedisError:
+            time.sleep(0.2)
+    return any_replica.hgetall("stats")
+
+
 def migrate():
     # Runs before every web pod, also during a drain of the primary's node. It writes only if the schema is outdated.
-    if int(any_replica.hget("stats", "schema") or 0) < SCHEMA:
+    if int(read_stats().get("schema", 0)) < SCHEMA:
         primary.hset("stats", "schema", SCHEMA)
 
 
@@ -40,7 +47,7 @@ def worker():
 
 class Page(BaseHTTPRequestHandler):
     def do_GET(self):
-        body = json.dumps({} if self.path == "/up" else any_replica.hgetall("stats")).encode()
+        body = json.dumps({} if self.path == "/up" else read_stats()).encode()
         self.send_response(200)
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
