@@ -1,14 +1,19 @@
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import { stringify } from "yaml";
 import { HaStatefulWorkload } from "../../../components/workload/haStatefulWorkload";
 import { HaWorkload } from "../../../components/workload/haWorkload";
-import { checkWorkloads } from "../../../policies/checkWorkloads";
+import { evaluate } from "../../../policies/rules/rule";
+import { RULES } from "../../../policies/rules/rules";
 import { APPLICATIONS } from "../../unit/components/workload/sampleApplications";
-import { applicationManifests, applicationResources, SECRETS } from "./support/applications";
+import { applicationManifests, applicationResources, SECRETS, withoutSecretMarks } from "./support/applications";
 import { publicText } from "./support/recordedProgram";
 import { registrations } from "./support/registrations";
+
+const CLI = path.resolve(__dirname, "../../../dist/maintenance/cli/main.js");
 
 /** Arguments, and the resources that commit 4e8aa270 registered for them. */
 const RELEASED = JSON.parse(readFileSync(path.resolve(__dirname, "../../fixtures/workloads/released.json"), "utf8"));
@@ -27,11 +32,32 @@ describe("a program that was written for the released workload components", () =
 });
 
 describe("ordinary applications, and the worked example", () => {
-    it("have no finding, and leave nothing unchecked", async () => {
-        const manifests = await applicationManifests();
-        assert.equal(manifests.filter(({ kind }) => /^(Deployment|StatefulSet)$/.test(kind)).length, 11);
-        const { findings, notChecked } = checkWorkloads(manifests);
-        assert.deepEqual({ findings, notChecked }, { findings: [], notChecked: [] });
+    it("have no finding of the policy pack, and leave nothing unchecked", async () => {
+        const resources = (await applicationResources()).map(({ type, name, inputs }) => ({
+            urn: name,
+            type,
+            name,
+            properties: withoutSecretMarks(inputs),
+            protect: false,
+            deleteBeforeReplace: false,
+        }));
+        assert.equal(resources.filter(({ type }) => /:(Deployment|StatefulSet)$/.test(type)).length, 11);
+        const results = RULES.map((rule) => evaluate(rule, resources));
+        assert.deepEqual(
+            results.flatMap(({ findings, skipped }) => [...findings, ...skipped]),
+            [],
+        );
+    });
+
+    it("have no finding of quorate doctor -f", async () => {
+        const input = (await applicationManifests()).map((manifest) => stringify(manifest)).join("---\n");
+        const { status, stdout, stderr } = spawnSync(process.execPath, [CLI, "doctor", "-f", "-", "--json"], {
+            input,
+            encoding: "utf8",
+        });
+        assert.equal(status, 0, stderr + stdout);
+        const { impact, risks, notChecked } = JSON.parse(stdout);
+        assert.deepEqual([impact, risks, notChecked.map(({ why }) => why)], [[], [], ["needs a cluster"]]);
     });
 
     it("keep the example's secrets out of the clear state", async () => {

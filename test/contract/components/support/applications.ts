@@ -48,10 +48,13 @@ export async function applicationResources() {
     return objects;
 }
 
+/** Inputs with the value of each secret. */
+export const withoutSecretMarks = (inputs: object) => JSON.parse(JSON.stringify(inputs, (_, value) => plain(value)));
+
 /** Those resources as manifests. */
 export async function applicationManifests() {
     return (await applicationResources()).map(({ name, inputs }) => {
-        const manifest = JSON.parse(JSON.stringify(inputs, (_, value) => plain(value)));
+        const manifest = withoutSecretMarks(inputs);
         return { ...manifest, metadata: { name, ...manifest.metadata } };
     });
 }
