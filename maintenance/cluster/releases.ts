@@ -80,7 +80,7 @@ export interface ReleaseReadings {
 /** The release of a node or an etcd host. */
 export interface ReleaseControl extends ReleaseReadings {
     /** Takes a snapshot, compares each stored copy with its checksum, and returns its name. */
-    snapshot(label: string, report: Report): Promise<string>;
+    snapshot(label: string, report: Report, warn: Report): Promise<string>;
     prepare(host: string, change: ReleaseChange, reporter: Reporter): Promise<void>;
     activate(host: string, change: ReleaseChange, reporter: Reporter): Promise<void>;
     /** Activates the staged kubelet settings. May leave kubelet stopped until {@link restart}. */

@@ -131,9 +131,10 @@ export interface Snapshots {
     reachableHost(): Promise<string>;
     /**
      * Takes a snapshot now, and returns its name.
-     * @param host the host whose member to use; by default the first reachable one
+     * @param host the host whose member to use; by default the first that can take it
+     * @param warn receives why a control plane could not; by default `report`
      */
-    create(host: string | undefined, report: Report, label?: string): Promise<string>;
+    create(host: string | undefined, report: Report, label?: string, warn?: Report): Promise<string>;
     /** The SHA-256 of the encrypted file, as read back from its location. */
     checksum(place: SnapshotPlace, snapshot: SnapshotManifest, report: Report): Promise<string>;
     /** The retention decision for each snapshot of this cluster in a location. */

@@ -29,7 +29,9 @@ export const takeSnapshot: Phase<Scope> = {
     title: () => "take an etcd snapshot, and verify its stored copies",
     async run({ ports, progress, runId }) {
         const report = (line: string): void => progress.report(line);
-        report(`the snapshot is ${await ports.releases.snapshot(`before upgrade ${runId}`, report)}`);
+        report(
+            `the snapshot is ${await ports.releases.snapshot(`before upgrade ${runId}`, report, (line) => progress.warn(line))}`,
+        );
     },
 };
 

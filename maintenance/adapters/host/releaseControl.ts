@@ -83,7 +83,7 @@ export function openReleaseControl(remote: Remote, context: SnapshotCallerOption
             ...(newMinor === undefined ? [] : await removedApisInUse(api, await metrics(), Version.parse(newMinor))),
             ...(await webhooksWithoutBackend(api)),
         ],
-        snapshot: (label, report) => verifiedSnapshot(remote, context, label, report),
+        snapshot: (...args) => verifiedSnapshot(remote, context, ...args),
         prepare: (host, release, to) =>
             detached(host, "prepare-release", scripts.prepareScript(inventory, at(host), release), to),
         activate: (host, release, to) =>
@@ -134,9 +134,15 @@ export function openAddonControl(remote: Remote, inventory: ClusterInventory): A
     };
 }
 
-async function verifiedSnapshot(remote: Remote, context: SnapshotCallerOptions, label: string, report: Report) {
+async function verifiedSnapshot(
+    remote: Remote,
+    context: SnapshotCallerOptions,
+    label: string,
+    report: Report,
+    warn: Report,
+) {
     const snapshots = openSnapshots(remote, context);
-    const name = await snapshots.create(undefined, report, label);
+    const name = await snapshots.create(undefined, report, label, warn);
     const { snapshot, places } = findSnapshot(await snapshots.contents(), context.inventory, name);
     for (const place of places) {
         const found = await snapshots.checksum(place, snapshot, report);

@@ -23,11 +23,8 @@ const POLL_MILLISECONDS = 1000;
 const STORE_TIMEOUT = Duration.seconds(150);
 /** bash's exit status for a command that is not found. */
 const NOT_FOUND = 127;
-/**
- * The error that ownMember.sh prints, before anything is stored, if the host's member is down. A drain stops a member
- * that is a systemd unit.
- */
-const MEMBER_DOWN = "its etcd member does not respond";
+/** The errors of `deliver` in stores.sh. */
+const DELIVERY_FAILED = / (did not accept the|accepted the snapshot, but|returned a file that differs)/;
 
 /** Calls the snapshot script on the control planes. */
 export class SnapshotCaller {
@@ -97,10 +94,31 @@ export class SnapshotCaller {
     }
 
     /**
-     * Runs a request on the first control plane that is reachable, and whose etcd member responds if the request needs
-     * it. Control planes with a member are tried first, because they have etcd's tools.
+     * Takes a snapshot on the first control plane that can, whatever keeps the others from it, such as a full disk or a
+     * stopped member. A store that fails ends the attempts, because the other stores may have the snapshot by then.
+     * @param warn called for each control plane that has failed, if another is left
      */
-    async any<T>(request: (host: string) => Promise<T>): Promise<T> {
+    takeOnAny(take: (host: string) => Promise<string>, warn: Report): Promise<string> {
+        let failure: string | undefined;
+        const attempt = (host: string): Promise<string> => {
+            if (failure !== undefined) warn(`${failure}; ${host} takes the snapshot instead`);
+            return take(host);
+        };
+        return this.any(attempt, (error) => {
+            failure = errorLine(error);
+            return !(this.hasStores && DELIVERY_FAILED.test(error.stderrTail));
+        });
+    }
+
+    /**
+     * Runs a request on the first control plane that is reachable. Control planes with a member are tried first, because
+     * they have etcd's tools.
+     * @param triesNext whether another control plane may succeed after this error
+     */
+    async any<T>(
+        request: (host: string) => Promise<T>,
+        triesNext = (error: RemoteError): boolean => error instanceof UnreachableError,
+    ): Promise<T> {
         const failures: string[] = [];
         const { inventory } = this.options;
         const rank = ({ name }: InventoryHost): number => (hasMember(inventory, name) ? 0 : 1);
@@ -108,8 +126,7 @@ export class SnapshotCaller {
             try {
                 return await request(name);
             } catch (error) {
-                const isMemberDown = error instanceof RemoteError && error.stderrTail.includes(MEMBER_DOWN);
-                if (!(error instanceof UnreachableError || isMemberDown)) throw error;
+                if (!(error instanceof RemoteError && triesNext(error))) throw error;
                 failures.push(errorLine(error));
             }
         }

@@ -59,10 +59,10 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
             return (await Promise.all(hosts.map(({ name }) => ownDisk(name, wanted)))).flat();
         },
         reachableHost: () => caller.any((host) => caller.answer(host, ["progress"]).then(() => host)),
-        async create(host, report, label) {
+        async create(host, report, label, warn = report) {
             const take = (name: string) =>
                 caller.watch(name, ["create", ...(label === undefined ? [] : [label])], report);
-            return (await (host === undefined ? caller.any(take) : take(host))).trim();
+            return (await (host === undefined ? caller.takeOnAny(take, warn) : take(host))).trim();
         },
         async checksum({ host, store }, snapshot, report) {
             return (await caller.watch(host, ["checksum", store, bundleOf(snapshot)], report)).trim();

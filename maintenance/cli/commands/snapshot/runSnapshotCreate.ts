@@ -31,7 +31,8 @@ export async function createSnapshot(
     }
     if (options.label !== undefined && !/^[^\p{Cc}\p{Zl}\p{Zp}]{1,63}$/u.test(options.label))
         throw new ConfigError("command line", [{ path: "--label", message: "must be one line of 1 to 63 characters" }]);
-    const name = await withProgress(io, (report) => snapshots.create(options.host, report, options.label));
+    const warn = (line: string): void => void io.stderr.write(`quorate: warning: ${line}\n`);
+    const name = await withProgress(io, (report) => snapshots.create(options.host, report, options.label, warn));
     if (!isOnDemand(name))
         io.stderr.write(
             "quorate: warning: the control plane has an older snapshot script, so this snapshot has no label and is pruned like a scheduled one; run pulumi up\n",

@@ -13,16 +13,29 @@ const drains = async () => ({ cp2: { by: "ann", since: "noon", reason: "disk" } 
 const withDrain = (cluster) => ({ ...cluster, recovery: { ...cluster.recovery, drains } });
 
 describe("commands over SSH, while a control plane is drained", () => {
-    it("take the snapshot on the next host only if the member is stopped", async () => {
-        const create = (stderr, host?) => {
+    it("take the snapshot on the next host if the first cannot, with a warning", async () => {
+        const warnings = [];
+        const create = (stderr, host?, stores = []) => {
             const exec = async ({ name }) => ({ code: name === "cp1" ? 1 : 0, stdout: name, stderr });
-            const options = { inventory: sampleInventory(), clock: fakeClock(), timeout: Duration.seconds(1) };
-            return openSnapshots({ exec }, options).create(host, () => undefined);
+            const inventory = { ...sampleInventory(), snapshotPolicy: { stores } };
+            const snapshots = openSnapshots({ exec }, { inventory, clock: fakeClock(), timeout: Duration.seconds(1) });
+            return snapshots.create(
+                host,
+                () => undefined,
+                undefined,
+                (line) => warnings.push(line),
+            );
         };
         const stopped = "its etcd member does not respond: connection refused";
-        assert.equal(await create(stopped), "cp2");
+        const full = "/var/backups/quorate has 3 MiB free; a snapshot needs 12 MiB there";
+        const unwritten = "disk did not accept the snapshot: No space left on device";
+        for (const reason of [stopped, full, unwritten]) {
+            assert.equal(await create(reason), "cp2");
+            assert.match(warnings.pop(), new RegExp(`^cp1: .*${reason}; cp2 takes the snapshot instead$`));
+        }
+        assert.equal(await create(full, undefined, [{ name: "s3" }]), "cp2");
         await assert.rejects(create(stopped, "cp1"), /does not respond/);
-        await assert.rejects(create("the store is full"), /is full/);
+        await assert.rejects(create("s3 did not accept the snapshot: 403", undefined, [{ name: "s3" }]), /403/);
     });
 
     it("prune without it, but not without another host or a store", async () => {
