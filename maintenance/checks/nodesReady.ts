@@ -99,7 +99,8 @@ function missing(name: string, inventory: SharedFacts["inventory"]): Finding {
 function notReady(node: NodeFacts, live: readonly NodeFacts[], hostBootId: string | undefined): Finding[] {
     if (node.ready) return bootIdMismatch(node, live, hostBootId);
     const found = `the node is not Ready (${node.notReadyReason})`;
-    return [problem({ subject: node.name, found, expected: "Ready", next: READ_LOG })];
+    const next = `run \`quorate doctor node ${node.name}\`, or ${READ_LOG}; \`quorate repair ${node.name}\` reboots it without a drain`;
+    return [problem({ subject: node.name, found, expected: "Ready", next })];
 }
 
 /** Reports a host whose boot ID differs from its Node's: it has just rebooted, or SSH reaches another machine. */

@@ -20,6 +20,8 @@ export const drainRecordSchema = z.record(
         downIn: z.array(z.string()),
         /** The journal notes that the verification needs. */
         notes: z.record(z.string(), z.string()),
+        /** Only for a host that `quorate repair` reboots over SSH: the boot in which its kubelet has failed. */
+        hungBootId: z.string().optional(),
         /**
          * Only for a host that `quorate fence` has declared dead. `method` is who powers it off, and `unattended` marks
          * a repair by a timer.

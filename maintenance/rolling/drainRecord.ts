@@ -56,6 +56,15 @@ export function recordAbandoned(scope: HostScope, reason: string): Promise<void>
     });
 }
 
+/** Records a host that is about to be rebooted, because its kubelet has failed in this boot. */
+export function recordHungBoot(scope: HostScope, hungBootId: string): Promise<void> {
+    const { drain }: DrainSettings = scope.settings;
+    return update(scope, (earlier) => {
+        const entry = earlier ?? { ...firstEntry(scope), reason: drain?.reason ?? "", bootId: hungBootId };
+        return Promise.resolve({ ...entry, hungBootId });
+    });
+}
+
 /** Records a host as dead, or how far its fence has come. The host need not respond. */
 export function recordFence(scope: HostScope, fence: Fence): Promise<void> {
     const { drain }: DrainSettings = scope.settings;

@@ -157,7 +157,7 @@ async function settledLiveness(fence: PlannedFence, report: Report): Promise<Liv
  * Estimates what worked before the host died, so that the verification after its return requires no more than that. The
  * host cannot be queried, so this uses its pods' last status, and what works on the other hosts.
  */
-async function lastKnownState(
+export async function lastKnownState(
     { host, inventory, ports }: HostContext,
     { witnesses }: Liveness,
     { unready }: StrandedPods,

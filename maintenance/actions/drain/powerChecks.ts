@@ -37,7 +37,7 @@ export interface PlannedFence extends HostContext {
 
 /** Queries the host's fence agent. @throws if the record of verified settings cannot be read, except with `--is-off` */
 export async function readPower(
-    { host, ports: { power } }: HostContext,
+    { host, ports: { power } }: Pick<HostContext, "host" | "ports">,
     { isOff }: DeadHostRequest,
 ): Promise<PowerReading> {
     if (host.power === undefined) return { isVerified: false, failure: `${host.name} has no power settings` };
@@ -78,7 +78,11 @@ export async function powerFindings(fence: PlannedFence): Promise<Finding[]> {
         return power.isVerified && power.state === "on" ? [blocker(found, "run again without --is-off")] : [];
     }
     const byHand = adviceIfDead(fence);
-    if (power.failure !== undefined) return [blocker(power.failure, host.power ? `fix that, or ${byHand}` : byHand)];
+    if (power.failure !== undefined) {
+        const isHung = bootId !== undefined && node?.ready === false;
+        const overSsh = isHung ? `; to reboot it over SSH instead, run \`quorate repair ${host.name}\`` : "";
+        return [blocker(power.failure, `${host.power ? "fix that, or " : ""}${byHand}${overSsh}`)];
+    }
     const findings = power.isVerified ? suspensionFindings(fence) : await unverifiedFindings(fence);
     if (isOwnMachine(bootId))
         findings.push(blocker(`quorate runs on ${host.name}`, "run this command from another machine"));

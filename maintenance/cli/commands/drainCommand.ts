@@ -96,7 +96,7 @@ export function repairCommand(io: Io): Command {
     const command = deadHostCommand(named, FOR_REPAIR, own, io)
         .summary("power-cycle a dead host, and return it to service")
         .description(
-            "Does `quorate fence` and `quorate undrain`, and shows the end of the kernel log from before the failure. A host that does not come back stays out of service. If a run has stopped at this host, `quorate resume` continues afterwards.\nWithout a terminal it needs --yes or --unattended. After an interruption, run it again.",
+            "Does `quorate fence` and `quorate undrain`, and shows the end of the kernel log from before the failure. Without verified power settings, a NotReady node that responds over SSH is rebooted over SSH. A host that does not come back stays out of service. If a run has stopped at this host, `quorate resume` continues afterwards.\nWithout a terminal it needs --yes or --unattended. After an interruption, run it again.",
         );
     return command.addHelpText(
         "after",

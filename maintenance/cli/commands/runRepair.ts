@@ -3,6 +3,7 @@ import type { Duration } from "../../../model/duration";
 import type { DeadHostRequest } from "../../actions/drain/deadHostJob";
 import { fenceJob, sameCommand } from "../../actions/drain/fence";
 import { needsFence, returnJob } from "../../actions/drain/repair";
+import { rebootHungJob, sshReboot } from "../../actions/drain/rebootHung";
 import { afterFailure, hostToRepair, REPAIR_SCHEDULE } from "../../actions/drain/hostToRepair";
 import { errorLine } from "../../base/errorLine";
 import { EXIT } from "../../base/exitCodes";
@@ -62,14 +63,17 @@ export async function repairHost(
 ): Promise<number> {
     const ports = cluster.ports(undefined, () => undefined);
     const session = sessionOf({ ...options, probe: false }, io);
-    const isCycled = await needsFence(ports, host, options);
+    const overSsh = await sshReboot(cluster, ports, host, options);
+    const isCycled = overSsh === undefined ? await needsFence(ports, host, options) : overSsh === "due";
     if (isCycled) {
-        const code = await run(fenceJob(cluster, "repair", host, options, io), session);
+        const code = await (overSsh
+            ? run(rebootHungJob(cluster, host, options, io), session)
+            : run(fenceJob(cluster, "repair", host, options, io), session));
         if (code !== EXIT.ok || options.dryRun) return code;
         const signal = session.stop.reason;
         if (signal)
             throw new InterruptedError(
-                `${signal}; ${host} stays off; run \`${sameCommand("repair", host, options)}\` again`,
+                `${signal}; ${host} stays ${overSsh ? "out of service" : "off"}; run \`${sameCommand("repair", host, options)}\` again`,
             );
     }
     const code = await withMemberRejoined(
