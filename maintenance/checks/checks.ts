@@ -11,7 +11,7 @@ import type { Check } from "./check";
 import { clusterDns } from "./clusterDns";
 import { clusterFile } from "./clusterFile";
 import { hostLocks, maintenanceLease } from "./clusterLock";
-import { cordons, excludedNodes } from "./cordons";
+import { cordons, excludedNodes, runLeftovers } from "./cordons";
 import { daemonSets } from "./daemonSets";
 import { deployments } from "./deployments";
 import { drainedHosts } from "./drainedHosts";
@@ -77,6 +77,7 @@ export const STATUS: readonly Check<SharedFacts & Observation & { readonly unfil
     clusterDns,
     cordons,
     excludedNodes,
+    runLeftovers,
     undeclared,
     clusterFile,
     versions,

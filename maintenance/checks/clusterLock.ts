@@ -2,6 +2,7 @@ import { groupBy } from "../../model/groupBy";
 import { HOST_LOCK } from "../../steps/restore/restoreFiles";
 import { isPlanning, parseHolder } from "../cluster/lockHolder";
 import { lockedCommand } from "../cluster/restore";
+import type { LeaseRecord } from "../cluster/runStore";
 import { isUpRun } from "../cluster/upRun";
 import { hostLocksOf, type Observation } from "../facts/clusterFacts";
 import { joinWithAnd, problem, warning, type Check, type Finding } from "./check";
@@ -53,19 +54,24 @@ export const maintenanceLease: Check<Observation> = {
         if (!lease.answered)
             return kubernetes.answered ? [report(`cannot be read (${lease.why})`, "inspect it with kubectl")] : [];
         if (lease.value === undefined || lease.value.holder === "") return [];
-        const { holder, lender, acquiredAt, renewedAt, durationSeconds } = lease.value;
+        const { holder, lender, acquiredAt, renewedAt } = lease.value;
         const held = `held by ${holder} since ${acquiredAt.toISOString()}`;
         const next = afterInterruption(lender || holder);
-        if (observedAt.getTime() - renewedAt.getTime() <= durationSeconds * GRACE_FACTOR * 1000)
+        if (isLive(lease.value, observedAt))
             return [{ ...report(held, `wait for that run to finish; if it has stopped, ${next}`), kind: "live-lease" }];
         return [{ ...report(`${held}, and not renewed since ${renewedAt.toISOString()}`, next), kind: "stale-lease" }];
     },
 };
 
+/** Whether a Lease has a holder that has renewed it recently. */
+export function isLive({ holder, renewedAt, durationSeconds }: LeaseRecord, now: Date): boolean {
+    return holder !== "" && now.getTime() - renewedAt.getTime() <= durationSeconds * GRACE_FACTOR * 1000;
+}
+
 function afterInterruption(holder: string): string {
     const runId = parseHolder(holder)?.runId;
     if (runId === undefined) return `find out what ${holder} is; quorate did not write this holder`;
-    if (isUpRun(runId)) return "rerun `pulumi up`";
+    if (isUpRun(runId)) return "rerun `pulumi up`; if that has nothing to change, run `quorate abort`";
     if (isPlanning(holder)) return "that run left nothing to resume, so the next run takes the lock";
-    return `run \`quorate resume\` or \`quorate abort\` on that run's machine or, if the machine is permanently lost, \`quorate unlock --run ${runId}\``;
+    return `run \`quorate resume\` on that run's machine, or \`quorate abort --run ${runId}\` on any`;
 }

@@ -3,7 +3,8 @@ import { valueOf } from "../facts/queryResult";
 import type { Observation } from "../facts/clusterFacts";
 import type { SharedFacts } from "../facts/sharedFacts";
 import { isUpRun } from "../cluster/upRun";
-import { staysUp, warning, type Check } from "./check";
+import { mergeSubjects, staysUp, warning, type Check } from "./check";
+import { isLive } from "./clusterLock";
 
 /** A cordon is often the first sign that a node is under maintenance by another operator or tool (TRAPS 2). */
 export const cordons: Check<SharedFacts> = {
@@ -48,9 +49,32 @@ export const excludedNodes: Check<Observation> = {
         ),
 };
 
+/** A live run needs both, so they are reported only without one. */
+export const runLeftovers: Check<Observation> = {
+    name: "run-leftovers",
+    title: "no run has left a taint on a node, or a hold on a Deployment",
+
+    findings({ facts }) {
+        const lease = valueOf(facts.lease);
+        if (lease !== undefined && isLive(lease, facts.observedAt)) return [];
+        const { tainted = [], held = [] } = valueOf(facts.kubernetes) ?? {};
+        const left = (what: string) => (subject: string) =>
+            warning({
+                subject,
+                found: `an interrupted run has left ${what}`,
+                expected: "that only during a run",
+                next: "run `quorate abort`",
+            });
+        return mergeSubjects([
+            ...tainted.map(left("the taint quorate.dev/reboot-pending")),
+            ...held.map(left("its label and minReadySeconds on the Deployment, which slows every rollout")),
+        ]);
+    },
+};
+
 function nextFor(node: string, run: string | undefined): string {
     const uncordon = `run \`kubectl uncordon ${node}\``;
     if (!run) return `wait for its maintenance to finish, or ${uncordon}`;
-    if (isUpRun(run)) return `run \`pulumi up\` if the host is being removed, otherwise ${uncordon}`;
-    return `wait for it; if its process is gone, run \`quorate resume\` or \`quorate abort\` on the machine that started the run; if that run is over, ${uncordon}`;
+    if (isUpRun(run)) return `run \`pulumi up\`, with or without the host; if that has nothing to change, ${uncordon}`;
+    return "wait for it; if its process is gone, run `quorate resume` on its machine, or `quorate abort` on any";
 }

@@ -48,6 +48,8 @@ export interface RolloutReadings {
     unfinished(pods: readonly EvictedPod[]): Promise<readonly string[]>;
     /** UIDs of the given pods whose replacement is not ready, and that will be kept for some seconds once it is. */
     starting(pods: readonly MovingPod[]): Promise<readonly string[]>;
+    /** The Deployments on which a run has left or still has a hold, as `namespace/name`. */
+    held(): Promise<readonly string[]>;
     /** The given pods that are not terminating, although their rollout is complete, paused, or over a quota. */
     abandoned(pods: readonly MovingPod[]): Promise<readonly AbandonedPod[]>;
 }
@@ -61,8 +63,8 @@ export interface RolloutChanges {
      * @returns why RBAC or admission denies it; undefined if neither does
      */
     restart(pod: SurgedPod): Promise<string | undefined>;
-    /** Lets the rollouts delete these pods of the node, by default all that any run has held there. Idempotent. */
-    release(node: string, pods?: readonly MovingPod[]): Promise<void>;
+    /** Lets the rollouts delete these pods of the node, by default all that any run has held there, or on any node. Idempotent. */
+    release(node: string | undefined, pods?: readonly MovingPod[]): Promise<void>;
     /** Cancels this restart and deletes its new pod, unless the old one is already terminating. Idempotent. */
     revert(pod: SurgedPod): Promise<void>;
 }

@@ -175,6 +175,10 @@ export interface KubernetesFacts {
     readonly excluded: readonly string[];
     /** Schedulable nodes that a run still excludes from remediation. */
     readonly excludedFromRemediation: readonly string[];
+    /** Nodes with the taint of a run. */
+    readonly tainted: readonly string[];
+    /** Deployments whose old pod a run's surge holds, as `namespace/name`. */
+    readonly held: readonly string[];
     readonly leases: readonly LeaseFacts[];
     readonly daemonSets: readonly ReplicaCount[];
     /** The Deployments in kube-system, such as CoreDNS. */

@@ -116,13 +116,19 @@ function whyUnreadable(error: unknown): string {
 }
 
 /** What `quorate status` reads of nodes and system workloads. */
-export async function kubernetesFacts({ nodes, components, leaders }: ClusterPorts): Promise<KubernetesFacts> {
-    const [all, daemonSets, deployments, backupSchedules, leases] = await Promise.all([
+export async function kubernetesFacts({
+    nodes,
+    components,
+    leaders,
+    rollouts,
+}: ClusterPorts): Promise<KubernetesFacts> {
+    const [all, daemonSets, deployments, backupSchedules, leases, held] = await Promise.all([
         nodes.list({ withRequests: false }),
         components.daemonSets(),
         components.deployments(),
         components.backupSchedules(),
         leaders.leases(),
+        rollouts.held(),
     ]);
     return {
         nodes: all.map(({ name, ready, notReadyReason, cordoned, kubeletVersion, containerRuntimeVersion }) => {
@@ -134,6 +140,8 @@ export async function kubernetesFacts({ nodes, components, leaders }: ClusterPor
         excludedFromRemediation: all
             .filter((node) => node.excludedFromRemediation && !node.cordoned)
             .map(({ name }) => name),
+        tainted: all.filter((node) => node.avoided).map(({ name }) => name),
+        held,
         daemonSets,
         deployments,
         leases,

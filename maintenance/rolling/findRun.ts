@@ -18,9 +18,17 @@ export interface OpenRun {
     readonly action: RollingAction;
 }
 
+/** This machine has no journal of a run that is left to finish. */
+export class NoRunError extends ConfigError {
+    constructor(message: string) {
+        super("command line", [{ path: "--run", message }]);
+    }
+}
+
 /**
  * Finds the named run, or else the newest. Older runs are not chosen implicitly, because their plans are stale.
- * @throws ConfigError if there is none, it is finished, or only the version that started it can resume it
+ * @throws NoRunError if there is none, or it is finished
+ * @throws ConfigError if only the version that started it can resume it
  */
 export function findRun(runs: string, wanted: string | undefined, actions: readonly RollingAction[]): OpenRun {
     const resumable = runIds(runs).filter((id) => !isUpRun(id));
@@ -35,15 +43,15 @@ export function findRun(runs: string, wanted: string | undefined, actions: reado
         }
         if (!isOver(entries)) return { runId, begin, action: actionOf(runId, begin, entries, actions) };
         const which = wanted === undefined ? `the newest run, ${runId},` : `run ${runId}`;
-        throw refused(`${which} has ended and nothing of it is left to do; write --run ID for another one`);
+        throw new NoRunError(`${which} has ended and nothing of it is left to do; write --run ID for another one`);
     }
-    throw refused(
-        `there is no run${wanted === undefined ? "" : ` ${wanted}`} in ${runs}; run this on the machine and as the user of the run, or take its lock with \`quorate unlock --run ID\``,
+    throw new NoRunError(
+        `there is no run${wanted === undefined ? "" : ` ${wanted}`} in ${runs}; a run can be resumed only on its machine and by its user; \`quorate abort\` rolls it back from anywhere`,
     );
 }
 
-/** A run from another version can be resumed only if this version knows all of its phases. */
-function actionOf(
+/** The action of a journal. @throws ConfigError for a run of another version, unless this one knows all of its phases */
+export function actionOf(
     runId: string,
     { action: name }: Begin,
     entries: readonly JournalEntry[],

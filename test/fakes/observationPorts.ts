@@ -41,11 +41,13 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
                     ...node,
                     podCidr: podCidrs[node.name],
                     lacksFlannel: withoutFlannel.includes(node.name),
+                    avoided: valueOrThrow(facts.kubernetes).tainted.includes(node.name),
                     excluded: excluded.includes(node.name),
                     excludedFromRemediation: excludedFromRemediation.includes(node.name),
                 }));
             },
         },
+        rollouts: { held: kubernetes("held") },
         leaders: { leases: kubernetes("leases") },
         health: { results: async () => valueOrThrow(facts.health) },
         lease: { read: async () => valueOrThrow(facts.lease) },

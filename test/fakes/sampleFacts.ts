@@ -208,6 +208,8 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
             withoutFlannel: [],
             excluded: [],
             excludedFromRemediation: [],
+            tainted: [],
+            held: [],
             podCidrs: Object.fromEntries(nodes.map((name, index) => [name, `${podSubnet(index)}.0/24`])),
             leases: ["kube-scheduler", "kube-controller-manager"].map((name) => ({
                 name,

@@ -38,12 +38,11 @@ export function rolloutChanges(api: ApiCaller): RolloutChanges {
             ),
         release: (node, pods) =>
             retryOnConflict(async () => {
-                const query = { labelSelector: `${HELD_ON}=${labelValue(node)}` };
-                for (const held of await listPages<Deployment>(api, { path: "/apis/apps/v1/deployments", query })) {
-                    const { namespace = "", name, labels } = held.metadata ?? {};
+                for (const held of await heldDeployments(api, node)) {
+                    const { namespace = "", name } = held.metadata ?? {};
                     const key = ownerKey({ namespace, owner: `Deployment/${name}` });
                     const isWanted = pods?.some((pod) => ownerKey(pod) === key) ?? true;
-                    if (isWanted && labels?.[HELD_ON] === labelValue(node)) await patch(api, held, releasePatch(held));
+                    if (isWanted) await patch(api, held, releasePatch(held));
                 }
             }),
         revert: (pod) =>
@@ -56,6 +55,17 @@ export function rolloutChanges(api: ApiCaller): RolloutChanges {
                 await patch(api, deployment, { ...(labels && { labels }), spec: { ...spec, template } });
             }),
     };
+}
+
+/** The Deployments with a hold on a pod of this node, by default of any node. */
+export async function heldDeployments(api: ApiCaller, node?: string): Promise<Deployment[]> {
+    const value = node === undefined ? undefined : labelValue(node);
+    const query = { labelSelector: value === undefined ? HELD_ON : `${HELD_ON}=${value}` };
+    const listed = await listPages<Deployment>(api, { path: "/apis/apps/v1/deployments", query });
+    return listed.filter(({ metadata }) => {
+        const found = metadata?.labels?.[HELD_ON];
+        return found !== undefined && found === (value ?? found);
+    });
 }
 
 /** Tries a restart in a server-side dry run. @returns why RBAC or admission denies it; undefined if neither does */

@@ -6,8 +6,9 @@ import { groupBy } from "../../../model/groupBy";
 import type { ApiCaller } from "./apiCaller";
 import { freshReads, type ClusterReads } from "./clusterReads";
 import { restartedAt } from "./deployment";
+import { orEmpty } from "./optionalList";
 import { wantedPods } from "./podOwners";
-import { restartDenial, rolloutChanges } from "./rolloutChanges";
+import { heldDeployments, restartDenial, rolloutChanges } from "./rolloutChanges";
 import { deploymentOf, isStarting, isStaying, lacking, replicaFailure } from "./rolloutStatus";
 import { surgeObstacle } from "./surgeObstacle";
 
@@ -33,6 +34,8 @@ export function openRolloutControl(api: ApiCaller, reads: ClusterReads = freshRe
                 const deployment = await deploymentOf(reads, pod);
                 return deployment !== undefined && isStarting(deployment) ? [pod.uid] : [];
             }),
+        held: async () =>
+            (await orEmpty(heldDeployments(api))).map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`),
         abandoned: (pods) => ofEach(pods, (pod) => abandoned(reads, pod)),
         ...rolloutChanges(api),
     };

@@ -26,7 +26,7 @@ export function abortCommand(io: Io): Command {
     ])
         .summary("roll back an interrupted run")
         .description(
-            "Rolls back the run that `quorate resume` would finish. A host that is past the point of no return, such as one that was told to reboot, is finished instead. A host that fails twice in the same phase stays out of service until `quorate undrain`, and the lock is released.",
+            "Rolls back an interrupted run, from any machine, and removes what runs have left on nodes and Deployments. It refuses a run that is still alive. A host that is past the point of no return, such as one that was told to reboot, is finished instead. A host that fails twice in the same phase stays out of service until `quorate undrain`, and the lock is released.",
         )
         .action(async (options: ContinueOptions) => io.exit(await work().runResume("abort", options, io)));
 }
@@ -52,7 +52,7 @@ export function unlockCommand(io: Io): Command {
         .addHelpText(
             "after",
             examples(command, [
-                ["--cluster cluster.yaml --run 20261121-220000-9f3a", "the machine of that run is lost"],
+                ["--cluster cluster.yaml --run 20261121-220000-9f3a", "release only the lock of that run"],
             ]),
         )
         .requiredOption("--run <id>", "ID of the run that holds the lock, as `quorate status` shows it")

@@ -1,6 +1,5 @@
 import { join } from "node:path";
 import { interruptedJob, ROLLING_ACTIONS } from "../../actions/actions";
-import { AVOIDED_TAINT } from "../../adapters/kubernetes/nodeControl";
 import { systemClock } from "../../base/clock";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
@@ -18,8 +17,9 @@ import type { ContinueOptions } from "../options/runOptions";
 import { hasMeasuredApplication } from "../proberProcess";
 import { hasStoppedForBudget } from "../../engine/errorBudget";
 import { executePlan, type Execution, rollBackRun } from "../../engine/execution";
-import { findRun } from "../../rolling/findRun";
+import { findRun, NoRunError } from "../../rolling/findRun";
 import { openJournalFile } from "../../engine/journal/journalFile";
+import { parseRunStatus } from "../../engine/journal/mirroredJournal";
 import { readRun } from "../../engine/journal/runEnded";
 import { journalPath, runsFolder } from "../../engine/journal/runFolder";
 import { ClusterLock } from "../../engine/lock/clusterLock";
@@ -33,9 +33,10 @@ import { run } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { sessionOf, withCluster, probedSession } from "../session";
 import { storedIdentities } from "../snapshotKeys";
+import { abortElsewhere, isAnythingLeft, unfinishedRun } from "./abortElsewhere";
 
-// `quorate resume`, `quorate abort` and `quorate unlock`. An interrupted run is found either by its journal on this
-// machine, or by its host lock, a file on the control planes and etcd hosts.
+// `quorate resume`, `quorate abort` and `quorate unlock`. An interrupted run is found by its host lock, a file on the
+// control planes and etcd hosts, by its journal on this machine, or by what it has left in the cluster.
 
 /** Finishes or rolls back a run, and returns the exit status. @throws ConfigError, LockHeldError, LockLostError */
 export function runResume(verb: "resume" | "abort", options: ContinueOptions, io: Io): Promise<number> {
@@ -57,13 +58,40 @@ export async function continueRun(
     const survey = await cluster.recovery.survey();
     const lock = options.run === undefined ? firstLock(survey) : hostsLockedBy(survey, options.run)[0]?.[1];
     if (lock === undefined && verb === "resume") warnIfUnmeasured(cluster, options, io);
-    if (lock === undefined) return workOnRun(cluster, options, io, verb === "abort" ? rollBackRun : executePlan);
+    if (lock === undefined)
+        return verb === "abort" ? abortRollingRun(cluster, options, io) : workOnRun(cluster, options, io, executePlan);
     const job = interruptedJob(fullCluster, lock, {
         abort: verb === "abort",
         identities,
         defaultIdentities: () => storedIdentities(io),
     });
     return run(job, sessionOf({ ...options, probe: false }, io));
+}
+
+/**
+ * A run of this machine that did not end comes first, because it may have stopped the API. One that has stopped with
+ * nothing half done comes after the run that the cluster names.
+ */
+async function abortRollingRun(cluster: MaintenanceCluster, options: ContinueOptions, io: Io): Promise<number> {
+    const runs = runsFolder(cluster.inventory.clusterName, io.environment);
+    const abortHere = (run = options.run) => workOnRun(cluster, { ...options, ...(run && { run }) }, io, rollBackRun);
+    const openHere = (wanted: string | undefined): string | undefined => {
+        try {
+            return findRun(runs, wanted, ROLLING_ACTIONS).runId;
+        } catch (error) {
+            if (error instanceof NoRunError) return undefined;
+            throw error;
+        }
+    };
+    const own = openHere(options.run);
+    if (own && (options.run !== undefined || readRun(runs, own).at(-1)?.kind !== "end")) return abortHere();
+    const ports = cluster.ports(undefined, () => undefined);
+    const unfinished = await unfinishedRun(ports);
+    if (unfinished !== undefined && unfinished === (options.run ?? unfinished))
+        return openHere(unfinished) ? abortHere(unfinished) : abortElsewhere(cluster, unfinished, options, io);
+    const isLeft = unfinished === undefined && (await isAnythingLeft(ports));
+    // Without leftovers, this says that there is no such run.
+    return isLeft ? abortElsewhere(cluster, undefined, options, io) : abortHere();
 }
 
 /** Warns if a run that stopped for its error budget is resumed without measuring its application. */
@@ -149,10 +177,8 @@ export async function unlockRun(cluster: MaintenanceCluster, runId: string, io: 
     const holder = await unlock({ store: ports.lease, clock: systemClock, runId, isDead: isDeadHere, report });
     io.stdout.write(holder === undefined ? "nobody has the lock\n" : `the lock was taken from ${holder}\n`);
     if (left !== undefined) {
-        report(`the run's last state: ${left}`);
-        report(
-            `hosts that are not done may be cordoned, tainted ${AVOIDED_TAINT}, or set to maint or drain on the load balancers: see \`quorate status\``,
-        );
+        report(`the run's last state: ${JSON.stringify({ ...parseRunStatus(left), journal: undefined })}`);
+        report("its hosts may be cordoned, tainted or out of rotation; `quorate abort` rolls that back");
     }
     const other = firstLock(survey);
     if (other !== undefined) report(`the host lock of ${other.holder} remains`);

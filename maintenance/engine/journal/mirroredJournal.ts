@@ -1,18 +1,30 @@
 import { z } from "zod";
 import type { Journal, JournalEntry, NewEntry } from "./journal";
+import { packJournal } from "./journalCopy";
 import type { RunMirror } from "../../cluster/runStore";
 
-const statusSchema = z.object({ runId: z.string(), hosts: z.record(z.string(), z.string()) });
+const statusSchema = z.object({
+    runId: z.string(),
+    hosts: z.record(z.string(), z.string()),
+    /** From `packJournal`. Earlier versions published none. */
+    journal: z.string().optional(),
+});
 
-/** A journal that also publishes each host's latest state to a ConfigMap in the cluster. */
+/** What a run has published about itself. */
+export type RunStatus = z.output<typeof statusSchema>;
+
+/** How long an entry waits for its copy. Some are written while a kubelet is paused. */
+const COPY_MILLISECONDS = 1000;
+
+/** A journal that also publishes each host's latest state, and a copy of itself, to a ConfigMap in the cluster. */
 export interface MirroredJournal extends Journal {
     /** Waits for a write in flight. With `remove`, it then deletes the ConfigMap. */
     settle(options: { readonly remove: boolean }): Promise<void>;
 }
 
 /**
- * The file is authoritative, and is written first. The ConfigMap is updated best effort: it lags while the API is down,
- * and the next entry brings it up to date.
+ * The file is authoritative, and is written first. While the API responds, the copy also precedes the change that an
+ * entry announces. It lags while the API is down or slow, and the next entry brings it up to date.
  */
 export function mirroredJournal(
     journal: Journal,
@@ -21,13 +33,19 @@ export function mirroredJournal(
 ): MirroredJournal {
     const hosts = new Map<string, string>();
     journal.entries.forEach((entry) => updateHostState(hosts, entry));
+    const isCopied = journal.entries[0]?.kind === "run";
     let isStale = false;
+    let isLagging = false;
     let writing: Promise<void> | undefined;
 
     const write = async () => {
         while (isStale) {
             isStale = false;
-            await mirror.write(JSON.stringify({ ...header, hosts: Object.fromEntries(hosts) })).catch(() => undefined);
+            const status = { ...header, hosts: Object.fromEntries(hosts), journal: packJournal(journal.entries) };
+            isLagging = await mirror.write(JSON.stringify(status)).then(
+                () => false,
+                () => true,
+            );
         }
         writing = undefined;
     };
@@ -35,9 +53,11 @@ export function mirroredJournal(
         entries: journal.entries,
         async append(entry) {
             await journal.append(entry);
-            if (!updateHostState(hosts, entry)) return;
+            if (!updateHostState(hosts, entry) && !(isCopied && entry.kind === "note")) return;
             isStale = true;
             writing ??= write();
+            const isIntent = entry.kind !== "phase" || entry.state === "started";
+            if (isCopied && isIntent && !isLagging && !(await endsSoon(writing))) isLagging = true;
         },
         async settle({ remove }) {
             await writing;
@@ -46,15 +66,30 @@ export function mirroredJournal(
     };
 }
 
+function endsSoon(work: Promise<void>): Promise<boolean> {
+    return new Promise((resolve) => {
+        const timer = setTimeout(resolve, COPY_MILLISECONDS, false);
+        void work.finally(() => {
+            clearTimeout(timer);
+            resolve(true);
+        });
+    });
+}
+
+/** Reads the published status; that of no run if it is missing or damaged. */
+export function parseRunStatus(text: string | undefined): RunStatus {
+    try {
+        return statusSchema.parse(JSON.parse(text ?? ""));
+    } catch {
+        return { runId: "", hosts: {} };
+    }
+}
+
 /** The run and its unfinished hosts, according to the published status; none if that is missing or damaged. */
 export function hostsInProgress(status: string | undefined): { readonly runId: string; readonly hosts: string[] } {
-    try {
-        const { runId, hosts } = statusSchema.parse(JSON.parse(status ?? ""));
-        const over = ["done", "skipped", "put-back"];
-        return { runId, hosts: Object.keys(hosts).filter((host) => !over.includes(hosts[host] ?? "")) };
-    } catch {
-        return { runId: "", hosts: [] };
-    }
+    const { runId, hosts } = parseRunStatus(status);
+    const over = ["done", "skipped", "put-back"];
+    return { runId, hosts: Object.keys(hosts).filter((host) => !over.includes(hosts[host] ?? "")) };
 }
 
 /** Records the host state that an entry contains, and returns whether it has one. */

@@ -84,6 +84,6 @@ export function held(record: LeaseRecord, options: LockOptions): LockHeldError {
         ? `it is no longer running, ${lastRenewal}`
         : `wait until it has finished, then run again; if it is no longer running (${lastRenewal}, by its own clock)`;
     const run = parseHolder(holder)?.runId ?? "ID";
-    const next = `run \`quorate resume\` or \`quorate abort\` on its machine, or, if that machine is permanently lost, \`quorate unlock --run ${run}\``;
+    const next = `run \`quorate resume\` on its machine, or \`quorate abort --run ${run}\` on any`;
     return new LockHeldError(holder, acquiredAt, `${seen}: ${next}`);
 }

@@ -9,6 +9,20 @@ const backups = (change: Parameters<typeof sampleBackups>[0]) =>
 /** One failing case for each finding. */
 export const kubernetesCases: readonly Case[] = [
     {
+        check: "run-leftovers",
+        when: "a run has left its taint",
+        change: kubernetes(() => ({ tainted: ["w1", "w2"] })),
+        severity: "warning",
+        expected: /reboot-pending.*`quorate abort`/,
+    },
+    {
+        check: "run-leftovers",
+        when: "a run has left a surged Deployment",
+        change: kubernetes(() => ({ held: ["shop/cart"] })),
+        severity: "warning",
+        expected: /minReadySeconds.*`quorate abort`/,
+    },
+    {
         check: "excluded-nodes",
         when: "a run has left its label",
         change: kubernetes(() => ({ excluded: ["w1"] })),

@@ -346,9 +346,9 @@ describe("status with a cluster lock", () => {
 
     for (const [when, change, expected] of [
         ["a live run", {}, /held by ann@bastion pid 4711 .* since 2026-11-21T11:55.*wait for/],
-        ["a run that has only just failed", {}, /wait for.*has stopped, run `quorate resume` or `quorate abort`/],
-        ["an interrupted run", { renewedAt: days(-1) }, /not renewed.*`quorate resume`.*`quorate unlock --run 2026/],
-        ["`pulumi up`", { holder: "ann@bastion pid 1 run leave-w1", renewedAt: days(-1) }, /rerun `pulumi up`$/m],
+        ["a run that has only just failed", {}, /wait for.*has stopped, run `quorate resume` .*`quorate abort/],
+        ["an interrupted run", { renewedAt: days(-1) }, /not renewed.*`quorate resume`.*`quorate abort --run 2026/],
+        ["`pulumi up`", { holder: "ann@bastion pid 1 run leave-w1", renewedAt: days(-1) }, /rerun `pulumi up`; /],
         ["a run that changed nothing", { holder: `${HOLDER} planning`, renewedAt: days(-1) }, /next run takes/],
         ["another program", { holder: "kured", renewedAt: days(-1) }, /find out what kured is/],
     ] as const) {

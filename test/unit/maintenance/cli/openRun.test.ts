@@ -65,7 +65,7 @@ describe("the run that resume and abort open", () => {
     it("is refused if it does not exist or has finished", async () => {
         assert.throws(
             () => findRun(runs, undefined, ROLLING_ACTIONS),
-            /there is no run in .*; run this on the machine/,
+            /there is no run in .*; a run can be resumed only on its machine/,
         );
         await write("20261021-220000-aaaa", FINISHED);
         assert.throws(

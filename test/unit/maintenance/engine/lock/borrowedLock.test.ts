@@ -28,7 +28,7 @@ async function lentToRemoval() {
 describe("the lock of a stopped run, while another command borrows it", () => {
     it("returns to that run if the borrower was killed, and no other run gets it", async () => {
         const { claim, store } = await lentToRemoval();
-        await assert.rejects(claim(BOB), /by ann@bastion pid 4711 run run-1,.*quorate resume.*unlock --run run-1/);
+        await assert.rejects(claim(BOB), /by ann@bastion pid 4711 run run-1,.*quorate resume.*abort --run run-1/);
         await claim({ ...ANN, pid: 4712 });
         assert.deepEqual([store.record?.holder, store.record?.lender], [holderText({ ...ANN, pid: 4712 }), ""]);
     });

@@ -69,7 +69,7 @@ describe("the lock of a run", () => {
         await clock.pause(3600 * SECONDS);
         await assert.rejects(
             RunLock.acquire(options(BOB)),
-            /if it is no longer running \(last renewed at 2026.*quorate resume.*quorate unlock --run run-1/,
+            /if it is no longer running \(last renewed at 2026.*quorate resume.*quorate abort --run run-1/,
         );
     });
 

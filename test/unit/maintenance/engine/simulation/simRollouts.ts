@@ -46,9 +46,13 @@ export function rollouts(world: World, request: Request): ClusterPorts["rollouts
                 .filter(({ uid, owner }) => world.pods.get(uid)?.isHeld && healthyPods(world, nameOf(owner)) < 2)
                 .map(({ uid }) => uid);
         }),
+        held: request(() =>
+            [...world.pods.values()].filter((pod) => pod.isHeld).map(({ owner }) => `default/${owner}`),
+        ),
         release: request((node, pods) => {
             for (const pod of world.pods.values())
-                if (pod.node === node && (pods?.some(({ uid }) => uid === pod.uid) ?? true)) delete pod.isHeld;
+                if (pod.node === (node ?? pod.node) && (pods?.some(({ uid }) => uid === pod.uid) ?? true))
+                    delete pod.isHeld;
         }),
         revert: request(({ uid, owner, at }) => {
             settle(world);

@@ -1,0 +1,151 @@
+import assert from "node:assert/strict";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { gunzipSync, gzipSync } from "node:zlib";
+import { packJournal, unpackJournal } from "../../../../maintenance/engine/journal/journalCopy";
+import { assertNothingBroken, assertNothingLeft, changeable } from "../engine/simulation/invariants";
+import { Operator } from "../preflight/operator";
+
+describe("quorate abort on a machine without the run's journal @slow", function () {
+    this.timeout(120_000);
+    let laptop, colleague, world;
+
+    function open() {
+        [laptop, colleague] = [new Operator(), new Operator()];
+        world = colleague.world = laptop.world;
+        world.singles.add("single");
+        world.pods.set("single", { uid: "single", owner: "single", storage: false, node: "w1", readyAt: 0 });
+    }
+    const close = () => [laptop, colleague].forEach((operator) => operator.close());
+    beforeEach(open);
+    afterEach(close);
+
+    async function assertAborted(line = "abort") {
+        const { code, text } = await colleague.quorate(line);
+        assert.equal(code, 0, text);
+        assert.equal(world.lease.holder, "");
+        const drained = Object.keys(world.drains ?? {});
+        const hosts = [...world.hosts.values()].filter(({ host }) => !drained.includes(host.name));
+        assert.deepEqual(
+            hosts.filter((host) => host.cordonedBy),
+            [],
+            text,
+        );
+        assert.deepEqual(
+            [...world.pods.values()].filter((pod) => pod.isHeld),
+            [],
+            text,
+        );
+        assertNothingBroken(world);
+        if (drained.length === 0) assertNothingLeft(world);
+        return text;
+    }
+
+    async function afterEachKill(line, check) {
+        for (let changes = 1; ; changes++) {
+            if (!(await laptop.killed(line, changes))) return assert.ok(changes > 3, `${line}: ${changes} changes`);
+            await check();
+            close();
+            open();
+        }
+    }
+
+    const withoutCopy = () =>
+        void (world.mirror &&= JSON.stringify({ ...JSON.parse(world.mirror), journal: undefined }));
+
+    for (const line of [
+        "reboot --host w1 --host w2",
+        "reboot --host cp1",
+        "reboot --host lb1 --host lb2",
+        "drain w1",
+    ]) {
+        it(`leaves nothing of \`${line}\`, wherever that was killed`, () => afterEachKill(line, assertAborted));
+    }
+
+    for (const host of ["w1", "cp1"]) {
+        it(`leaves nothing of a reboot of ${host} that has published no journal, also after unlock`, () =>
+            afterEachKill(`reboot --host ${host} --host w2`, async () => {
+                withoutCopy();
+                world.lease = { ...world.lease, holder: "" };
+                // Without a journal, nothing waits for a host to respond over SSH.
+                world.now += 60_000;
+                await assertAborted();
+            }));
+    }
+
+    it("verifies a host that was told to reboot, and does not reboot it again", () =>
+        afterEachKill("reboot --host w1", async () => {
+            const { boots } = world.hosts.get("w1");
+            const text = await assertAborted();
+            if (boots === 0) return;
+            assert.equal(world.hosts.get("w1").boots, 1);
+            assert.match(text, /w1 had to be finished|nothing had to be rolled back/);
+        }));
+
+    it("changes nothing while the run still renews its lock", async () => {
+        await laptop.killed("reboot --host w1", 4);
+        world.lease.holder = world.lease.holder.replace(/@\S+/, "@laptop");
+        colleague.inject(({ lease }) => {
+            const { read } = lease;
+            lease.read = () => ((world.lease = { ...world.lease, resourceVersion: `${world.now}` }), read());
+        });
+        const before = [changeable(world), world.mirror, world.lease.holder];
+        const { code, text } = await colleague.quorate("abort");
+        assert.equal(code, 75, text);
+        assert.deepEqual([changeable(world), world.mirror, world.lease.holder], before);
+    });
+
+    it("is the command that resume and the lock name, and takes the run's ID", async () => {
+        await laptop.killed("reboot --host w1", 4);
+        assert.match((await colleague.quorate("resume")).text, /`quorate abort` rolls it back from anywhere/);
+        const [, command] = /`quorate (abort --run \S+)` on any/.exec((await colleague.quorate("reboot")).text);
+        assert.equal((await colleague.quorate("abort --run another")).code, 2);
+        await assertAborted(command);
+        assert.match((await colleague.quorate("abort")).text, /there is no run/);
+    });
+
+    it("keeps a drained host and an operator's cordon as they are", async () => {
+        assert.equal((await laptop.quorate("drain w1")).code, 0);
+        Object.assign(world.hosts.get("w2"), { cordonedBy: "human", avoided: true });
+        assert.match((await colleague.quorate("abort")).text, /removed the taint from w2/);
+        assert.ok(world.hosts.get("w1").cordonedBy);
+        assert.equal(world.hosts.get("w2").cordonedBy, "human");
+    });
+
+    it("does not uncordon a node that is not Ready", async () => {
+        Object.assign(world.hosts.get("w3"), { cordonedBy: "20260101-000000-aaaa", readyAt: Infinity });
+        const { code, text } = await colleague.quorate("abort");
+        assert.equal(code, 1, text);
+        assert.ok(world.hosts.get("w3").cordonedBy);
+    });
+
+    it("neither publishes a hook, nor runs one that the cluster names", async () => {
+        const directory = mkdtempSync(join(tmpdir(), "quorate-hook-"));
+        await laptop.killed("reboot --host w1 --hook-after secret", 1_000).catch(() => undefined);
+        const status = JSON.parse(world.mirror);
+        const journal = gunzipSync(Buffer.from(status.journal, "base64")).toString();
+        assert.doesNotMatch(journal, /secret/);
+        const edited = journal.replace('"settings":{', `"settings":{"hookAfter":"touch ${directory}/ran",`);
+        world.mirror = JSON.stringify({ ...status, journal: gzipSync(edited).toString("base64") });
+        assert.match(await assertAborted(), /the hooks of run \S+ are known only to its machine/);
+        assert.ok(!existsSync(join(directory, "ran")));
+        rmSync(directory, { recursive: true });
+    });
+});
+
+describe("the copy of a journal", () => {
+    const host = (name, state) => ({ kind: "host", time: "", host: name, state });
+    const note = (name) => ({ kind: "note", time: "", host: name, key: "workloads", value: "[]" });
+    const run = { kind: "run", time: "", runId: "a", action: "reboot", cluster: "c", plan: {}, settings: {} };
+    const whole = (name) => [host(name, "away"), note(name), host(name, "done")];
+    const kinds = (entries) =>
+        unpackJournal(packJournal([run, ...entries])).map((each) => `${each.host ?? ""} ${each.kind}`.trim());
+
+    it("has the notes of a finished host only until the next one starts", () => {
+        assert.deepEqual(kinds(whole("w1")), ["run", "w1 host", "w1 note", "w1 host"]);
+        assert.deepEqual(kinds([...whole("w1"), host("w2", "away")]), ["run", "w1 host", "w2 host"]);
+    });
+
+    it("counts as missing if it is damaged", () => assert.equal(unpackJournal("AAAA"), undefined));
+});
