@@ -74,6 +74,23 @@ const changeSchema = z.object({
     loadBalancers: z.array(nameSchema),
 });
 
+const endRemovalsSchema = z.object({
+    ...accessShape,
+    cluster: clusterSchema,
+    /** The configured hosts have changed, and may include one whose removal was interrupted. */
+    purpose: z.literal("end-removals"),
+    controlPlanes: z.array(hostSchema).min(1),
+    /** All hosts in service. */
+    hosts: z.array(hostSchema),
+});
+
+const inventorySchema = z.object({
+    ...accessShape,
+    /** Prints the inventory that the cluster stores, for a stack that has lost its state. */
+    purpose: z.literal("inventory"),
+    controlPlanes: z.array(hostSchema).min(1),
+});
+
 const replaceSchema = z.object({
     ...accessShape,
     cluster: clusterSchema,
@@ -103,6 +120,8 @@ const schema = z.discriminatedUnion("purpose", [
     leaveSchema,
     destroySchema,
     changeSchema,
+    endRemovalsSchema,
+    inventorySchema,
     replaceSchema,
     drainApiSchema,
 ]);
@@ -124,6 +143,8 @@ export type HostLeaveRequest = z.output<typeof leaveSchema> & {
 export type ReplaceRequest = z.output<typeof replaceSchema>;
 export type DestroyRequest = z.output<typeof destroySchema>;
 export type ChangeRequest = z.output<typeof changeSchema>;
+export type EndRemovalsRequest = z.output<typeof endRemovalsSchema>;
+export type InventoryRequest = z.output<typeof inventorySchema>;
 export type DrainApiRequest = z.output<typeof drainApiSchema>;
 export type RequestingCluster = z.output<typeof clusterSchema>;
 export type LeavingHost = z.output<typeof hostSchema>;

@@ -2,6 +2,7 @@ import { type AcceptRequest, COMPARED_VARIABLE, PREFLIGHT_VARIABLE } from "../..
 import { Duration } from "../../model/duration";
 import { acceptHost } from "../actions/accept/acceptHost";
 import { openSsh } from "../adapters/ssh/ssh";
+import { stackIdentity } from "../adapters/ssh/sshDial";
 import { systemClock } from "../base/clock";
 import { runProcess } from "./processIo";
 
@@ -15,7 +16,7 @@ void runProcess(async ({ readStdin, environment, stderr }) => {
         const agentSocket = environment["SSH_AUTH_SOCK"] ?? "";
         if (privateKey === undefined && agentSocket === "")
             throw new Error("quorate:sshPrivateKey is empty, and no SSH agent is running (SSH_AUTH_SOCK is empty)");
-        const identity = privateKey === undefined ? { agentSocket } : { privateKey };
+        const identity = stackIdentity(privateKey === undefined ? { agentSocket } : { privateKey });
         const remote = openSsh({
             identity,
             proxy,

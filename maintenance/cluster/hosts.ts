@@ -160,6 +160,8 @@ export interface HostChanges {
      * @throws RebootInhibitedError
      */
     reboot(host: string, verb?: "reboot" | "poweroff"): Promise<boolean>;
+    /** Records on the host that its removal has passed the point of no return. */
+    markRemoval(host: string): Promise<void>;
     /** Stops kubelet permanently, so that a removed node does not register again. */
     stopKubelet(host: string): Promise<void>;
     /**

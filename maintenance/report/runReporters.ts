@@ -19,7 +19,7 @@ export function lineReporter(write: Write): RunReporter {
     return {
         event({ host, phase, state, detail }) {
             if (state === "started") line(`${host}: ${phase}: ${detail}`);
-            if (state === "failed") line(`${host}: ${phase} failed: ${detail}`);
+            if (state === "failed") line(`${host}: ${phase} failed${detail && `: ${detail}`}`);
         },
         observed: (host, text) => line(`${host}: waiting: ${text}`),
         hostEnded: (host, how, why) =>

@@ -15,6 +15,9 @@ export function resetScript(cluster: readonly string[]): string {
     return maintenanceScript("reset-host", { cluster }, load("leftBehind.sh"), load("resetHost.sh"));
 }
 
+/** Records that the host's removal has passed its point of no return. The reset deletes the file. */
+export const MARK_REMOVAL = maintenanceScript("mark-removal", {}, load("markRemoval.sh"));
+
 /** Stops kubelet. Like the next script, it also succeeds if the unit is not installed. */
 export const STOP_KUBELET = stopUnit("kubelet", `${KUBELET_RETURN}.timer`);
 export const STOP_KEEPALIVED = stopUnit("keepalived");

@@ -9,6 +9,7 @@ balancer=/etc/haproxy/quorate/haproxy.cfg
 [ ! -e $balancer ] || sed -n 's/^ *server [^ ]* \([^ :]*\):.*/server \1/p' $balancer
 ! joined_as_control_plane || echo "joined control-plane"
 [ ! -e /etc/kubernetes/quorate/formed ] || echo formed
+[ ! -e /var/lib/quorate/removing ] || echo removing
 ! joined_as_worker || echo "joined worker"
 for path in "${traces[@]}"; do
     [ ! -e "$path" ] || echo "found $path"

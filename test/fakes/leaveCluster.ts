@@ -73,6 +73,7 @@ export class LeaveCluster {
 
     /** Only the ports that are queried before a removal starts. */
     private readonly ports = {
+        lease: { read: async () => undefined },
         nodes: {
             node: async (name: string) =>
                 this.nodes.has(name)

@@ -6,6 +6,7 @@ import { RefusedError } from "../../base/refusedError";
 import { StopRequest } from "../../base/stopRequest";
 import type { AddressChanges } from "../../cluster/address";
 import { drainedText, type DrainRecord, type DrainStore } from "../../cluster/drains";
+import type { NodeReadings } from "../../cluster/nodes";
 import type { StoredRestoreState } from "../../cluster/restore";
 import type { RunLease } from "../../cluster/runStore";
 import { CHANGE_RUN } from "../../cluster/upRun";
@@ -21,6 +22,7 @@ export interface ChangedCluster {
     /** The inventory of the last `pulumi up`; undefined if none is recorded yet. */
     readonly recorded: ClusterInventory | undefined;
     readonly drains: Pick<DrainStore, "read">;
+    readonly nodes: Pick<NodeReadings, "list">;
     virtualAddress(inventory: ClusterInventory): Pick<AddressChanges, "retire">;
 }
 

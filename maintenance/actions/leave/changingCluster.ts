@@ -7,6 +7,7 @@ import { parseStoredState } from "../../adapters/host/restoreOutput";
 import { type AccessOverSsh, openAccessOverSsh } from "../../adapters/kubernetes/accessOverSsh";
 import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { readInventoryRecord } from "../../adapters/kubernetes/inventoryRecord";
+import { openNodeControl } from "../../adapters/kubernetes/nodeControl";
 import { openDrainStore, openRunLease } from "../../adapters/kubernetes/runRecords";
 import { execOk, type Remote, type Tunnels } from "../../adapters/ssh/remote";
 import { systemClock } from "../../base/clock";
@@ -41,6 +42,7 @@ export class ChangingCluster implements ChangeReadings {
         return {
             lease: openRunLease(api),
             drains: openDrainStore(api),
+            nodes: openNodeControl(api),
             recorded: await readInventoryRecord(api),
             virtualAddress: (inventory) =>
                 endpointPorts({ remote: this.remote, inventory, clock: systemClock, warn: this.warn }).virtualAddress,

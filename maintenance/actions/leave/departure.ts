@@ -1,7 +1,11 @@
 import { isNode } from "../../../model/hosts";
 import type { InventoryHost } from "../../../model/inventory";
+import type { Phase } from "../../base/phase";
+import type { RunReporter } from "../../base/runReporter";
 import type { Action, Sequence, Steps } from "../../engine/action";
-import { withFenceAndMirror } from "../../rolling/rolling";
+import type { HostScope } from "../../phases/hostScope";
+import { fencedPorts } from "../../rolling/fencedPorts";
+import { withoutJournal } from "../../rolling/withoutJournal";
 import { handOverAddress } from "../../phases/address/handOverAddress";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { forgetBalancer } from "../../phases/departure/forgetBalancer";
@@ -49,6 +53,15 @@ export function departureOf(remains: Remains): Action | undefined {
     return sequence && { ...LEAVE, sequences: { [remains.role]: sequence } };
 }
 
+/** The action that rolls back whatever the removal of this host may have changed before its point of no return. */
+export function rollbackOf(remains: Remains): Action {
+    return {
+        ...LEAVE,
+        sequences: withoutJournal(departureOf(remains)?.sequences ?? {}),
+        summary: (outcome) => (outcome.kind === "finished" ? "the host stays in the cluster" : outcome.why),
+    };
+}
+
 /** A host removal with nothing left to do. */
 export const LEAVE: Action = {
     name: "leave",
@@ -56,18 +69,40 @@ export const LEAVE: Action = {
     command: "pulumi up",
     resumeCommand: "pulumi up",
     sequences: {},
-    equip: withFenceAndMirror,
+    // It publishes no status, which would replace that of a stopped run from which it has borrowed the lock.
+    equip: (run, guard) => ({ ...run, ports: fencedPorts(run.ports, guard), reporter: withoutReasons(run.reporter) }),
     summary: (outcome) =>
         outcome.kind === "finished"
             ? "the host has left the cluster"
             : `${outcome.why}; ${outcome.left.join(", ")} is still in the cluster, as it was`,
 };
 
+/** A removal has one host, so its last message gives the reason for any refusal or failure. */
+function withoutReasons(reporter: RunReporter): RunReporter {
+    return {
+        ...reporter,
+        event: (event) => reporter.event(event.state === "failed" ? { ...event, detail: "" } : event),
+        hostEnded: (host, how) => reporter.hostEnded(host, how, ""),
+    };
+}
+
 const DRAIN_STEPS: Steps = [[cordonForDrain], [surge], [evictStorage], [evictRest], [volumesDetached]];
 
 function sequenceOf(remains: Remains): Sequence | undefined {
-    const [change, ...back] = teardownPhases(remains);
+    const [first, ...back] = teardownPhases(remains);
+    const change = first && remains.onHost ? markingRemoval(first) : first;
     return change && { away: away(remains), change, back: back.map((phase) => [phase]) };
+}
+
+/** Records the point of no return on the host, because no journal tells a later `pulumi up` about it. */
+function markingRemoval(phase: Phase<HostScope>): Phase<HostScope> {
+    return {
+        ...phase,
+        async run(scope) {
+            await scope.ports.hosts.markRemoval(scope.host.name);
+            await phase.run(scope);
+        },
+    };
 }
 
 /** The API server stops before its etcd member is removed, so that no request fails (TRAPS 27, 66). */

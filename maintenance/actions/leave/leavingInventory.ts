@@ -3,8 +3,8 @@ import type { HostLeaveRequest } from "../../../model/leaveRequest";
 import { memberOn } from "../../../steps/cluster/inventory";
 
 /**
- * The inventory that the last `pulumi up` stored in the cluster, plus the host that is being removed. That host is no
- * longer configured, so load balancers send it no traffic unless it is being replaced. All load balancers have the same
+ * The inventory that the last `pulumi up` stored in the cluster, plus the host that is being removed. That host is in
+ * it only while it is being replaced; otherwise load balancers send it no traffic. All load balancers have the same
  * settings and run on hosts of one role. Other workers that are out of service are left out.
  */
 export function leavingInventory(
@@ -15,7 +15,7 @@ export function leavingInventory(
     const [balancer] = recorded.loadBalancers;
     const hadMember = host.role === (recorded.etcd.topology === "external" ? "etcd" : "control-plane");
     const isBalancer = inventoryBalancers(recorded).some(({ role }) => role === host.role);
-    const ingress = successor !== undefined && recorded.hosts.some((each) => each.name === host.name && each.ingress);
+    const ingress = recorded.hosts.some((each) => each.name === host.name && each.ingress);
     return {
         ...recorded,
         ...(recorded.outOfService && { outOfService: recorded.outOfService.filter((name) => name !== host.name) }),

@@ -2,7 +2,9 @@ import { isNode } from "../../../model/hosts";
 import type { ClusterInventory } from "../../../model/inventory";
 import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
+import { parseHolder } from "../../cluster/lockHolder";
 import type { NodeReadings } from "../../cluster/nodes";
+import { departureRun } from "../../cluster/upRun";
 import type { Action } from "../../engine/action";
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
@@ -46,7 +48,7 @@ export interface Departure extends ReachedCluster {
 /**
  * Finds what remains of a host, and the control planes through which it can be removed. Changes nothing. Waits for an
  * API server, etcd or the host itself if it is briefly unavailable.
- * @returns undefined if the host or the whole cluster is already gone
+ * @returns undefined if the host or the whole cluster is already gone, and no earlier attempt has left its lock
  * @throws RefusedError if the host is still part of a cluster that cannot be queried, or is running but unreachable
  */
 export async function prepareDeparture(
@@ -70,15 +72,19 @@ export async function prepareDeparture(
         await awaitReachableOrLost(request, readings.storedState, ownNodes(request, ports), watch);
     }
     const state = await hostState(request, first, readings.storedState, watch.progress);
-    if (host.role === "load-balancer" && state !== "installed") return undefined;
     if (first === undefined) {
+        if (host.role === "load-balancer" && state !== "installed") return undefined;
         const isLeft = state === "clean" || state === "foreign";
         if (isLeft || (await clusterIsGone(request, state, readings.storedState))) return undefined;
         throw noCluster(host, seen);
     }
     const cluster = await readings.reach([first, ...others], state === "installed");
     const remains = () => remainsOf(request, state === "installed", cluster, watch);
-    if (departureOf({ ...(await remains()), nodeReady: true }) === undefined) return undefined;
+    if (departureOf({ ...(await remains()), nodeReady: true }) === undefined) {
+        const hasLock =
+            parseHolder((await cluster.ports.lease.read())?.holder ?? "")?.runId === departureRun(host.name);
+        return hasLock ? { ...cluster, action: () => Promise.resolve(undefined) } : undefined;
+    }
     // A real successor joins only after this removal. If it has already joined, it is the same machine, or a copy of
     // its disk.
     if (request.successor?.hasJoined) throw sameMachine(host);

@@ -21,6 +21,7 @@ import {
 import { hasDataScript } from "../../../steps/recover/recoverScripts";
 import { SHOW_ACTIVE } from "../../../steps/release/releaseScripts";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
+import { MARK_REMOVAL } from "../../../steps/teardown/teardownScripts";
 import { type HostControl, type IngressRoute, type CheckResult, RebootInhibitedError } from "../../cluster/hosts";
 import { isOnlyControlPlane } from "../../cluster/outages";
 import { readDisk } from "../etcd/memberDisks";
@@ -132,6 +133,7 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
                 return false;
             }
         },
+        markRemoval: async (host) => void (await run(host, MARK_REMOVAL, "recording its removal", timeout)),
         stopKubelet: (host) => teardown.stopKubelet(inventoryHost(inventory, host)),
         reset: (host) => teardown.reset(inventoryHost(inventory, host), markOf(inventory)),
         podNetworkCheck: (host, before, isTrial) => podNetworkCheck(remote, inventory, api, host, before, isTrial),

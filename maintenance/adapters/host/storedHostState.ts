@@ -24,6 +24,8 @@ export interface StoredHostState {
      * permissions.
      */
     readonly isFormed: boolean;
+    /** A removal has passed its point of no return, and has not reset it yet. */
+    readonly isBeingRemoved?: true;
     /** The paths of cluster files that exist on the host. */
     readonly found: readonly string[];
 }
@@ -44,6 +46,7 @@ export function parseStoredState(text: string, host: string): StoredHostState {
         servers: [...new Set(values("server"))],
         joinedAs: values("joined") as Role[],
         isFormed: lines.includes("formed"),
+        ...(lines.includes("removing") && { isBeingRemoved: true }),
         found: values("found"),
     };
 }

@@ -163,7 +163,7 @@ const REMEDIES: readonly (readonly [pattern: RegExp, next: string])[] = [
 ];
 
 /** Pulumi's first error, with advice. Notices about newer versions may precede it, and usage text may follow. */
-function pulumiErrorText(error: unknown): string {
+export function pulumiErrorText(error: unknown): string {
     const { stderr, message } = error as Error & { stderr?: string };
     const lines = (stderr || message).split("\n").filter((line) => line.trim() !== "");
     const first = (lines.find((line) => line.startsWith("error:")) ?? lines[0] ?? "nothing").trim();
@@ -171,8 +171,25 @@ function pulumiErrorText(error: unknown): string {
     return next === undefined ? first : `${first}; ${next}`;
 }
 
-async function pulumiStack(
-    { stack, cwd }: StackSource,
+/** The names of a project's stacks. @throws the error of `pulumi`, for {@link pulumiErrorText} */
+export async function stackNames(cwd: string): Promise<string[]> {
+    const { stdout } = await promisify(execFile)("pulumi", [
+        "stack",
+        "ls",
+        "--json",
+        "--non-interactive",
+        "--cwd",
+        cwd,
+    ]);
+    return z
+        .array(z.object({ name: z.string() }))
+        .parse(JSON.parse(stdout))
+        .map(({ name }) => name);
+}
+
+/** What `pulumi stack` prints. @throws the error of `pulumi`, for {@link pulumiErrorText} */
+export async function pulumiStack(
+    { stack, cwd }: Pick<StackSource, "stack" | "cwd">,
     words: readonly string[],
     flags: readonly string[] = [],
 ): Promise<string> {

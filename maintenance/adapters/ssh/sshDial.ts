@@ -15,7 +15,22 @@ import {
 } from "./remote";
 
 /** The SSH credentials. */
-export type SshIdentity = { readonly privateKey: string } | { readonly agentSocket: string };
+export type SshIdentity = ({ readonly privateKey: string } | { readonly agentSocket: string }) & {
+    /** What to do if a host refuses them, for a caller that has no `--identity`. */
+    readonly advice?: string;
+};
+
+/** Credentials that come from a stack, for the steps of `pulumi up`. */
+export function stackIdentity(identity: SshIdentity): SshIdentity {
+    const advice =
+        "privateKey" in identity
+            ? "set quorate:sshPrivateKey to a key that the host accepts, and run `pulumi up`"
+            : "load a key that the host accepts into the SSH agent, other than a certificate or a hardware key";
+    return { ...identity, advice };
+}
+
+const PASS_IDENTITY =
+    "pass the right key with --identity or load it into the SSH agent (SSH certificates and hardware security keys are not supported by the built-in client)";
 
 /** Opens a byte stream to a host's SSH port, for example through a bastion, within `milliseconds`. */
 export type Transport = (milliseconds: number) => Promise<Readable>;
@@ -86,7 +101,7 @@ async function dialOnce(
             client.on("error", () => client.destroy());
             resolve(client);
         });
-        client.on("error", (error) => fail(translate(error, host, pin, where)));
+        client.on("error", (error) => fail(translate(error, host, pin, identity)));
         client.on("close", () => unreachable("the connection was closed during the handshake"));
         try {
             client.connect(connectConfig(host, identity, pin, milliseconds, sock));
@@ -143,7 +158,13 @@ function hostKeyPin(host: RemoteHost): HostKeyPin {
     };
 }
 
-function translate(error: Error & { level?: string }, host: RemoteHost, pin: HostKeyPin, where: string): RemoteError {
+function translate(
+    error: Error & { level?: string },
+    host: RemoteHost,
+    pin: HostKeyPin,
+    { advice = PASS_IDENTITY }: SshIdentity,
+): RemoteError {
+    const where = dialTarget(host);
     const refused = pin.refused();
     const noSuchKey = /no matching host key/.test(error.message);
     if (refused !== undefined || noSuchKey) {
@@ -155,11 +176,7 @@ function translate(error: Error & { level?: string }, host: RemoteHost, pin: Hos
         );
     }
     if (error.level === "client-authentication" || error.level === "agent") {
-        return new RemoteError(
-            host.name,
-            `login ${loginText(host)} refused: ${error.message}; pass the right key with ` +
-                "--identity or load it into the SSH agent (SSH certificates and hardware security keys are not supported by the built-in client)",
-        );
+        return new RemoteError(host.name, `login ${loginText(host)} refused: ${error.message}; ${advice}`);
     }
     return new UnreachableError(host.name, `cannot connect to SSH at ${where}: ${error.message}`);
 }

@@ -363,6 +363,7 @@ export const SENT: readonly string[] = [
     teardown.SHOW_STORED_STATE,
     teardown.resetScript(["sample", "0f1e"]),
     teardown.STOP_KUBELET,
+    teardown.MARK_REMOVAL,
     teardown.STOP_KEEPALIVED,
     restartPendingScript("0a"),
     drainScript("/run/haproxy/admin.sock", "k8s-api", "cp1"),

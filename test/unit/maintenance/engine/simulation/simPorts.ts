@@ -355,6 +355,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
             else boot(world, goingDown);
             return true;
         }),
+        markRemoval: request((name: string) => void (host(name).isBeingRemoved = true)),
         stopKubelet: request((name: string) => {
             host(name).readyAt = Infinity;
             host(name).disconnectedUntil = Infinity;
@@ -363,6 +364,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
             delete host(name).disconnectedUntil;
             world.violations.push(...brokenByReset(world, host(name)));
             host(name).isInstalled = false;
+            delete host(name).isBeingRemoved;
             host(name).readyAt = Infinity;
         }),
         podNetworkCheck: request((name: string) => ({ passed: ready(name), seen: "asked" })),
