@@ -38,6 +38,7 @@ const CANNOT_APPLY =
 /**
  * Creates or updates an object atomically. An object that would not change is not written, because even that would make the import
  * an owner of its fields.
+ * @param wasAbsent whether a recent list lacked the object, which saves reading it
  * @throws ApiError for any refusal except a conflict
  */
 export async function applyObject(
@@ -45,18 +46,21 @@ export async function applyObject(
     resource: ApiResource,
     manifest: ApiObject,
     { force, dryRun }: ApplyOptions,
+    wasAbsent = false,
 ): Promise<Applied> {
     const wanted = withoutServerMetadata(manifest);
     const object = withoutDebugContainers(wanted);
     const collection = collectionPath(resource, object.metadata.namespace);
     const path = `${collection}/${encodeURIComponent(object.metadata.name)}`;
-    const before = await orUndefined(
-        readBody(api, { path }).then((body) => objectIn<ApiObject>(body, path, parseObject)),
-    );
     const outcome = (result: "created" | "changed" | "unchanged", stored: ApiObject): Applied => {
         const differs = differences(wanted, stored);
         return { result, ...(differs.length > 0 && { differs }) };
     };
+    const fresh = wasAbsent ? await createIfAbsent(api, path, object, dryRun) : undefined;
+    if (fresh !== undefined) return outcome("created", fresh);
+    const before = await orUndefined(
+        readBody(api, { path }).then((body) => objectIn<ApiObject>(body, path, parseObject)),
+    );
     if (before === undefined) {
         const created = await applyBody(api, { path, query: query({ dryRun }), object }).catch((error: unknown) => {
             if (!cannotApply(error)) throw error;
@@ -78,6 +82,26 @@ export async function applyObject(
     if ("conflicts" in written) return { result: "conflict", conflicts: written.conflicts };
     await releaseUnchangedFields(api, path, before, written.stored);
     return outcome("changed", written.stored);
+}
+
+/**
+ * Creates an object with server-side apply. No object has the resourceVersion 1, so one that has appeared meanwhile is not
+ * changed; a creation ignores it.
+ * @returns undefined after any refusal, which the usual requests then handle
+ */
+async function createIfAbsent(
+    api: ApiCaller,
+    path: string,
+    wanted: ApiObject,
+    dryRun: boolean,
+): Promise<ApiObject | undefined> {
+    const object = { ...wanted, metadata: { ...wanted.metadata, resourceVersion: "1" } };
+    try {
+        return parseObject(await applyBody(api, { path, query: query({ dryRun }), object }));
+    } catch (error) {
+        if (error instanceof ApiError) return undefined;
+        throw error;
+    }
 }
 
 type Updated = { readonly stored: ApiObject } | { readonly conflicts: readonly FieldConflict[] };

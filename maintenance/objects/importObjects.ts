@@ -4,6 +4,7 @@ import { readApis, type ApiResource } from "../adapters/kubernetes/apiResources"
 import { readEach } from "../adapters/kubernetes/clusterReads";
 import type { Clock } from "../base/clock";
 import { untilOrLast } from "../base/until";
+import { absentObjects } from "./absentObjects";
 import { DEFINITION, groupKind, objectLabel, type ApiObject, type Definition } from "./apiObject";
 import { applyObject, type Applied, type ApplyOptions } from "./applyObject";
 import { inStages } from "./importOrder";
@@ -35,9 +36,10 @@ export async function importObjects(
     const coming = new DryRunCreations(options.dryRun ? objects : []);
     let { resources } = await readApis(api);
     for (const stage of inStages(objects)) {
+        const absent = await absentObjects(api, resources, stage);
         const done = await readEach(stage, (object) => {
             watch.begin(objectLabel(object));
-            return importObject(api, object, { resources, coming, options });
+            return importObject(api, object, { resources, coming, options, absent });
         });
         imported.push(...done);
         const taken = stage.filter((_, index) => ["created", "changed"].includes(done[index]?.result ?? ""));
@@ -50,12 +52,13 @@ interface Target {
     readonly resources: readonly ApiResource[];
     readonly coming: DryRunCreations;
     readonly options: ApplyOptions;
+    readonly absent: ReadonlySet<ApiObject>;
 }
 
 async function importObject(
     api: ApiCaller,
     object: ApiObject,
-    { resources, coming, options }: Target,
+    { resources, coming, options, absent }: Target,
 ): Promise<Imported> {
     const named = { object: objectLabel(object) };
     const { apiVersion, kind, metadata } = object;
@@ -65,7 +68,7 @@ async function importObject(
         return { ...named, result: "failed", why: `the cluster does not serve ${kind} in ${apiVersion}` };
     }
     try {
-        return { ...named, ...(await applyObject(api, resource, object, options)) };
+        return { ...named, ...(await applyObject(api, resource, object, options, absent.has(object))) };
     } catch (error) {
         if (error instanceof ApiError && error.code === NOT_FOUND && coming.has(metadata.namespace))
             return { ...named, result: "created" };

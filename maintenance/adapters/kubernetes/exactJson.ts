@@ -27,7 +27,20 @@ export function parseExact(text: string): unknown {
 
 /** JSON with every digit of a bigint, and with strings that a YAML parser reads the same way. */
 export function stringifyExact(value: unknown): string {
-    return JSON.stringify(value, (_, inner: unknown) => (typeof inner === "bigint" ? `${MARK}${inner}` : inner))
-        .replace(MARKED, "$1")
-        .replace(UNSAFE_IN_YAML, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
+    return withBigints(value).replace(
+        UNSAFE_IN_YAML,
+        (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
+    );
+}
+
+/** A replacer is several times slower, and few objects have a bigint. */
+function withBigints(value: unknown): string {
+    try {
+        return JSON.stringify(value);
+    } catch {
+        const marked = JSON.stringify(value, (_, inner: unknown) =>
+            typeof inner === "bigint" ? `${MARK}${inner}` : inner,
+        );
+        return marked.replace(MARKED, "$1");
+    }
 }

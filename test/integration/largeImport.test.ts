@@ -1,0 +1,70 @@
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { ensureArtifact } from "../../lab/artifacts/artifact";
+import { clusterArtifacts } from "../../lab/artifacts/catalogue";
+import { Progress } from "../../lab/progress";
+import { ApiError } from "../../maintenance/adapters/kubernetes/apiCaller";
+import { createBody, readJson } from "../../maintenance/adapters/kubernetes/apiRead";
+import { systemClock } from "../../maintenance/base/clock";
+import { importObjects } from "../../maintenance/objects/importObjects";
+import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
+import { etcdTools } from "../contract/steps/etcdTools";
+
+const MAPS = "/api/v1/namespaces/default/configmaps";
+const COUNT = 100;
+const map = (name, a = "imported") => ({
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { namespace: "default", name },
+    data: { a },
+});
+
+describe("an import of many objects of one kind, on a real API server", function () {
+    this.timeout(10 * 60_000);
+    let server;
+    before(async () => {
+        const kubernetes = clusterArtifacts.find(({ name }) => name === "kubernetes");
+        const apiServer = join(await ensureArtifact(kubernetes, new Progress()), "kube-apiserver");
+        server = await KubeApiServer.start({ etcd: (await etcdTools()).get("etcd"), apiServer });
+    });
+    after(() => server?.stop());
+
+    /** @param onList runs when the list of all ConfigMaps has been read */
+    async function importMaps(prefix, onList = async () => undefined) {
+        const methods = [];
+        async function call(request, options) {
+            if (request.path.startsWith(MAPS)) methods.push(request.method);
+            const body = await server.api.call(request, options);
+            if (request.path === "/api/v1/configmaps") await onList();
+            return body;
+        }
+        const maps = Array.from({ length: COUNT }, (_, index) => map(`${prefix}-${index}`));
+        const watch = { clock: systemClock, begin: () => undefined };
+        const imported = await importObjects({ call }, maps, { force: false, dryRun: false }, watch);
+        return { methods, results: imported.map(({ result }) => result) };
+    }
+    const all = (value, count = COUNT) => Array.from({ length: count }, () => value);
+
+    it("sends one request for each object, and no write for one that is unchanged", async () => {
+        assert.deepEqual(await importMaps("new"), { methods: all("PATCH"), results: all("created") });
+        assert.deepEqual(await importMaps("new"), { methods: all("GET"), results: all("unchanged") });
+    });
+
+    it("treats an object that appears after the list as existing", async () => {
+        const { results } = await importMaps("raced", async () => {
+            for (const object of [map("raced-0"), map("raced-1", "theirs")])
+                await createBody(server.api, { path: MAPS, query: { fieldManager: "operator" }, object });
+        });
+        assert.deepEqual(results, ["unchanged", "conflict", ...all("created", COUNT - 2)]);
+        const { metadata } = await readJson(server.api, `${MAPS}/raced-0`);
+        assert.deepEqual(
+            metadata.managedFields.map(({ manager }) => manager),
+            ["operator"],
+        );
+    });
+
+    it("needs no permission to list the kind", async () => {
+        const { results } = await importMaps("confined", () => Promise.reject(new ApiError(403, "forbidden", [])));
+        assert.deepEqual(results, all("created"));
+    });
+});
