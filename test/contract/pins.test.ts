@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { satisfies } from "semver";
 
@@ -9,6 +9,8 @@ function json(file: string): Record<string, Record<string, unknown>> {
     return JSON.parse(readFileSync(path.join(checkout, file), "utf8")) as Record<string, Record<string, unknown>>;
 }
 
+/** The package in an import that is not only of types, or in a `require`. */
+const LOADED = /(?:^import (?!type )[^";]*|\brequire\()"((?:@[^/"]+\/)?[^/"]+)/gm;
 const SDK = "@pulumi/pulumi";
 
 const declaredVersions = () => {
@@ -32,6 +34,21 @@ describe("npm packages", () => {
             assert.equal((locked as { version?: string } | undefined)?.version, version);
         });
     }
+
+    it("for development, which users do not get, give the product only types", () => {
+        const forDevelopment = Object.keys(json("package.json")["devDependencies"]);
+        const loading = ["components", "maintenance", "model", "policies", "stacks", "steps"]
+            .flatMap((top) =>
+                readdirSync(path.join(checkout, top), { recursive: true }).map((name) => `${top}/${name}`),
+            )
+            .filter((file) => file.endsWith(".ts"))
+            .filter((file) =>
+                [...readFileSync(path.join(checkout, file), "utf8").matchAll(LOADED)].some(([, name]) =>
+                    forDevelopment.includes(name),
+                ),
+            );
+        assert.deepEqual(loading, []);
+    });
 
     it("accept a program's own, newer Pulumi SDK, because two copies cannot register resources together", () => {
         assert.ok(satisfies("3.280.0", String(json("package.json")["dependencies"][SDK])));

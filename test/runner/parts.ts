@@ -21,7 +21,7 @@ const TITLES: Partial<Record<Part, string>> = {
 /** These tests never wait for I/O, and share a process because Pulumi's SDK takes seconds to load. */
 const PULUMI_MOCKS = /^test\/contract\/(components|policies)\//;
 
-/** Contract test files share processes, because most of them load the Kubernetes client, which takes a second. */
+/** Contract test files share processes, because most of them load much of the CLI, which takes a second. */
 const CONTRACT_PROCESSES = 12;
 
 /** The jobs of these parts, except the lab. Long jobs come first, so that no core is idle at the end. */

@@ -1,5 +1,3 @@
-// Imported eagerly: loading it at first use would delay requests in flight.
-import "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
 import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
 import { unreadyApiServer } from "../../adapters/host/apiServerOnHost";

@@ -15,8 +15,6 @@ export interface KubeconfigSource {
     readonly context?: string | undefined;
     /** How to get another; by default, from the stack. */
     readonly remedies?: Remedies | undefined;
-    /** The CAs to trust if the kubeconfig names none. */
-    readonly defaultAuthorities?: string;
 }
 
 /** Credentials and trust of one cluster, usable against any of its API servers. */
@@ -65,8 +63,7 @@ export function readKubeconfig(source: KubeconfigSource, environment: NodeJS.Pro
         "proxy-url": cluster["proxy-url"],
         config: cluster.extensions?.find(({ name }) => name === EXEC_EXTENSION)?.extension,
     };
-    const trusted =
-        ca ?? (isPlain || skipsVerification ? "" : (source.defaultAuthorities ?? systemAuthorities(environment)));
+    const trusted = ca ?? (isPlain || skipsVerification ? "" : systemAuthorities(environment));
     // No secret is sent without TLS. `kubectl proxy` needs none.
     const sent = isPlain ? Object.fromEntries(Object.entries(user).filter(([key]) => /^as(-|$)/.test(key))) : user;
     return {

@@ -13,14 +13,8 @@ import { TYPESCRIPT } from "../../runner/typescript";
 
 const ROOT = join(__dirname, "../../..");
 
-/** Modules that are slow to load and that status does not need. The first three pull in every generated Kubernetes API. */
-const HEAVY = [
-    "@kubernetes/client-node/dist/index.js",
-    "@kubernetes/client-node/dist/config.js",
-    "@kubernetes/client-node/dist/gen/index.js",
-    "@pulumi/",
-    "age-encryption/",
-];
+/** Modules that are slow to load and that status does not need. */
+const HEAVY = ["@kubernetes/client-node/", "@pulumi/", "age-encryption/"];
 
 /** Runs the CLI, and prints its report and the modules that were loaded when Pulumi started and at the end. */
 const PROGRAM = `
