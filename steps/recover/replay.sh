@@ -16,11 +16,17 @@ begin() {
     running+=($!)
 }
 
+# Given several processes, kill succeeds if any of them runs.
+all_run() {
+    local pid
+    for pid in "${running[@]}"; do kill -0 "$pid" 2>/dev/null || return; done
+}
+
 # succeeds SECONDS COMMAND...: within that time, while all members run.
 succeeds() {
     local end=$((SECONDS + $1)) said
     until said=$("${@:2}" 2>&1); do
-        kill -0 "${running[@]}" 2>/dev/null && [ $SECONDS -lt $end ] && sleep 0.2 && continue
+        all_run && [ $SECONDS -lt $end ] && sleep 0.2 && continue
         echo "the data cannot be read: $(tail -n 1 <<<"$said"); etcd logged: $(grep -hv '"level":"info"' ./*.log | tail -n 1)" >&2
         return 1
     done

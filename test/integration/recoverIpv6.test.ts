@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { mkdirSync, symlinkSync } from "node:fs";
 import { recoverDataScript } from "../../steps/recover/recoverScripts";
 import { etcdTools } from "../contract/steps/etcdTools";
 import { skipWithoutRoot } from "../contract/steps/startedForEachTest";
@@ -17,6 +18,8 @@ etcd --name ${name} --data-dir /var/lib/${index === 0 ? "etcd" : name} --peer-au
     --listen-client-urls http://127.0.0.${index + 1}:2379 --advertise-client-urls http://127.0.0.${index + 1}:2379 2>/dev/null &`,
     )
     .join("\n")}
+# No member can join a cluster that has not agreed on its version yet.
+until curl -s --noproxy "*" http://127.0.0.1:2379/version | grep -q "etcdcluster.:.3.[1-9]" || ((SECONDS > 120)); do sleep 0.2; done
 etcdctl --dial-timeout=60s --command-timeout=60s put old kept
 kill -KILL $(jobs -p); wait`;
 
@@ -30,7 +33,8 @@ describe("a recovery of etcd members with IPv6 peer URLs", function () {
         for (const [tool, program] of tools) host().fake(tool, `exec ${program} "$@"`);
         host().fake("pgrep", "exit 1");
         assert.equal(host().run(`unshare --net bash -c '${CLUSTER}'`).stdout, "OK\n");
-        host().run(`mkdir /var/lib/etcd/.recovery-0a; ln -s ${tools.get("etcd")} /var/lib/etcd/.recovery-0a/etcd`);
+        mkdirSync(host().at("/var/lib/etcd/.recovery-0a"));
+        symlinkSync(tools.get("etcd"), host().at("/var/lib/etcd/.recovery-0a/etcd"));
         const topology = { etcd: { topology: "stacked", members } };
         const { code, stderr } = host().run(
             recoverDataScript("0a", { own: members[0], topology, token: "new", revision: 1 }),
