@@ -1,127 +1,20 @@
 import assert from "node:assert/strict";
-import { imageReference } from "../../../lab/artifacts/imageCatalogue";
 import { findHost } from "../../../lab/topology";
 import { until } from "../../../lab/wait";
 import type { ClusterLab } from "../clusterLab";
+import {
+    APPS,
+    DONGLE,
+    EXPECTED,
+    HOST_PATH,
+    LABEL,
+    metadataOf,
+    NAMESPACE,
+    objectsOf,
+    OTHERS,
+    QUOTA_NAMESPACE,
+} from "./forecastWorkloads";
 import { applyObjects, kubectlOk } from "./pods";
-
-const [NAMESPACE, QUOTA_NAMESPACE] = ["forecast", "forecast-quota"];
-const LABEL = "quorate.test/forecast";
-const DONGLE = "example.org/dongle";
-const HOST_PATH = "/srv/forecast";
-const HOSTNAME = "kubernetes.io/hostname";
-const PROBE = { readinessProbe: { httpGet: { path: "/file", port: 80 }, periodSeconds: 1 } };
-const HOOK = { lifecycle: { preStop: { sleep: { seconds: 8 } } } };
-const LISTENS = { readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 1 }, ...HOOK };
-const ONE = { maxUnavailable: 1, unhealthyPodEvictionPolicy: "AlwaysAllow" };
-const apart = (app) => ({
-    podAntiAffinity: {
-        requiredDuringSchedulingIgnoredDuringExecution: [
-            { topologyKey: HOSTNAME, labelSelector: { matchLabels: { app } } },
-        ],
-    },
-});
-
-/**
- * Web servers that serve a volume. `w3` pods run on w3, and `others` elsewhere. `path` is requested during the drain.
- * Only the first pods get the file `/file`, so a replacement is like an application that is still starting.
- */
-const APPS = {
-    safe: { others: 1, path: "/file", container: { ...PROBE, ...HOOK } },
-    "strict-budget": { others: 1, budgets: [{ maxUnavailable: 0 }] },
-    "two-budgets": { others: 1, budgets: [ONE, ONE] },
-    "no-secret": { others: 1, container: { envFrom: [{ secretRef: { name: "gone" } }] } },
-    "no-account": { others: 1, spec: { serviceAccountName: "gone" } },
-    "over-quota": { others: 1, namespace: QUOTA_NAMESPACE },
-    "no-room": { container: { resources: { limits: { [DONGLE]: 1 } } } },
-    "empty-dir": { others: 1, mountPath: "/data" },
-    "host-claim": { mountPath: "/data", volume: { persistentVolumeClaim: { claimName: "host" } } },
-    pinned: { path: "/", container: LISTENS, spec: { nodeSelector: { [HOSTNAME]: "w3" } }, budgets: [] },
-    single: { path: "/", container: LISTENS, budgets: [] },
-    crowded: { w3: 3, path: "/", container: LISTENS, budgets: [] },
-    unprobed: { others: 1, path: "/file", container: HOOK },
-    // Each eviction is a race between SIGTERM and kube-proxy, so this one gets several.
-    "no-hook": { w3: 4, others: 1, path: "/", container: { readinessProbe: LISTENS.readinessProbe } },
-    "one-per-node": { others: 2, path: "/", container: LISTENS, spec: { affinity: apart("one-per-node") } },
-};
-
-/** What the drain does to each workload, as the worst `effect` of its findings. */
-const EXPECTED = {
-    ...{ safe: "none", "strict-budget": "blocks-drain", "two-budgets": "blocks-drain" },
-    ...{
-        "no-secret": "not-replaced",
-        "no-account": "not-replaced",
-        "over-quota": "not-replaced",
-        "no-room": "not-replaced",
-    },
-    ...{ "empty-dir": "loses-data", "host-claim": "loses-data", bare: "loses-work", job: "loses-work" },
-    ...{ pinned: "down", single: "down", crowded: "down", unprobed: "fails-requests", "no-hook": "fails-requests" },
-    "one-per-node": "degraded",
-};
-
-const metadataOf = (app, name = app) => ({
-    name,
-    namespace: APPS[app]?.namespace ?? NAMESPACE,
-    labels: { app, [LABEL]: "true" },
-});
-
-function podOf(app, { container = {}, spec = {}, mountPath = "/tmp", volume = { emptyDir: {} } } = {}) {
-    const server = { name: "app", image: imageReference("agnhost"), args: ["test-webserver"], workingDir: mountPath };
-    return {
-        metadata: { labels: metadataOf(app).labels },
-        spec: {
-            containers: [{ ...server, volumeMounts: [{ name: "files", mountPath }], ...container }],
-            volumes: [{ name: "files", ...volume }],
-            ...spec,
-        },
-    };
-}
-
-function objectsOf([app, settings]) {
-    const { w3 = 1, path, budgets = [ONE] } = settings;
-    const [metadata, selector] = [metadataOf(app), { matchLabels: { app } }];
-    const service = { type: "NodePort", selector: { app }, ports: [{ name: "http", port: 80 }] };
-    return [
-        {
-            apiVersion: "apps/v1",
-            kind: "Deployment",
-            metadata,
-            spec: { replicas: w3, selector, template: podOf(app, settings) },
-        },
-        ...(path ? [{ apiVersion: "v1", kind: "Service", metadata, spec: service }] : []),
-        ...budgets.map((spec, index) => ({
-            apiVersion: "policy/v1",
-            kind: "PodDisruptionBudget",
-            metadata: metadataOf(app, `${app}-${index}`),
-            spec: { selector, ...spec },
-        })),
-    ];
-}
-
-const VOLUME = { accessModes: ["ReadWriteOnce"], storageClassName: "forecast" };
-const OTHERS = [
-    { apiVersion: "v1", kind: "Secret", metadata: metadataOf("gone") },
-    { apiVersion: "v1", kind: "ServiceAccount", metadata: metadataOf("gone") },
-    {
-        apiVersion: "v1",
-        kind: "PersistentVolume",
-        metadata: { name: "forecast" },
-        spec: { ...VOLUME, capacity: { storage: "1Mi" }, hostPath: { path: HOST_PATH, type: "DirectoryOrCreate" } },
-    },
-    {
-        apiVersion: "v1",
-        kind: "PersistentVolumeClaim",
-        metadata: metadataOf("host"),
-        spec: { ...VOLUME, resources: { requests: { storage: "1Mi" } } },
-    },
-    { apiVersion: "v1", kind: "Pod", ...podOf("bare"), metadata: metadataOf("bare") },
-    {
-        apiVersion: "batch/v1",
-        kind: "Job",
-        metadata: metadataOf("job"),
-        spec: { backoffLimit: 0, template: podOf("job", { spec: { restartPolicy: "Never" } }) },
-    },
-];
 
 /** Runs a command, and meanwhile requests each URL on new connections. Prints the command's output and the counts. */
 const MEASURE = `
@@ -208,7 +101,9 @@ export function drainForecastCases(lab: ClusterLab): void {
         await kubectl("wait", "-n", QUOTA_NAMESPACE, "quota/low", "--for=jsonpath={.status.used.pods}=2");
         await until({
             ...{ what: "the PDBs to count every pod", deadlineMs: 60_000, intervalMs: 1000, describe: JSON.stringify },
-            observe: async () => (await list("pdb")).map(({ status }) => status),
+            // For a pod that two PDBs select, the controller updates only one of them.
+            observe: async () =>
+                (await list("pdb")).flatMap(({ metadata, status }) => (/^two-/.test(metadata.name) ? [] : status)),
             satisfied: (all) =>
                 all.every(({ currentHealthy, expectedPods }) => currentHealthy > 0 && currentHealthy === expectedPods),
         });
@@ -248,7 +143,7 @@ export function drainForecastCases(lab: ClusterLab): void {
             `--pod-selector=${LABEL}`,
             "--force",
             "--delete-emptydir-data",
-            "--timeout=60s",
+            "--timeout=75s",
         ];
         const format = 'jsonpath={.metadata.name}={.status.readyReplicas}{"\\n"}';
         watch = lab.startProgram("kubectl", "get", "deployments", "-A", "-l", LABEL, "--watch", "-o", format);

@@ -1,0 +1,119 @@
+import { imageReference } from "../../../lab/artifacts/imageCatalogue";
+
+export const [NAMESPACE, QUOTA_NAMESPACE] = ["forecast", "forecast-quota"];
+export const LABEL = "quorate.test/forecast";
+export const DONGLE = "example.org/dongle";
+export const HOST_PATH = "/srv/forecast";
+const HOSTNAME = "kubernetes.io/hostname";
+const PROBE = { readinessProbe: { httpGet: { path: "/tmp/file", port: 80 }, periodSeconds: 1 } };
+const HOOK = { lifecycle: { preStop: { sleep: { seconds: 8 } } } };
+const LISTENS = { readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 1 }, ...HOOK };
+const ONE = { maxUnavailable: 1, unhealthyPodEvictionPolicy: "AlwaysAllow" };
+const apart = (app) => ({
+    podAntiAffinity: {
+        requiredDuringSchedulingIgnoredDuringExecution: [
+            { topologyKey: HOSTNAME, labelSelector: { matchLabels: { app } } },
+        ],
+    },
+});
+
+/**
+ * Web servers that serve a volume. `w3` pods run on w3, and `others` elsewhere. `path` is requested during the drain.
+ * Only the first pods get the file `/tmp/file`, so a replacement is like an application that is still starting.
+ */
+export const APPS = {
+    safe: { others: 1, path: "/tmp/file", container: { ...PROBE, ...HOOK } },
+    "strict-budget": { others: 1, budgets: [{ maxUnavailable: 0 }] },
+    "two-budgets": { others: 1, budgets: [ONE, ONE] },
+    "no-secret": { others: 1, container: { envFrom: [{ secretRef: { name: "gone" } }] } },
+    "no-account": { others: 1, spec: { serviceAccountName: "gone" } },
+    "over-quota": { others: 1, namespace: QUOTA_NAMESPACE },
+    "no-room": { container: { resources: { limits: { [DONGLE]: 1 } } } },
+    "empty-dir": { others: 1, mountPath: "/data" },
+    "host-claim": { mountPath: "/data", volume: { persistentVolumeClaim: { claimName: "host" } } },
+    pinned: { path: "/", container: LISTENS, spec: { nodeSelector: { [HOSTNAME]: "w3" } }, budgets: [] },
+    single: { path: "/", container: LISTENS, budgets: [] },
+    crowded: { w3: 3, path: "/", container: LISTENS, budgets: [] },
+    unprobed: { others: 1, path: "/tmp/file", container: HOOK },
+    // Each eviction is a race between SIGTERM and kube-proxy, so this one gets several.
+    "no-hook": { w3: 4, others: 1, path: "/", container: { readinessProbe: LISTENS.readinessProbe } },
+    "one-per-node": { others: 2, path: "/", container: LISTENS, spec: { affinity: apart("one-per-node") } },
+};
+
+/** What the drain does to each workload, as the worst `effect` of its findings. */
+export const EXPECTED = {
+    ...{ safe: "none", "strict-budget": "blocks-drain", "two-budgets": "blocks-drain" },
+    ...{
+        "no-secret": "not-replaced",
+        "no-account": "not-replaced",
+        "over-quota": "not-replaced",
+        "no-room": "not-replaced",
+    },
+    ...{ "empty-dir": "loses-data", "host-claim": "loses-data", bare: "loses-work", job: "loses-work" },
+    ...{ pinned: "down", single: "down", crowded: "down", unprobed: "fails-requests", "no-hook": "fails-requests" },
+    "one-per-node": "degraded",
+};
+
+export const metadataOf = (app, name = app) => ({
+    name,
+    namespace: APPS[app]?.namespace ?? NAMESPACE,
+    labels: { app, [LABEL]: "true" },
+});
+
+function podOf(app, { container = {}, spec = {}, mountPath = "/tmp", volume = { emptyDir: {} } } = {}) {
+    const server = { name: "app", image: imageReference("agnhost"), args: ["test-webserver"] };
+    return {
+        metadata: { labels: metadataOf(app).labels },
+        spec: {
+            containers: [{ ...server, volumeMounts: [{ name: "files", mountPath }], ...container }],
+            volumes: [{ name: "files", ...volume }],
+            ...spec,
+        },
+    };
+}
+
+export function objectsOf([app, settings]) {
+    const { w3 = 1, path, budgets = [ONE] } = settings;
+    const [metadata, selector] = [metadataOf(app), { matchLabels: { app } }];
+    const service = { type: "NodePort", selector: { app }, ports: [{ name: "http", port: 80 }] };
+    return [
+        {
+            apiVersion: "apps/v1",
+            kind: "Deployment",
+            metadata,
+            spec: { replicas: w3, selector, template: podOf(app, settings) },
+        },
+        ...(path ? [{ apiVersion: "v1", kind: "Service", metadata, spec: service }] : []),
+        ...budgets.map((spec, index) => ({
+            apiVersion: "policy/v1",
+            kind: "PodDisruptionBudget",
+            metadata: metadataOf(app, `${app}-${index}`),
+            spec: { selector, ...spec },
+        })),
+    ];
+}
+
+const VOLUME = { accessModes: ["ReadWriteOnce"], storageClassName: "forecast" };
+export const OTHERS = [
+    { apiVersion: "v1", kind: "Secret", metadata: metadataOf("gone") },
+    { apiVersion: "v1", kind: "ServiceAccount", metadata: metadataOf("gone") },
+    {
+        apiVersion: "v1",
+        kind: "PersistentVolume",
+        metadata: { name: "forecast" },
+        spec: { ...VOLUME, capacity: { storage: "1Mi" }, hostPath: { path: HOST_PATH, type: "DirectoryOrCreate" } },
+    },
+    {
+        apiVersion: "v1",
+        kind: "PersistentVolumeClaim",
+        metadata: metadataOf("host"),
+        spec: { ...VOLUME, resources: { requests: { storage: "1Mi" } } },
+    },
+    { apiVersion: "v1", kind: "Pod", ...podOf("bare"), metadata: metadataOf("bare") },
+    {
+        apiVersion: "batch/v1",
+        kind: "Job",
+        metadata: metadataOf("job"),
+        spec: { backoffLimit: 0, template: podOf("job", { spec: { restartPolicy: "Never" } }) },
+    },
+];
