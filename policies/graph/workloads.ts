@@ -57,6 +57,12 @@ export function replacesPods(resource: Typed): boolean {
     return makesPods(resource) && !["DaemonSet", "Job", "CronJob", "Pod"].includes(kindOf(resource));
 }
 
+/** Whether its object alone shows that a drain evicts a pod of it. A Helm hook, such as a chart's test, runs only for a moment. */
+export function keepsPods(resource: GraphResource): boolean {
+    if (kindOf(resource) === "Pod") return isAbsent(at(resource.properties, "metadata", "annotations", "helm.sh/hook"));
+    return replacesPods(resource) && at(resource.properties, "spec", "replicas") !== 0;
+}
+
 /** The type of a pod's controller. @param kind followed by its API group if it is a custom kind */
 export function typeOfOwner(kind: string): string {
     return Object.keys(TEMPLATES).find((type) => kindOf({ type }) === kind) ?? `${OPERATED}${kind}`;

@@ -1,7 +1,15 @@
 import type { LivePod } from "../graph/live";
 import { dataVolumes, evictionAnnotations } from "../graph/localState";
 import { at, hasUnknown, isAbsent, items, possibleItems } from "../graph/value";
-import { type Workload, containerFields, isOperated, makesPods, replacesPods, workloadOf } from "../graph/workloads";
+import {
+    type Workload,
+    containerFields,
+    isOperated,
+    keepsPods,
+    makesPods,
+    replacesPods,
+    workloadOf,
+} from "../graph/workloads";
 import { type Consequence, type Finding, UNKNOWN_VALUES, skipIf, violation } from "./finding";
 import { resourceRule } from "./rule";
 
@@ -31,7 +39,7 @@ export const localData = resourceRule({
         const data = dataVolumes({
             ...workload,
             claimTemplates,
-            movesFreely: !isOperated(resource) && !isPinned(workload),
+            movesFreely: replacesPods(resource) && !isOperated(resource) && !isPinned(workload),
         });
         const report = (volume: string, pods?: readonly LivePod[]): Finding =>
             data.some(({ text, isGuess }) => isGuess && text === volume)
@@ -40,7 +48,7 @@ export const localData = resourceRule({
         if (resource.live !== undefined)
             return resource.live.pods.flatMap((pod) => pod.lostVolumes.map((volume) => report(volume, [pod])));
         // A Job's files matter only while it runs, which only a cluster can tell.
-        if (!replacesPods(resource) || at(resource.properties, "spec", "replicas") === 0) return [];
+        if (!keepsPods(resource)) return [];
         const volumes = at(workload.podSpec, "volumes");
         const claims = at(resource.properties, "spec", "volumeClaimTemplates");
         const inputs = [containerFields(resource, "volumeMounts"), evictionAnnotations(workload.annotations), claims];

@@ -1,8 +1,8 @@
 import type { LivePod } from "../graph/live";
 import { doNotEvictMark, evictionAnnotations, isSafeToEvict } from "../graph/localState";
 import { type GraphResource, kindOf } from "../graph/resource";
-import { at, hasUnknown, isAbsent } from "../graph/value";
-import { makesPods, replacesPods, workloadOf } from "../graph/workloads";
+import { hasUnknown } from "../graph/value";
+import { keepsPods, makesPods, workloadOf } from "../graph/workloads";
 import { UNKNOWN_VALUES, skipIf, violation } from "./finding";
 import { resourceRule } from "./rule";
 
@@ -32,9 +32,7 @@ export const podsLost = resourceRule({
             );
         }
         const annotations = workloadOf(resource)?.annotations;
-        // A Helm hook, such as a chart's test, runs only for a moment.
-        const isBare = kindOf(resource) === "Pod" && isAbsent(at(annotations, "helm.sh/hook"));
-        if (!isBare && (!replacesPods(resource) || at(resource.properties, "spec", "replicas") === 0)) return [];
+        if (!keepsPods(resource)) return [];
         if (hasUnknown(evictionAnnotations(annotations))) return skipIf(resource, UNKNOWN_VALUES);
         const marks = { doNotEvict: doNotEvictMark(annotations), isSafeToEvict: isSafeToEvict(annotations) };
         return lossesOf(resource, { ...marks, isWorking: false, jobFailures: [] }).map((detail) =>
