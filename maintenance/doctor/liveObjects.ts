@@ -15,13 +15,14 @@ export const RULE_INPUTS: ReadonlyMap<keyof Resources, string> = new Map([
     ["batch/v1/jobs", "Job"],
     ["networking.k8s.io/v1/ingresses", "Ingress"],
     ["policy/v1/poddisruptionbudgets", "PodDisruptionBudget"],
+    ["autoscaling.k8s.io/v1/verticalpodautoscalers", "VerticalPodAutoscaler"],
     ["gateway.networking.k8s.io/v1/grpcroutes", "GRPCRoute"],
     ["gateway.networking.k8s.io/v1/httproutes", "HTTPRoute"],
     ["keda.sh/v1alpha1/scaledobjects", "ScaledObject"],
 ]);
 
 /** The API versions of custom resources, which a cluster may lack. */
-const OPTIONAL = ["gateway.networking.k8s.io/v1", "keda.sh/v1alpha1"];
+const OPTIONAL = ["autoscaling.k8s.io/v1", "gateway.networking.k8s.io/v1", "keda.sh/v1alpha1"];
 
 /** A cluster's objects as their manifests would have them: the items of a list lack `apiVersion` and `kind`. */
 export async function liveObjects(api: ApiCaller, reads: ClusterReads): Promise<object[]> {

@@ -37,6 +37,7 @@ const NEEDED_FOR: Partial<Record<keyof Resources, string>> = {
     "v1/namespaces": "pods of namespaces that are being deleted",
     "apps/v1/daemonsets": "DaemonSets",
     "autoscaling/v2/horizontalpodautoscalers": "the replicas of autoscaled workloads",
+    "autoscaling.k8s.io/v1/verticalpodautoscalers": "autoscalers that conflict",
     "keda.sh/v1alpha1/scaledobjects": "the replicas of autoscaled workloads",
     "networking.k8s.io/v1/ingresses": "which workloads have a route",
     "gateway.networking.k8s.io/v1/grpcroutes": "which workloads have a route",

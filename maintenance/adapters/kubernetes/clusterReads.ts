@@ -41,6 +41,7 @@ export interface Resources {
     "apps/v1/replicasets": V1ReplicaSet;
     "apps/v1/statefulsets": V1StatefulSet;
     "autoscaling/v2/horizontalpodautoscalers": MetadataOnly;
+    "autoscaling.k8s.io/v1/verticalpodautoscalers": MetadataOnly;
     "batch/v1/cronjobs": MetadataOnly;
     "batch/v1/jobs": V1Job;
     "discovery.k8s.io/v1/endpointslices": V1EndpointSlice;
