@@ -16,16 +16,24 @@ import {
 } from "./forecastWorkloads";
 import { applyObjects, kubectlOk } from "./pods";
 
-/** Runs a command, and meanwhile requests each URL on new connections. Prints the command's output and the counts. */
+/**
+ * Runs a command, and meanwhile requests each URL on new connections. Prints the command's output and the counts. Each
+ * request takes a second to send, so that a server that exits while it is still an endpoint is certain to fail some.
+ */
 const MEASURE = `
 const [urls, command, ...args] = process.argv.slice(1);
 const counts = {};
-const timers = Object.entries(JSON.parse(urls)).map(([app, url]) => {
-    const own = (counts[app] = { ok: 0, failed: 0 });
-    return setInterval(() => require("node:http")
-        .get(url, { agent: false, signal: AbortSignal.timeout(10000) }, (response) => own[response.resume().statusCode === 200 ? "ok" : "failed"]++)
-        .on("error", () => own.failed++), app === "no-hook" ? 15 : 100);
-});
+function request({ hostname, port, pathname }, own) {
+    let response = "";
+    const socket = require("node:net").connect(port, hostname, () => {
+        socket.write("GET " + pathname + " HTTP/1.0\\r\\n");
+        setTimeout(() => socket.write("\\r\\n"), 1000);
+    });
+    socket.setTimeout(10000, () => socket.destroy()).on("error", () => undefined).on("data", (data) => (response += data));
+    socket.on("close", () => own[response.startsWith("HTTP/1.0 200") ? "ok" : "failed"]++);
+}
+const timers = Object.entries(JSON.parse(urls)).map(([app, url]) =>
+    setInterval(request, 100, new URL(url), (counts[app] = { ok: 0, failed: 0 })));
 require("node:child_process").execFile(command, args, (error, stdout, stderr) => {
     timers.forEach(clearInterval);
     process.on("exit", () => console.log(JSON.stringify({ counts, output: stdout + stderr })));
@@ -143,7 +151,7 @@ export function drainForecastCases(lab: ClusterLab): void {
             `--pod-selector=${LABEL}`,
             "--force",
             "--delete-emptydir-data",
-            "--timeout=75s",
+            "--timeout=60s",
         ];
         const format = 'jsonpath={.metadata.name}={.status.readyReplicas}{"\\n"}';
         watch = lab.startProgram("kubectl", "get", "deployments", "-A", "-l", LABEL, "--watch", "-o", format);

@@ -35,8 +35,7 @@ export const APPS = {
     single: { path: "/", container: LISTENS, budgets: [] },
     crowded: { w3: 3, path: "/", container: LISTENS, budgets: [] },
     unprobed: { others: 1, path: "/tmp/file", container: HOOK },
-    // Each eviction is a race between SIGTERM and kube-proxy, so this one gets several.
-    "no-hook": { w3: 4, others: 1, path: "/", container: { readinessProbe: LISTENS.readinessProbe } },
+    "no-hook": { others: 1, path: "/", container: { readinessProbe: LISTENS.readinessProbe } },
     "one-per-node": { others: 2, path: "/", container: LISTENS, spec: { affinity: apart("one-per-node") } },
 };
 
