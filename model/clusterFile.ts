@@ -13,7 +13,7 @@ import { hostLayoutSchema } from "./hostLayout";
 import { type ClusterInventory, parseInventory } from "./inventory";
 import { parseConfig } from "./parseConfig";
 import { refuseNewerFormat, STORED_FORMATS } from "./storedFormat";
-import { parses, storedDomain, storedEtcdUrl, storedName, storedText, storedUser } from "./storedValues";
+import { parses, storedDomain, storedEtcdUrl, storedIp, storedName, storedText, storedUser } from "./storedValues";
 import { Version } from "./version";
 
 /** The value of `kind`. */
@@ -119,7 +119,7 @@ export const clusterFileSchema = z.strictObject({
             dnsService: z
                 .strictObject({
                     name: storedName.describe("Name of the Service."),
-                    address: addressSchema.describe("Its cluster IP."),
+                    address: storedIp.describe("Its cluster IP."),
                 })
                 .optional()
                 .describe("The DNS Service in kube-system. By default, kube-dns at the tenth Service address."),

@@ -17,6 +17,7 @@ import {
     storedHostKey,
     storedLabel,
     storedMachine,
+    storedIp,
     storedName,
     storedPort,
     storedProgram,
@@ -176,7 +177,7 @@ const schema = z.object({
         /** False if the cluster was created without kube-proxy. */
         kubeProxy: z.boolean().optional(),
         /** The cluster DNS Service in kube-system; missing for `kube-dns` at the Service network's tenth address. */
-        dnsService: z.object({ name: storedName, address: storedAddress }).optional(),
+        dnsService: z.object({ name: storedName, address: storedIp }).optional(),
     }),
     /** Hash of the cluster CA's public key, in kubeadm's notation `sha256:...`; empty after an `up --target` without it. */
     caHash: storedText("a hash as in sha256:...", (text) => /^(sha256:[0-9a-f]+)?$/.test(text)),

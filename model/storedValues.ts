@@ -27,18 +27,23 @@ export function parses(parse: () => unknown): boolean {
 
 /** The name of a cluster, which is part of file names and patterns. */
 export const storedLabel = matching("a name", /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/);
+/** Without a zone, which may be any text. */
+const isIpv6 = (text: string): boolean => !text.includes("%") && ipaddr.IPv6.isValid(text);
+
 /**
  * The name of a host or backend. It also accepts names from other installers, such as `cp1.example.org` and `kube_api`.
  */
 export const storedName = matching("a name", /^[A-Za-z0-9]([\w.-]{0,251}[A-Za-z0-9])?$/);
 export const storedAddress = storedText("an IPv4 address", (text) => ipaddr.IPv4.isValidFourPartDecimal(text));
+/** An address of either family. */
+export const storedIp = storedText("an IP address", (text) => ipaddr.IPv4.isValidFourPartDecimal(text) || isIpv6(text));
 export const storedPort = z.number().int().min(1).max(65535);
 export const storedDomain = matching("a domain", /^\w[\w.-]*$/);
 /** An etcd URL, with an IP address or a DNS name, and a port. */
 export const storedEtcdUrl = storedText("a URL of etcd", (text) => {
     const [, host = "", ipv6, port] = /^https:\/\/(?:([\w.-]+)|\[([\da-f:]+)]):(\d{1,5})$/i.exec(text) ?? [];
     const hostSchema = /^[\d.]*$/.test(host) ? storedAddress : storedDomain;
-    const isValid = ipv6 === undefined ? hostSchema.safeParse(host).success : ipaddr.IPv6.isValid(ipv6);
+    const isValid = ipv6 === undefined ? hostSchema.safeParse(host).success : isIpv6(ipv6);
     return isValid && storedPort.safeParse(Number(port)).success;
 });
 /** A DNS name, or an IPv4 or IPv6 address. */

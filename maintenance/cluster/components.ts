@@ -30,6 +30,8 @@ export interface ApiServerPath {
      * `address`.
      */
     readonly identity: string;
+    /** `address` is a control plane's, so the name that every API server has is accepted, too. */
+    readonly isDirect?: boolean;
 }
 
 /** The response to `GET /readyz`. */

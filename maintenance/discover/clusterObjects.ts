@@ -1,4 +1,4 @@
-import { isIPv4 } from "node:net";
+import { isIP, isIPv4 } from "node:net";
 import type { V1ConfigMap, V1Namespace, V1Node, V1Service } from "@kubernetes/client-node";
 import { parse } from "yaml";
 import { z } from "zod";
@@ -78,7 +78,8 @@ export async function readClusterObjects(api: ApiCaller): Promise<ClusterObjects
     if (kubeadm === undefined)
         throw new RefusedError("discover", ["kube-system has no usable ConfigMap kubeadm-config"], NOT_KUBEADM);
     const dnsServices = services.flatMap(({ metadata, spec }) => {
-        const address = [spec?.clusterIP ?? "", ...(spec?.clusterIPs ?? [])].find((each) => isIPv4(each));
+        const all = [spec?.clusterIP ?? "", ...(spec?.clusterIPs ?? [])].filter((each) => isIP(each));
+        const address = all.find((each) => isIPv4(each)) ?? all[0];
         return address === undefined ? [] : [{ name: metadata?.name ?? "", address }];
     });
     // NodeLocal DNSCache adds kube-dns-upstream, with the same label.

@@ -200,7 +200,7 @@ async function apiServerFacts(
         tryQuery(() => components.readiness({ address, port, identity }), timeout);
     const [direct, throughBalancer, endpoint, byName, versions] = await Promise.all([
         queryEach(controlPlanes, timeout, ({ name, address }) =>
-            components.readiness({ address, port: apiServerPort(inventory, name), identity: address }),
+            components.readiness({ address, port: apiServerPort(inventory, name), identity: address, isDirect: true }),
         ),
         queryEach(directBalancers(inventory), timeout, ({ name, address }) =>
             components.readiness({ address, port: apiFrontendPort(inventory, name), identity }),

@@ -1,5 +1,5 @@
 # query COMPONENT: the health checks of release/running.sh. Needs serving.sh.
-own_api() { timeout 10 kubectl --kubeconfig /etc/kubernetes/admin.conf --server "https://$address:$api_port" get --raw "$1"; }
+own_api() { timeout 10 kubectl --kubeconfig /etc/kubernetes/admin.conf --server "https://$address:$api_port" --tls-server-name kubernetes get --raw "$1"; }
 
 kubelet_field() { sed -n "s/^$1: *[\"']\?\([^\"' ]*\).*/\1/p" /var/lib/kubelet/config.yaml; }
 

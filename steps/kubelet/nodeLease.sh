@@ -4,7 +4,7 @@
 on_lease() {
     local server
     for server in "" "${api_servers[@]}"; do
-        timeout 4 kubectl --kubeconfig /etc/kubernetes/admin.conf ${server:+"--server=$server"} -n kube-node-lease "$1" lease "$node" "${@:2}" 2>/dev/null && return
+        timeout 4 kubectl --kubeconfig /etc/kubernetes/admin.conf ${server:+"--server=$server" --tls-server-name=kubernetes} -n kube-node-lease "$1" lease "$node" "${@:2}" 2>/dev/null && return
     done
     return 1
 }

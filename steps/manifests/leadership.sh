@@ -7,7 +7,7 @@ max_transfers=8
 verified_annotation=quorate.dev/verified-manifest
 
 # on_lease VERB COMPONENT ARGUMENT...
-on_lease() { timeout 10 kubectl --kubeconfig /etc/kubernetes/admin.conf --server "https://$address:${api_port:-6443}" --namespace kube-system "$1" lease "${@:2}"; }
+on_lease() { timeout 10 kubectl --kubeconfig /etc/kubernetes/admin.conf --server "https://$address:${api_port:-6443}" --tls-server-name kubernetes --namespace kube-system "$1" lease "${@:2}"; }
 
 # replace_holder COMPONENT FROM TO [SECONDS]: fails if the holder has changed meanwhile.
 replace_holder() {

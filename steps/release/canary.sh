@@ -1,6 +1,6 @@
 # A write, a read, a watch and a pod log through this control plane's own API server.
 set -euo pipefail
-api() { timeout 20 kubectl --kubeconfig /etc/kubernetes/admin.conf --server "https://$address:$api_port" --namespace kube-system "$@"; }
+api() { timeout 20 kubectl --kubeconfig /etc/kubernetes/admin.conf --server "https://$address:$api_port" --tls-server-name kubernetes --namespace kube-system "$@"; }
 fail() { echo "$1 through this API server failed" >&2; exit 1; }
 object=quorate-upgrade-$name
 path=/api/v1/namespaces/kube-system/configmaps

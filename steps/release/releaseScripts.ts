@@ -255,6 +255,6 @@ export function rolloutScript(addon: Addon, outOfService: readonly string[] = []
 
 /** Prints the samples of a control plane's own API server that name deprecated APIs in use. */
 export function deprecatedApisCommand({ address, layout }: InventoryHost): string {
-    const metrics = `${KUBECTL} --server https://${address}:${layoutOf({ layout }).apiPort} get --raw /metrics`;
+    const metrics = `${KUBECTL} --server https://${address}:${layoutOf({ layout }).apiPort} --tls-server-name kubernetes get --raw /metrics`;
     return `set -o pipefail; ${metrics} | sed -n '/^apiserver_requested_deprecated_apis/p'`;
 }

@@ -1,11 +1,12 @@
 import { type IncomingHttpHeaders, request as requestPlainly } from "node:http";
 import { Agent, request as requestSafely } from "node:https";
-import type { SecureContext } from "node:tls";
+import { checkServerIdentity, type SecureContext } from "node:tls";
 import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
 import { Duration } from "../../../model/duration";
+import { hostOfUrl } from "../../../model/ipFamily";
 import { QUORATE_VERSION } from "../../../model/quorateVersion";
-import { expectingName } from "../../base/trust";
+import { checkApiServerIdentity, expectingName } from "../../base/trust";
 import { useDial } from "./dial";
 import type { ClusterAccess } from "./kubeconfig";
 import type { Credentials } from "./kubeconfigUser";
@@ -58,7 +59,7 @@ export class ApiConnections {
 
     /** @param dialTimeout the time to open a connection */
     constructor(
-        private readonly access: Pick<ClusterAccess, "dial" | "serverName" | "skipsVerification">,
+        private readonly access: Pick<ClusterAccess, "dial" | "server" | "serverName" | "skipsVerification">,
         private readonly dialTimeout: Duration,
     ) {}
 
@@ -105,10 +106,13 @@ export class ApiConnections {
     /** A new client certificate gets new connections. */
     private agent(secureContext: SecureContext, isShared: boolean): Agent {
         if (isShared && this.pool?.secureContext === secureContext) return this.pool.agent;
-        const { dial, serverName, skipsVerification } = this.access;
+        const { dial, server, serverName, skipsVerification } = this.access;
         const agent = new Agent({
             secureContext,
             rejectUnauthorized: !skipsVerification,
+            // The kubeconfig's own server is verified as kubectl does.
+            checkServerIdentity: (host, certificate) =>
+                (host === hostOfUrl(server) ? checkServerIdentity : checkApiServerIdentity)(host, certificate),
             ...(serverName !== undefined && expectingName(serverName)),
             ...(isShared && { keepAlive: true, timeout: IDLE.milliseconds }),
         });

@@ -1,7 +1,7 @@
 import { Agent, request } from "node:https";
-import { checkServerIdentity, type DetailedPeerCertificate, type PeerCertificate, type TLSSocket } from "node:tls";
+import { checkServerIdentity, type PeerCertificate, type TLSSocket } from "node:tls";
 import type { Duration } from "../../../model/duration";
-import { trusting } from "../../base/trust";
+import { API_SERVER_NAME, checkApiServerIdentity, trusting } from "../../base/trust";
 import type { ApiServerPath, Readiness } from "../../cluster/components";
 import { ApiError, openApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
@@ -20,7 +20,7 @@ export async function readReadiness(access: ClusterAccess, timeout: Duration, pa
 
 async function authenticated({ address, port, identity }: ApiServerPath, access: ClusterAccess, timeout: Duration) {
     // No certificate names a load balancer's own address, but each of kubeadm's has this name.
-    const serverName = address === identity ? access.serverName : "kubernetes";
+    const serverName = address === identity ? access.serverName : API_SERVER_NAME;
     const api = openApiCaller({ ...access, serverName }, [`https://${address}:${port}`], timeout, "brief");
     try {
         return { status: 200, answer: (await readBody(api, { path: "/readyz", accept: "*/*" })).toString() };
@@ -50,7 +50,7 @@ function readiness(
             (response) => {
                 const socket = response.socket as TLSSocket;
                 const certificate = socket.getPeerCertificate();
-                const problem = certificateProblem(socket, certificate, path.identity);
+                const problem = certificateProblem(socket, certificate, path);
                 const chunks: Buffer[] = [];
                 response.on("data", (chunk: Buffer) => chunks.push(chunk));
                 response.on("end", () => {
@@ -77,9 +77,10 @@ function readiness(
     });
 }
 
-function certificateProblem(socket: TLSSocket, certificate: PeerCertificate, identity: string): string {
+function certificateProblem(socket: TLSSocket, certificate: PeerCertificate, path: ApiServerPath): string {
     if (!socket.authorized) return `not trusted by the cluster's CA (${String(socket.authorizationError)})`;
-    return checkServerIdentity(identity, certificate as DetailedPeerCertificate)?.message ?? "";
+    const check = path.isDirect ? checkApiServerIdentity : checkServerIdentity;
+    return check(path.identity, certificate)?.message ?? "";
 }
 
 /** The first failing check in a response of `/readyz`, or else its first line. */

@@ -285,7 +285,7 @@ describe("a cluster of another installer", () => {
             await assert.rejects(runDiscovery({ other: missing }), /no usable ConfigMap kubeadm-config/);
         });
 
-        it("keeps the IPv6 URLs of etcd on a cluster that has IPv6 first", async () => {
+        it("keeps the IPv6 addresses of etcd and DNS on a cluster that has IPv6 first", async () => {
             for (const [index, { address, prints }] of cluster.machines.slice(0, 3).entries())
                 Object.assign(prints, {
                     ...{ ipv6: `fd00::${index + 1}=${address}`, "member.host": `[fd00::${index + 1}]` },
@@ -294,7 +294,10 @@ describe("a cluster of another installer", () => {
                         "etcd.listen-client-urls": "https://[::1]:2379",
                     },
                 });
-            const { address, etcd, layout } = (await runDiscovery()).file.hosts[0];
+            cluster.dnsServices = { "kube-dns": "fd00:96::a" };
+            const { file } = await runDiscovery();
+            assert.equal(file.network.dnsService.address, "fd00:96::a");
+            const { address, etcd, layout } = file.hosts[0];
             assert.deepEqual(
                 [address, etcd.peerUrl, layout.etcdEndpoint],
                 ["192.0.2.21", "https://[fd00::1]:2380", "https://[::1]:2379"],

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { openApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import { readBody } from "../../../../../maintenance/adapters/kubernetes/apiRead";
 import { readReadiness } from "../../../../../maintenance/adapters/kubernetes/apiServer";
 import { dialDirectly } from "../../../../../maintenance/adapters/kubernetes/dial";
 import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/kubeconfig";
@@ -34,6 +36,30 @@ describe("checking an API server's /readyz", () => {
         assert.equal(readiness.certificateProblem, "");
         assert.deepEqual(readiness.certificateNotAfter, IN_AN_HOUR);
         assert.ok(readiness.milliseconds >= 0);
+    });
+
+    it("accepts a control plane whose certificate lacks its IPv4 address, as with IPv6 first, but no such endpoint", async () => {
+        const responses = { "/readyz": { body: "ok" } };
+        for (const name of ["kubernetes", "w1"]) {
+            const path = await start({ issue: (_, notAfter) => ca.issue(name, notAfter) }, responses);
+            const url = `https://127.0.0.1:${path.port}`;
+            const accessTo = (server) => {
+                const cluster = { server, "certificate-authority-data": btoa(ca.pem) };
+                const contexts = [{ name: "c", context: { cluster: "c" } }];
+                const text = JSON.stringify({ clusters: [{ name: "c", cluster }], contexts });
+                return readKubeconfig({ subject: "test", text, context: "c" });
+            };
+            const isTrusted = async (more) =>
+                !(await readReadiness(accessTo(url), TIMEOUT, { ...path, ...more })).certificateProblem;
+            const isCalled = (server) =>
+                readBody(openApiCaller(accessTo(server), [url], TIMEOUT, "brief"), { path: "/readyz" }).then(
+                    Boolean,
+                    () => false,
+                );
+            const direct = [await isTrusted({ isDirect: true }), await isCalled("https://api.invalid")];
+            assert.deepEqual(direct, Array(2).fill(name === "kubernetes"), name);
+            assert.deepEqual([await isTrusted({}), await isCalled(url)], [false, false], name);
+        }
     });
 
     it("sends credentials only after a refusal, and only to a server with the right certificate", async () => {
