@@ -1,8 +1,10 @@
+import { setMaxListeners } from "node:events";
 import { stringify } from "yaml";
 import { STORED_FORMATS } from "../../../model/storedFormat";
 import { withClusterApi } from "../clusterApi";
 import { dataFormat } from "../options/commonOptions";
 import { EXIT } from "../../base/exitCodes";
+import { InterruptedError } from "../../base/interruptedError";
 import type { Io } from "../../base/io";
 import { withProgress } from "../../report/progressLine";
 import { writeDirectoryAtomically } from "../../objects/exportFolder";
@@ -13,7 +15,6 @@ import { dataText } from "../../report/dataText";
 import { exportText } from "../../report/objectsText";
 import { paintFor } from "../../report/paint";
 import { RefusedError } from "../../base/refusedError";
-import { StopRequest } from "../../base/stopRequest";
 import type { ExportOptions } from "./exportCommand";
 
 /** Writes the cluster's objects into a directory, and returns the exit status. @throws ConfigError, RefusedError */
@@ -25,12 +26,12 @@ export async function runExport(folder: string, options: ExportOptions, io: Io):
 export async function exportCluster(api: ApiCaller, folder: string, options: ExportOptions, io: Io): Promise<number> {
     const { secrets, selector } = options;
     const choice = { namespaces: [...new Set(options.namespace)].sort(), selector, secrets };
-    const stop = new StopRequest();
-    io.onInterrupt?.(() => stop.request("a signal; nothing was written"));
+    const stop = new AbortController();
+    io.onInterrupt?.(() => stop.abort(new InterruptedError("a signal; nothing was written")));
     const summary = await withProgress(io, (report) =>
         writeDirectoryAtomically({ folder, marker: marker(choice) }, async (write, isReplacing) => {
-            const found = await exportObjects(api, choice, write, (kind) => {
-                stop.check();
+            const found = await exportObjects(abortable(api, stop.signal), choice, write, (kind) => {
+                stop.signal.throwIfAborted();
                 report(`exporting objects: ${kind}`);
             });
             if (isReplacing && found.silent.length > 0) throw incomplete(folder, found.silent);
@@ -66,4 +67,21 @@ function incomplete(folder: string, silent: readonly { readonly what: string; re
         seen,
         "the earlier export was kept; fix the API, or write a partial export to another directory",
     );
+}
+
+/** Gives up the reads in flight, for which a busy server could make the export wait for minutes. */
+function abortable(api: ApiCaller, signal: AbortSignal): ApiCaller {
+    setMaxListeners(0, signal);
+    return {
+        call: (request, options) =>
+            new Promise((resolve, reject) => {
+                signal.throwIfAborted();
+                const abort = () => reject(signal.reason);
+                signal.addEventListener("abort", abort);
+                void api
+                    .call(request, options)
+                    .then(resolve, reject)
+                    .finally(() => signal.removeEventListener("abort", abort));
+            }),
+    };
 }

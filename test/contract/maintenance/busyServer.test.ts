@@ -1,11 +1,16 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { createServer } from "node:https";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { openApiCaller, openServerCaller } from "../../../maintenance/adapters/kubernetes/apiCaller";
 import { readBody, writeJson } from "../../../maintenance/adapters/kubernetes/apiRead";
 import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/kubeconfig";
+import { exportCluster } from "../../../maintenance/cli/commands/runExport";
 import { Duration } from "../../../model/duration";
 import { kubeconfigOf } from "../../fakes/apiServer";
+import { fakeIo } from "../../fakes/fakeIo";
 import { testCa } from "../../fakes/testCertificates";
 
 const timeout = Duration.seconds(60);
@@ -68,8 +73,21 @@ describe("a response with Retry-After", () => {
         assert.equal(requests.length, 2);
     });
 
-    it("is reported, not waited for, by a check of that server", async () => {
-        const url = await start(after(0, 503));
-        await assert.rejects(readBody(openServerCaller(access(url), url, timeout), PODS), /503/);
+    it("is reported after a few retries by a check of that server", async () => {
+        const url = await start(...times(5, after(0)));
+        await assert.rejects(readBody(openServerCaller(access(url), url, timeout), PODS), /429/);
+    });
+
+    it("does not delay an export's exit after a signal", async () => {
+        const directory = mkdtempSync(join(tmpdir(), "quorate-busy-"));
+        const caller = api(await start(...times(100, after(30))));
+        const { io } = fakeIo({ onInterrupt: (stop) => servers[0].once("request", stop) });
+        try {
+            const exported = exportCluster(caller, join(directory, "objects"), { namespace: [] }, io);
+            await assert.rejects(exported, /interrupted: a signal; nothing was written/);
+            assert.deepEqual(readdirSync(directory), []);
+        } finally {
+            rmSync(directory, { recursive: true });
+        }
     });
 });
