@@ -11,7 +11,7 @@ const NEXT: Readonly<Record<Renewer, string>> = {
         "check why the kubelet does not rotate it (`journalctl -u kubelet` on the host), or run `quorate certs renew`",
     "quorate certs renew": "run `quorate certs renew --within 30d`",
     "pulumi up": "run `pulumi up`, which fetches a new certificate, then use the stack's output `kubeconfig`",
-    unmanaged: "kubeadm does not manage this file: renew or remove it manually",
+    unmanaged: "quorate does not renew this file: renew it with the tool that issued it",
     "not renewable": "plan a CA rotation: every certificate that this CA signed must be reissued",
 };
 

@@ -93,6 +93,8 @@ const KUBEADM_CERTIFICATES = [
 ].map((name) => `/etc/kubernetes/pki/${name}.crt`);
 /** The API server's serving certificate. */
 export const API_SERVING_CERTIFICATE = "/etc/kubernetes/pki/apiserver.crt";
+/** kubelet's kubeconfig, which is listed only while it embeds a certificate. A renewal points it at the rotated one. */
+export const KUBELET_KUBECONFIG = "/etc/kubernetes/kubelet.conf";
 /** If one of these expires, the host's API server or etcd member cannot serve, or kubelet does not start them. */
 export const NEEDED_TO_SERVE: readonly string[] = [
     API_SERVING_CERTIFICATE,
@@ -100,8 +102,9 @@ export const NEEDED_TO_SERVE: readonly string[] = [
     "/etc/kubernetes/pki/etcd/server.crt",
     "/etc/kubernetes/pki/etcd/peer.crt",
     "/var/lib/kubelet/pki/kubelet-client-current.pem",
+    KUBELET_KUBECONFIG,
 ];
-const KUBECONFIGS = ["admin", "super-admin", "controller-manager", "scheduler"].map(
+const KUBECONFIGS = ["admin", "super-admin", "controller-manager", "scheduler", "kubelet"].map(
     (name) => `/etc/kubernetes/${name}.conf`,
 );
 const BALANCER_CERTIFICATES: readonly string[] = [CERTIFICATE_FILES.endpoint, CERTIFICATE_FILES.frontProxyClient];

@@ -93,6 +93,7 @@ export function signKubeletScript(host: string, other?: KubeadmHost): string {
         load("requireAuthorities.sh"),
         ...(configuration === undefined ? [] : [...configuration.texts, load("requireKubeadm.sh")]),
         `request() {\n${load("requestForKubelet.sh")}}`,
+        load("useRotated.sh"),
         load("signForKubelet.sh"),
     );
 }
@@ -127,7 +128,14 @@ export function installKubeletScript(host: string, layout?: HostLayout): string 
         seconds: VERIFY_SECONDS,
         keeps_serving_certificate: profileOf({ layout }).keepsServingCertificate,
     };
-    return maintenanceScript("install-for-kubelet", settings, HOST_LOCK, RETRY, load("installForKubelet.sh"));
+    return maintenanceScript(
+        "install-for-kubelet",
+        settings,
+        HOST_LOCK,
+        RETRY,
+        load("useRotated.sh"),
+        load("installForKubelet.sh"),
+    );
 }
 
 /** How long to wait for an etcd member to stop, or for an external one to restart. */

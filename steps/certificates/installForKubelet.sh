@@ -1,9 +1,9 @@
 # Puts a kubelet's prepared certificate where kubelet itself puts one, and its old one back when kubelet does not come up with it or
-# nobody accepts it. At its start, kubelet requests or self-signs a new serving certificate. Needs retry.sh.
+# nobody accepts it. At its start, kubelet requests or self-signs a new serving certificate. Needs retry.sh, useRotated.sh.
 cd "$pki" || exit 1
 umask 077
 before=$(readlink -f kubelet-client-current.pem)
-[ -L kubelet-client-current.pem ] || { before=$PWD/kubelet-client-before.pem; cp -p kubelet-client-current.pem "$before" || exit 1; }
+[ -L kubelet-client-current.pem ] || [ ! -e kubelet-client-current.pem ] || { before=$PWD/kubelet-client-before.pem; cp -p kubelet-client-current.pem "$before" || exit 1; }
 use() { ln -sfn "$1" kubelet-client-new.pem && mv -T kubelet-client-new.pem kubelet-client-current.pem; }
 if [ -s "$prepared.crt" ] && [ -s "$prepared.key" ]; then
     new="$PWD/kubelet-client-$(date +%Y-%m-%d-%H-%M-%S).pem"
@@ -11,6 +11,8 @@ if [ -s "$prepared.crt" ] && [ -s "$prepared.key" ]; then
     rm -f "$prepared.crt" "$prepared.key"
     [ "$keeps_serving_certificate" = true ] || rm -f kubelet.crt kubelet.key kubelet-server-*.pem
 fi
+was_embedded=
+if embeds_certificate && is_valid kubelet-client-current.pem; then use_rotated && was_embedded=yes || exit 1; fi
 
 timeout 120 systemctl is-active --quiet kubelet || exit 0
 timeout 120 systemctl restart kubelet || exit 1
@@ -25,7 +27,8 @@ is_accepted() {
     fi
 }
 retry "$seconds" 0.5 is_accepted && exit
-use "$before"
+if [ "$before" = "$(pwd -P)/kubelet-client-current.pem" ]; then rm -f kubelet-client-current.pem; else use "$before"; fi
+[ -z "$was_embedded" ] || is_valid kubelet-client-current.pem || cp -p kubelet.conf.before "$kubelet_conf"
 timeout 120 systemctl restart kubelet
 echo "kubelet is not healthy, or the API does not accept its new certificate, within $seconds s; the previous certificate was restored" >&2
 exit 1

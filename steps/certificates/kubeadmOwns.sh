@@ -3,4 +3,8 @@ has_cluster_ca() { [[ -e /etc/kubernetes/manifests/kube-apiserver.yaml && -s $ca
 has_etcd_ca() {
     has_cluster_ca && [[ -z $etcd_unit && (-e $manifest || -e $kept) && $etcd_ca -ef $ca_directory/etcd/ca.crt && -s $ca_directory/etcd/ca.key ]]
 }
-kubelet_rotates() { grep -qs 'client-certificate: .*/kubelet-client-current\.pem' /etc/kubernetes/kubelet.conf; }
+# An embedded certificate is replaced by the rotated one, except under an external CA, whose clusters embed it by design.
+renews_kubelet() {
+    grep -qs 'client-certificate: .*/kubelet-client-current\.pem' /etc/kubernetes/kubelet.conf && return
+    grep -qs '^ *client-certificate-data:' /etc/kubernetes/kubelet.conf && { has_cluster_ca || [ ! -e /etc/kubernetes/manifests/kube-apiserver.yaml ]; }
+}

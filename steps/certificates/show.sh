@@ -4,7 +4,7 @@ for file in /etc/kubernetes/pki/*.crt /etc/kubernetes/pki/etcd/*.crt /var/lib/ku
     /etc/haproxy/quorate/certificates/{ca.crt,endpoint.pem,front-proxy-client.pem}; do
     [ -e "$file" ] && echo "file $file" && sed -n '/-BEGIN CERTIFICATE-/,/-END CERTIFICATE-/p' "$file"
 done
-for name in admin super-admin controller-manager scheduler; do
+for name in admin super-admin controller-manager scheduler kubelet; do
     file=/etc/kubernetes/$name.conf
     [ -e "$file" ] && echo "file $file" && sed -n 's/^ *client-certificate-data: *//p' "$file"
 done

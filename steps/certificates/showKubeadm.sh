@@ -18,8 +18,8 @@ show() {
 
 show has_etcd_ca "$ca_directory"/apiserver-etcd-client.crt "$ca_directory"/etcd/*.crt
 show has_cluster_ca "$ca_directory"/*.crt /etc/kubernetes/{admin,super-admin,controller-manager,scheduler}.conf
-show kubelet_rotates /var/lib/kubelet/pki/kubelet-client-current.pem
-show false /etc/kubernetes/kubelet.conf /var/lib/kubelet/pki/{kubelet-server-current.pem,kubelet.crt}
+show renews_kubelet /var/lib/kubelet/pki/kubelet-client-current.pem /etc/kubernetes/kubelet.conf
+show false /var/lib/kubelet/pki/{kubelet-server-current.pem,kubelet.crt}
 for named in "$etcd_ca" "$etcd_client" "$(api_flag etcd-cafile)" "$(api_flag etcd-certfile)"; do
     show false "$named"
     # Any other directory may be the system's trust store.

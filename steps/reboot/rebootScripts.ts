@@ -62,10 +62,14 @@ export function bootIdScript(host: InventoryHost): string {
 
 /** The function `load_unit`, which reads how systemd would start a service. */
 export const UNIT_COMMAND = loadScript(__dirname, "unitCommand.sh");
-const CONFIGURATIONS = [UNIT_COMMAND, loadScript(__dirname, "configurations.sh")];
+const CONFIGURATIONS = [
+    UNIT_COMMAND,
+    loadScript(__dirname, "certificates.sh"),
+    loadScript(__dirname, "configurations.sh"),
+];
 
 /**
- * Prints the services that would not survive a restart, one a line.
+ * Prints the services that would not survive a restart, one a line, and lines of `certificate ...`.
  * @param units are checked even while they are stopped
  * @param timeout for each configuration test
  */
@@ -74,7 +78,7 @@ export function restartObstaclesScript(units: readonly string[], timeout: Durati
 }
 
 /**
- * Prints why a host cannot be rebooted safely, one reason a line, and lines of `warning TEXT`.
+ * Prints why a host cannot be rebooted safely, one reason a line, and lines of `warning TEXT` and `certificate ...`.
  * @param units must start at boot
  */
 export function rebootObstaclesScript(host: InventoryHost, units: readonly string[], timeout: Duration): string {

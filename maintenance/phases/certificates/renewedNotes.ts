@@ -1,4 +1,4 @@
-import { isRenewable, type CertificateFacts } from "../../cluster/certificates";
+import { isRenewable, type CertificateFacts, KUBELET_KUBECONFIG } from "../../cluster/certificates";
 import type { Report } from "../../cluster/report";
 import type { HostScope } from "../hostScope";
 
@@ -22,7 +22,7 @@ export function unrenewed({ notes }: HostScope, now: readonly CertificateFacts[]
     const before = JSON.parse(notes.read(BEFORE) ?? "{}") as Readonly<Record<string, string>>;
     return Object.entries(before).flatMap(([path, serial]) => {
         const found = now.find((certificate) => certificate.path === path);
-        if (found === undefined) return [`${path} is missing`];
+        if (found === undefined) return path === KUBELET_KUBECONFIG ? [] : [`${path} is missing`];
         return found.serial === serial ? [`${path} was not renewed`] : [];
     });
 }

@@ -118,7 +118,7 @@ describe("the certificates of another installer's host", () => {
     it("are refused beforehand if kubeadm fails, or kubelet would not use the new one", async () => {
         host().fake("kubeadm", '[ "$1" != certs ] || { echo "invalid configuration" >&2; exit 1; }');
         await assert.rejects(open(STATIC_POD).prepare("cp1"), /invalid configuration/);
-        host().write("/etc/kubernetes/kubelet.conf", "    client-certificate-data: AAAA\n");
+        host().write("/etc/kubernetes/kubelet.conf", "    client-certificate: /etc/own.pem\n");
         await assert.rejects(open(STATIC_POD).prepare("cp1"), /set its client-certificate and client-key/);
         assert.ok(!host().exists(`${KUBELET}/quorate-renewal.crt`));
     });
