@@ -3,6 +3,8 @@ pid=$(keepalived_process)
 [ -n "$pid" ] || exit 0
 printf 'supervisor\t%s\n' "$(supervisor "$pid")"
 ! type -P nft >/dev/null || printf 'nft\tyes\n'
+[ ! -x "/proc/$pid/root/usr/bin/curl" ] || printf 'curl\tyes\n'
+timeout 5 ss -Hltn 2>/dev/null | awk '{ sub(/.*:/, "", $4); print "port\t" $4 }'
 
 candidates=(/etc/keepalived/keepalived.conf /usr/local/etc/keepalived/keepalived.conf) previous=
 while IFS= read -r -d '' argument; do
@@ -10,6 +12,15 @@ while IFS= read -r -d '' argument; do
     [[ $argument != --use-file=* ]] || candidates=("${argument#*=}")
     previous=$argument
 done <"/proc/$pid/cmdline"
+
+# show_api_scripts LINE: the text files of a `script` line that query the API.
+show_api_scripts() {
+    local path
+    [[ $1 =~ ^\ *script\  ]] || return 0
+    grep -oE '/[[:alnum:]_./-]+' <<<"$1" | while read -r path; do
+        [ ! -f "/proc/$pid/root$path" ] || ! grep -qsIE '^[^#]*(https://|kubectl)' "/proc/$pid/root$path" || printf 'api-script\t%s\n' "$path"
+    done
+}
 
 # show FILE DEPTH: without the password, and with the files that it includes in their place.
 show() {
@@ -24,6 +35,7 @@ show() {
             echo "$heading"
         else
             printf 'line\t%s\n' "$line"
+            show_api_scripts "$line"
         fi
     done < <(tr '\t\r' '  ' <"$1" | awk '{ sub(/auth_pass +[^ ]+/, ""); print }')
 }

@@ -4,6 +4,7 @@ import { holderHost, isRenewed } from "../../checks/leases";
 import { settableBalancers } from "../../cluster/balancers";
 import type { FaultObserver } from "../../cluster/faults";
 import type { LeaderReadings, LeaseFacts } from "../../cluster/leaders";
+import { CHECK_TIMES } from "../../endpoints/gaps/checkGaps";
 import { electsApiAddress } from "../../endpoints/design";
 import type { Drill } from "./drills";
 import type { DrillFacts } from "./targets";
@@ -45,7 +46,7 @@ const ALL = {
         // A hand-written HAProxy without an admin socket lists no servers.
         isVisible: ({ balancers }) => balancers.some(({ servers }) => servers.some(({ purpose }) => purpose === "api")),
         causeWithoutStack: () =>
-            "the health check is too slow; in HAProxy's API backend, set `timeout check 1s` and `default-server inter 1s fastinter 100ms fall 2 on-marked-down shutdown-sessions`",
+            `the health check is too slow; in HAProxy's API backend, set \`${CHECK_TIMES.join("` and `")}\``,
         async hasHappened({ host }, cluster) {
             const servers = (await cluster.balancers()).flatMap((balancer) => balancer.servers);
             const own = servers.filter((server) => server.purpose === "api" && server.host === host);

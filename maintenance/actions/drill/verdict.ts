@@ -52,6 +52,8 @@ const CAUSES: Readonly<Record<string, (fault: PlacedFault) => boolean>> = {
         (detectedAt === undefined || response?.[0] !== "out-of-rotation") &&
         (["partition", "disk"].includes(fault.kind) ||
             ("servers" in fault && fault.servers.some((server) => ["kube-apiserver", "etcd"].includes(server)))),
+    "slow-check": ({ drill: { response } }) => response?.[0] === "out-of-rotation",
+    "vip-check": ({ drill: { target } }) => target === "vip-owner",
     nopreempt: ({ drill: { fault } }) => fault.kind === "reset" || fault.kind === "isolate",
     "single-endpoint": ({ drill: { target } }) => !["kube-scheduler", "kube-controller-manager"].includes(target),
     "vip-move": ({ drill: { target }, detectedAt }) => target === "vip-owner" && detectedAt === undefined,

@@ -1,7 +1,6 @@
-import { groupBy } from "../../../model/groupBy";
 import type { InventoryHandWritten, InventoryHost } from "../../../model/inventory";
-import type { AvailabilityGap, GapEdit } from "../../cluster/gaps";
-import type { ConfigLine, ScriptDescription, Supervisor } from "../../adapters/host/described";
+import type { AvailabilityGap } from "../../cluster/gaps";
+import type { ScriptDescription } from "../../adapters/host/described";
 import {
     backendsOf,
     configuredServers,
@@ -16,7 +15,6 @@ import {
     valueAfter,
 } from "../haproxy/haproxySetup";
 import {
-    type Block,
     commonPriority,
     type KeepalivedSetup,
     named,
@@ -27,6 +25,8 @@ import {
 import { hasServerAddress } from "../haproxy/handWrittenServers";
 import type { NodeFinder } from "../serverNodes";
 import { checkDirectives, checksReadyz, readyzLines, readyzObstacle } from "../haproxy/readyzCheck";
+import { apiTracking, seconds, slowCheck } from "./checkGaps";
+import { below, INDENT, reload, within } from "./gapEdits";
 
 // Finds availability gaps in hand-written HAProxy and keepalived configurations: settings that make requests fail
 // during maintenance. Each gap comes with its fix.
@@ -42,14 +42,15 @@ export interface BalancerSetup {
     readonly readyz: ScriptDescription;
 }
 
-const INDENT = "    ";
-
 /** The gaps of the load balancers. Pure. */
 export function balancerGaps(setups: readonly BalancerSetup[]): AvailabilityGap[] {
     const all = setups.flatMap(({ keepalived }) => keepalived ?? []);
     return setups.flatMap(({ balancer, haproxy, keepalived, resolve, readyz }) => [
         ...(haproxy ? [...adminSocket(balancer, haproxy), ...readyzCheck(balancer, haproxy, resolve, readyz)] : []),
-        ...(haproxy && keepalived ? idleClose(balancer, haproxy) : []),
+        ...(haproxy ? slowCheck(balancer.host, haproxy, declared(balancer, haproxy, "api")) : []),
+        ...(haproxy && keepalived
+            ? [...idleClose(balancer, haproxy), ...apiTracking(balancer, haproxy, keepalived)]
+            : []),
         ...(keepalived ? [...preemption(balancer, keepalived, all), ...forwarding(balancer, keepalived)] : []),
     ]);
 }
@@ -85,11 +86,9 @@ export async function unlistedServers(
 /** Seconds until HAProxy takes an API server out that fails its checks. */
 export function noticeSeconds({ balancer, haproxy }: BalancerSetup): number {
     const servers = haproxy ? declared(balancer, haproxy, "api").flatMap(configuredServers) : [];
-    const times = servers.map(({ options }) => {
-        const [, amount = "2000", unit = ""] = /^(\d+)(ms|s|m)?$/.exec(valueAfter(options, "inter") ?? "") ?? [];
-        const interval = Number(amount) * (unit === "m" ? 60 : unit === "s" ? 1 : 0.001);
-        return interval * (Number(valueAfter(options, "fall")) || 3);
-    });
+    const times = servers.map(
+        ({ options }) => seconds(valueAfter(options, "inter"), 2) * (Number(valueAfter(options, "fall")) || 3),
+    );
     return Math.ceil(Math.max(0, ...times));
 }
 
@@ -102,29 +101,6 @@ function declared({ backends }: InventoryHandWritten, haproxy: HaproxySetup, wan
 function serversOf({ backends }: InventoryHandWritten, wanted?: "api"): string[] {
     const chosen = backends.filter(({ purpose }) => purpose === (wanted ?? purpose));
     return chosen.flatMap(({ servers }) => servers.map(({ name }) => name));
-}
-
-function below({ file, text }: ConfigLine, remove: readonly ConfigLine[], add: readonly string[]): GapEdit {
-    return { file, under: text.trim(), remove: remove.map(({ text }) => text), add: add.map((line) => INDENT + line) };
-}
-
-/** A block's opening brace may be on the next line; new lines then go below one of its settings. */
-function within(block: Block, remove: readonly ConfigLine[], add: readonly string[]): GapEdit[] {
-    const own = remove.filter(({ file }) => file === block.file);
-    const included = [...groupBy(remove, ({ file }) => file)]
-        .filter(([file]) => file !== block.file)
-        .map(([file, lines]) => ({ file, remove: lines.map(({ text }) => text), add: [] }));
-    const setting = block.children.find(({ text, children }) => children.length === 0 && !/[{}]/.test(text));
-    if (block.text.includes("{") || setting === undefined) return [below(block, own, add), ...included];
-    return [below(setting, [], add), below(block, own, []), ...included];
-}
-
-function reload(program: string, supervisor: Supervisor): string {
-    const how =
-        supervisor.kind === "unit"
-            ? `run \`systemctl reload ${supervisor.unit}\``
-            : `restart the container of ${program}, which closes its connections,`;
-    return `${how} on one host at a time, the VIP's owner last, and not during a run`;
 }
 
 function adminSocket(balancer: InventoryHandWritten, haproxy: HaproxySetup): AvailabilityGap[] {

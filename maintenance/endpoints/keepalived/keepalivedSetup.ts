@@ -33,6 +33,11 @@ export interface KeepalivedSetup {
     readonly advertIntervalMs: number;
     /** Whether a check moves the VIP by changing the priority, which `nopreempt` would prevent. */
     readonly hasWeights: boolean;
+    /** The tracked `vrrp_script` blocks that send requests through HAProxy to the API, or to another server with TLS. */
+    readonly apiChecks: readonly Block[];
+    readonly hasCurl: boolean;
+    /** The TCP ports on which anything on the host listens. */
+    readonly usedPorts: readonly number[];
     /** Whether it may balance connections to the VIP with IPVS. */
     readonly hasVirtualServer: boolean;
     /** Its other VIPs, of any instance. */
@@ -41,6 +46,9 @@ export interface KeepalivedSetup {
 
 /** With this priority, a router owns the address and always preempts (RFC 9568, 6.1). */
 export const OWNER_PRIORITY = 255;
+
+/** showKeepalived.sh looks for the same in script files. */
+const API_REQUEST = /https:\/\/|kubectl/;
 
 /** The host's keepalived; undefined if none runs, or it does not manage this address. */
 export async function readKeepalived(
@@ -64,6 +72,9 @@ export function parseKeepalived(described: ScriptDescription, address: string): 
     const found = instances.find(({ addresses }) => addresses.includes(address));
     if (found === undefined) return undefined;
     const { addresses: _, ...settings } = found;
+    const tracking = [found.instance, ...named(blocks, "vrrp_sync_group")];
+    const tracked = tracking.flatMap((block) => entriesOf(block, "track_script")).map(({ words }) => words[0]);
+    const apiScripts = described.values("api-script");
     return {
         ...settings,
         supervisor: supervisorOf(described),
@@ -71,6 +82,15 @@ export function parseKeepalived(described: ScriptDescription, address: string): 
         hasWeights:
             blocks.filter(({ words }) => words[0] !== "virtual_server").some(isWeighted) ||
             described.values("running").some((line) => / weight -?[1-9]/.test(line)),
+        apiChecks: named(blocks, "vrrp_script").filter(
+            ({ words, children }) =>
+                tracked.includes(words[1]) &&
+                named(children, "script").some(
+                    ({ text }) => API_REQUEST.test(text) || apiScripts.some((path) => text.includes(path)),
+                ),
+        ),
+        hasCurl: described.has("curl"),
+        usedPorts: described.values("port").map(Number),
         hasVirtualServer: named(blocks, "virtual_server").some(
             ({ words }) => words[1] === address || !/^\d/.test(words[1] ?? ""),
         ),

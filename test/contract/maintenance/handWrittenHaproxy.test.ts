@@ -258,7 +258,7 @@ describe("a hand-written HAProxy", function () {
 
     it("has no gap left after the printed lines are added, and then notices a shutdown", async () => {
         const ids = async () => (await availabilityGaps(remote, inventory)).map(({ id }) => id);
-        assert.deepEqual(await ids(), ["admin-socket", "readyz-check", "idle-close"]);
+        assert.deepEqual(await ids(), ["admin-socket", "readyz-check", "slow-check", "idle-close"]);
         await closeGaps();
         assert.deepEqual(await ids(), []);
         unready.push("cp1");
