@@ -1,5 +1,26 @@
-const reinstallHosts = (_survivor: string, ...lost: string[]) =>
-    `reinstall ${lost.join(", ")} or configure other hosts instead, and run \`pulumi up\``;
+import { type HostLayout, layoutOf } from "./hostLayout";
+
+interface RecoveredHost {
+    readonly name: string;
+    /** The address that its API server advertises. */
+    readonly address: string;
+    readonly layout?: HostLayout | undefined;
+}
+
+/** A cluster after `quorate recover`. */
+export interface Recovered {
+    readonly survivor: RecoveredHost;
+    readonly lost: readonly RecoveredHost[];
+    /** The lost hosts that the recovery has taken out of rotation. */
+    readonly drained: readonly string[];
+    /** False if the file may lack load balancers, because it was written without the API. */
+    readonly knowsBalancers: boolean;
+}
+
+const namesOf = (hosts: readonly RecoveredHost[]) => hosts.map(({ name }) => name).join(", ");
+
+const reinstallHosts = ({ lost }: Recovered) =>
+    `reinstall ${namesOf(lost)} or configure other hosts instead, and run \`pulumi up\``;
 
 /**
  * Advice whose command depends on the tool that created the cluster. Each remedy is a clause in the imperative, which a message
@@ -25,6 +46,7 @@ export const QUORATE_REMEDIES = {
     replaceLostControlPlanes: reinstallHosts,
     /** The same, if not all of the lost hosts are control planes. */
     replaceLostMembers: reinstallHosts,
+    updateNodeProxies: "run `pulumi up`",
     rejoinHost: "update its hostKey and run `pulumi up`",
     registerNode:
         "run `systemctl restart kubelet` on the host, then `quorate reconcile`; a new host joins with `pulumi up`",
@@ -60,17 +82,40 @@ export const QUORATE_REMEDIES = {
 /** Each installer must provide every remedy. */
 export type Remedies = Readonly<typeof QUORATE_REMEDIES>;
 
+const commands = (...lines: readonly string[]) => lines.map((line) => `\n       ${line}`).join("");
+
 /** What follows a recovery on another installer's cluster. */
-function replacementSteps(lost: readonly string[], ...steps: readonly string[]): string {
+function replacementSteps({ lost, drained, knowsBalancers }: Recovered, ...steps: readonly string[]): string {
+    const balancers = knowsBalancers ? "" : ", with --balancer HOST for each load balancer that is not a node";
+    const undrain = drained.map((host) => `\n       \`quorate undrain ${host}\``).join("");
     const all = [
-        `Keep ${lost.join(", ")} off until reinstalled. With their old disks, lost members can form the old cluster again.`,
+        `Keep ${namesOf(lost)} off until reinstalled. With their old disks, lost members can form the old cluster again.`,
         ...steps,
-        "Run `quorate discover --save FILE`, and then `quorate status`.",
+        `Give the load balancers any new address. Then run \`quorate discover --save FILE\`${balancers}.`,
+        ...(undrain ? [`Return each host that has kept its name to rotation:${undrain}`] : []),
+        "Run `quorate status`.",
     ];
     return ["replace the lost hosts:", ...all.map((step, index) => `  ${index + 1}. ${step}`)].join("\n");
 }
 
-const commands = (...lines: readonly string[]) => lines.map((line) => `\n       ${line}`).join("");
+/** Without `--node-name`, a host would join under its hostname. */
+function joinSteps({ survivor, lost }: Recovered): string[] {
+    const { encryptionFile } = layoutOf(survivor);
+    const options = ({ name, address, layout }: RecoveredHost) => {
+        const { apiPort } = layoutOf({ layout });
+        const port = apiPort === layoutOf({}).apiPort ? "" : ` --apiserver-bind-port ${apiPort}`;
+        return `--node-name ${name} --apiserver-advertise-address ${address}${port}`;
+    };
+    const files = `any ${encryptionFile === undefined ? "" : "other "}file that you have added for the API server`;
+    return [
+        `On ${survivor.name}, as root, print a join command for each new host:${commands(
+            `kubectl --kubeconfig /etc/kubernetes/admin.conf delete node --ignore-not-found ${lost.map(({ name }) => name).join(" ")}`,
+            'join=$(kubeadm token create --print-join-command --certificate-key "$(kubeadm init phase upload-certs --upload-certs | tail -n 1)")',
+            ...lost.map((host) => `echo "$join ${options(host)}"`),
+        )}`,
+        `From ${survivor.name}, copy ${encryptionFile === undefined ? "" : `${encryptionFile} and `}${files} to the same path on each new host. Run its join command there, on one host at a time, with its new name or address if that has changed. A dual-stack node first needs --node-ip in /etc/default/kubelet.`,
+    ];
+}
 
 /** For clusters that kubeadm has created. */
 export const KUBEADM_REMEDIES: Remedies = {
@@ -85,17 +130,13 @@ export const KUBEADM_REMEDIES: Remedies = {
         "drain its node, run `kubeadm reset` on the host, which also removes the member, and update the cluster file",
     replaceHost: (host) => `run \`quorate etcd remove ${host}\`, delete its Node, and join a new host with kubeadm`,
     dropLostHost: "delete its Node if it has one, and update the cluster file with `quorate discover --save FILE`",
-    replaceLostControlPlanes: (survivor, ...lost) =>
+    replaceLostControlPlanes: (recovered) => replacementSteps(recovered, ...joinSteps(recovered)),
+    replaceLostMembers: (recovered) =>
         replacementSteps(
-            lost,
-            `On ${survivor}, as root:${commands(
-                `kubectl --kubeconfig /etc/kubernetes/admin.conf delete node --ignore-not-found ${lost.join(" ")}`,
-                'kubeadm token create --print-join-command --certificate-key "$(kubeadm init phase upload-certs --upload-certs | tail -n 1)"',
-            )}`,
-            "Copy the files that your API servers need, such as an encryption configuration, to each new host. Run the printed join command there, on one host at a time.",
+            recovered,
+            "Add one new member at a time with `etcdctl member add`, and start etcd on its host.",
         ),
-    replaceLostMembers: (_survivor, ...lost) =>
-        replacementSteps(lost, "Add one new member at a time with `etcdctl member add`, and start etcd on its host."),
+    updateNodeProxies: "list every control plane in the proxy's configuration on these nodes, and reload it",
     rejoinHost: "join it again with kubeadm",
     registerNode: "run `systemctl restart kubelet` on the host; a new host joins with `kubeadm join`",
     resyncNode: "run `systemctl restart kubelet` on it",
@@ -125,13 +166,14 @@ export const KUBEADM_REMEDIES: Remedies = {
     restoreElsewhere: () => "restore a downloaded snapshot as the disaster recovery guide at etcd.io describes",
 };
 
-const rerunKubespray = (survivor: string, ...lost: string[]) =>
+const rerunKubespray = (recovered: Recovered) =>
     replacementSteps(
-        lost,
+        recovered,
         "Delete their Nodes with `kubectl delete node`.",
-        `In Kubespray's inventory, list ${survivor} first in the groups etcd and kube_control_plane, and replace the lost hosts. Then run:${commands(
+        `In Kubespray's inventory, list ${recovered.survivor.name} first in the groups etcd and kube_control_plane, and replace the lost hosts. Then run:${commands(
             "ansible-playbook -i INVENTORY --become cluster.yml --limit etcd,kube_control_plane -e ignore_assert_errors=yes -e etcd_retries=10",
         )}`,
+        `Give the proxy on every worker the new API servers:${commands("ansible-playbook -i INVENTORY --become cluster.yml")}`,
     );
 
 /** For clusters that Kubespray has created. */
@@ -146,6 +188,7 @@ export const KUBESPRAY_REMEDIES: Remedies = {
     dropLostHost: `remove it from Kubespray's inventory, ${KUBEADM_REMEDIES.dropLostHost}`,
     replaceLostControlPlanes: rerunKubespray,
     replaceLostMembers: rerunKubespray,
+    updateNodeProxies: "run Kubespray's cluster.yml without --limit",
     rejoinHost: "run Kubespray's cluster.yml",
     registerNode: "run `systemctl restart kubelet` on the host; a new host joins with Kubespray's cluster.yml",
     restoreDns: "run Kubespray's cluster.yml",

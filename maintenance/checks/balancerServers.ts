@@ -5,7 +5,7 @@ import { isAmong, unusedServers } from "../cluster/downServers";
 import { hasNoPod } from "../cluster/services";
 import { distributionOf } from "../distributions/distribution";
 import type { SharedFacts } from "../facts/sharedFacts";
-import { unreachablePhrases, programWith, enableServerAdvice, type BalancerProgram } from "../endpoints/balancerWords";
+import { unreachablePhrases, programWith, type BalancerProgram } from "../endpoints/balancerWords";
 import { blocker, problem, staysUp, warning, type Check, type Finding, type PlannedDisruption } from "./check";
 import { traitsOf } from "../endpoints/design";
 
@@ -162,7 +162,7 @@ function notUp(view: ServerView): Finding[] {
                 host,
                 found: `server ${server} is set to ${administrative}`,
                 expected: "ready, unless its host is under maintenance",
-                next: enableServerAdvice(view),
+                next: `if no maintenance is running, run \`quorate undrain ${host}\``,
             }),
         ];
     }

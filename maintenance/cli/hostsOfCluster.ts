@@ -1,6 +1,7 @@
 import type { ClusterInventory } from "../../model/inventory";
 import { openSnapshots } from "../adapters/host/snapshotProgram";
 import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
+import { announcingWaits } from "../adapters/ssh/announcingWaits";
 import type { Remote, Tunnels } from "../adapters/ssh/remote";
 import { systemClock } from "../base/clock";
 import type { Io } from "../base/io";
@@ -28,7 +29,8 @@ export async function withHosts<T>(
     const source = outputsSource(options);
     const outputs = await readStackOutputs(source.kind === "stack" ? { ...source, showSecrets: false } : source);
     const { inventory } = outputs;
-    const ssh = await openRemote(options, io, inventory);
+    const report = (line: string) => void io.stderr.write(`quorate: ${line}\n`);
+    const ssh = announcingWaits(await openRemote(options, io, inventory), report);
     try {
         const remote = await matchedRemote(outputs, ssh, options, io, REFUSES.data);
         return await work({ inventory, remote });

@@ -9,6 +9,9 @@ export interface GapEdit {
     readonly add: readonly string[];
 }
 
+/** The one gap that refuses a run: it cuts nodes off from the API. */
+export const NODE_PROXY_GAP = "node-proxy";
+
 /** Something in another installer's setup that makes requests fail during maintenance. */
 export interface AvailabilityGap {
     /** Short and stable, as in `admin-socket`. */

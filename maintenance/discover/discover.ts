@@ -18,6 +18,7 @@ import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
 import { readClusterText } from "../adapters/readClusterFile";
 import type { Remote } from "../adapters/ssh/remote";
 import { errorLine } from "../base/errorLine";
+import { noticeIfSlow } from "../base/noticeIfSlow";
 import { RefusedError } from "../base/refusedError";
 import { discoverBalancers } from "./balancers";
 import { clusterFileText, withoutDefaults } from "./clusterFileText";
@@ -26,6 +27,7 @@ import { withEtcdHosts } from "./etcdHosts";
 import { findBalancerHosts, findNodes, type FoundHost, refuseAny } from "./findHosts";
 import { discoverKubeVip, withKubeVip } from "./kubeVip";
 import {
+    chosenName,
     knownBalancers,
     type PreviousFile,
     refuseOtherCluster,
@@ -44,6 +46,8 @@ export interface DiscoveryRequest {
     /** SSH destinations. */
     readonly balancers: readonly string[];
     readonly previous?: PreviousFile;
+    /** Prints what discovery waits for. */
+    readonly report?: (line: string) => unknown;
 }
 
 /** A discovered cluster. */
@@ -62,7 +66,11 @@ const NETWORK_DEFAULTS = { services: "10.96.0.0/12", domain: "cluster.local" };
 /** Reads a cluster, and changes nothing. @throws RefusedError; ConfigError for a discovered value that is not safe to use */
 export async function discover(request: DiscoveryRequest): Promise<Discovery> {
     const { login, previous = {} } = request;
-    const objects = await readClusterObjects(request.api);
+    const objects = await noticeIfSlow(readClusterObjects(request.api), () =>
+        request.report?.(
+            `waiting: the API at ${request.access.server} has not responded yet (--timeout ${login.timeout})`,
+        ),
+    );
     const caHash = caHashOf(objects, request.access);
     refuseOtherCluster(previous, { id: objects.id, caHash });
     const nodes = await findNodes(login, objects.nodes);
@@ -79,7 +87,7 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
     const draft: ClusterFileInput = {
         kind: CLUSTER_FILE_KIND,
         formatVersion: STORED_FORMATS.clusterFile.version,
-        name: request.name ?? previous.name ?? defaultName(objects),
+        name: request.name ?? chosenName(previous) ?? defaultName(objects),
         installer: installerOf(found),
         context: request.context,
         id: objects.id,

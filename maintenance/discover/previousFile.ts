@@ -19,6 +19,16 @@ export function refuseOtherCluster(previous: PreviousFile, found: Pick<ClusterFi
     );
 }
 
+/** The name of a cluster whose ID is unknown, because its API is down. */
+export function provisionalName(caHash: string): string {
+    return `kubernetes-${caHash.slice(-6)}`;
+}
+
+/** The previous file's name, unless that is provisional: snapshots and runs have the name that discovery gives with the API. */
+export function chosenName({ name, id, caHash = "" }: PreviousFile): string | undefined {
+    return id === undefined && name === provisionalName(caHash) ? undefined : name;
+}
+
 /**
  * The load balancer hosts of the previous file that are inspected again. Those behind a hook are skipped, because they
  * may run software that discovery does not know.

@@ -1,28 +1,43 @@
 import { X509Certificate } from "node:crypto";
 import { isIPv4 } from "node:net";
-import { CLUSTER_FILE_KIND, type ClusterFileInput } from "../../model/clusterFile";
+import {
+    CLUSTER_FILE_KIND,
+    type ClusterFileInput,
+    clusterFileInventory,
+    parseClusterFile,
+} from "../../model/clusterFile";
+import { nameSchema } from "../../model/fields";
+import { inventoryHosts } from "../../model/inventory";
 import { STORED_FORMATS } from "../../model/storedFormat";
 import { readClusterText } from "../adapters/readClusterFile";
+import type { Remote } from "../adapters/ssh/remote";
+import { errorLine } from "../base/errorLine";
 import { RefusedError } from "../base/refusedError";
+import { discoverBalancers } from "./balancers";
 import { clusterFileText, withoutDefaults } from "./clusterFileText";
 import { ownClusterError } from "./clusterObjects";
 import { rootCaHashes } from "./differences";
 import { type Discovery, type DiscoveryRequest, endpointOf, entryOf, installerOf, SUBJECT } from "./discover";
 import { withEtcdHosts } from "./etcdHosts";
-import { FIX_SSH, type FoundHost, hostname, nodeHost, refuseAny } from "./findHosts";
+import { findBalancerHosts, FIX_SSH, type FoundHost, hostname, nodeHost, refuseAny } from "./findHosts";
 import { type HostDescription, ownIpv4 } from "./hostDescription";
 import { withListedMembers } from "./listedMembers";
-import { refuseOtherCluster, withFileSettings } from "./previousFile";
+import { knownBalancers, provisionalName, refuseOtherCluster, withFileSettings } from "./previousFile";
 import { type Login, reach, type Reached } from "./reachHosts";
 
 /**
  * Describes the control planes from their manifests, and the hosts of the members that etcd lists, over SSH alone. The file lacks `id` and the workers, so it serves only to repair
  * etcd, and to renew expired certificates.
- * @param destinations of the control planes
+ * @param destinations of control planes, of which SSH must reach one
  * @throws RefusedError, ConfigError
  */
 export async function discoverWithoutApi(
-    { login, name, previous = {} }: Pick<DiscoveryRequest, "login" | "name" | "previous">,
+    {
+        login,
+        name,
+        previous = {},
+        balancers = [],
+    }: Pick<DiscoveryRequest, "login" | "name" | "previous"> & Partial<Pick<DiscoveryRequest, "balancers">>,
     destinations: readonly string[],
 ): Promise<Discovery> {
     if (previous.id !== undefined)
@@ -30,7 +45,10 @@ export async function discoverWithoutApi(
             ["the file is complete already"],
             "pass it to `quorate recover` or `quorate certs renew` with --cluster, or save to another file",
         );
-    const reached = await Promise.all(destinations.map((destination) => findControlPlane(login, destination)));
+    const results = await Promise.all(destinations.map((destination) => findControlPlane(login, destination)));
+    const reached = results.filter((result) => typeof result !== "string");
+    const unreached = results.filter((result) => typeof result === "string");
+    if (reached.length === 0) refuseAny(unreached, FIX_SSH);
     const [first, ...others] = new Map(reached.map((host) => [host.found["boot-id"], host])).values();
     const [caHash] = rootCaHashes(first?.found ?? {});
     if (first === undefined || caHash === undefined)
@@ -46,20 +64,57 @@ export async function discoverWithoutApi(
     const { hosts, warnings, isComplete } = await withListedMembers(login, servers, (host, address) =>
         serverOf(host, address, caHash),
     );
-    const found: ClusterFileInput = {
+    const separate = await findBalancerHosts(
+        login,
+        [...balancers, ...knownBalancers(previous)],
+        hosts.filter(({ failure }) => failure === undefined),
+    );
+    const snapshotName = hosts.map(({ found }) => nameSchema.safeParse(found[`snapshot.${caHash}`]).data).find(Boolean);
+    const draft: ClusterFileInput = {
         kind: CLUSTER_FILE_KIND,
         formatVersion: STORED_FORMATS.clusterFile.version,
-        name: name ?? previous.name ?? `kubernetes-${caHash.slice(-6)}`,
+        name: name ?? previous.name ?? snapshotName ?? provisionalName(caHash),
         installer: installerOf(hosts),
         caHash,
         versions: { kubernetes: first.found["api.version"] ?? "v0.0.0", etcd: first.found["etcd.version"] ?? "0.0.0" },
         endpoint: await endpointOf({ server: first.found["server"] }, login, first),
         ssh: withoutDefaults(login.ssh, {}),
-        hosts: hosts.map((host) => entryOf(host, previous)),
+        hosts: [...hosts, ...separate].map((host) => entryOf(host, previous)),
     };
-    const text = clusterFileText(withFileSettings(found, previous), new Map());
+    const found = await findBalancers(login, draft, hosts).catch(errorLine);
+    const file = typeof found === "string" ? draft : { ...draft, balancers: found };
+    const text = clusterFileText(withFileSettings(file, previous), new Map());
     const { inventory } = readClusterText(text, SUBJECT);
-    return { text, inventory, warnings: [...warnings, ...(isComplete ? [] : omittedPeers(hosts))] };
+    const unread = typeof found === "string" ? [`the load balancers cannot be read (${found})`] : [];
+    return {
+        text,
+        inventory,
+        warnings: [...unreached, ...warnings, ...unread, ...(isComplete ? [] : omittedPeers(hosts))],
+    };
+}
+
+/** With these in the file, a recovery takes the lost control planes out of rotation. */
+async function findBalancers(
+    { remote }: Login,
+    draft: ClusterFileInput,
+    servers: readonly FoundHost[],
+): Promise<ClusterFileInput["balancers"]> {
+    const inventory = clusterFileInventory(parseClusterFile(draft, SUBJECT), SUBJECT);
+    // A lost host is still a server of the load balancers, but runs none.
+    const isLost = (name: string) => servers.some(({ entry, failure }) => entry.name === name && failure !== undefined);
+    const withoutLost: Remote = {
+        exec: (host, ...command) =>
+            isLost(host.name) ? Promise.resolve({ code: 0, stdout: "", stderr: "" }) : remote.exec(host, ...command),
+        close: () => remote.close(),
+    };
+    const hosts = inventory.hosts.filter(({ role }) => role !== "etcd");
+    const found = await discoverBalancers(
+        withoutLost,
+        hosts,
+        inventoryHosts(inventory, "control-plane"),
+        inventory.endpoint,
+    );
+    return found.haproxy.length === 0 && !found.keepalived ? undefined : found;
 }
 
 /** The host of a listed member, unless it was reinstalled. */
@@ -74,10 +129,11 @@ function serverOf(reached: Reached, peerAddress: string, caHash: string): FoundH
     return nodeHost({ name, role: "control-plane", address: peerAddress, bootId: undefined, runtime }, reached);
 }
 
-async function findControlPlane(login: Login, destination: string): Promise<FoundHost> {
+/** A control plane, or why SSH does not reach it. */
+async function findControlPlane(login: Login, destination: string): Promise<FoundHost | string> {
     const refuse = (problem: string, next: string) => new RefusedError("discover", [problem], next);
     const result = await reach(login, { name: destination, withManifests: true });
-    if (typeof result === "string") throw refuse(`SSH does not reach ${destination} (${result})`, FIX_SSH);
+    if (typeof result === "string") return `SSH does not reach ${destination} (${result})`;
     const { own, runtime = "containerd", "api.advertise-address": advertised = "" } = result.found;
     const address = ownIpv4(result.found, advertised) ?? advertised;
     if (own !== undefined) throw ownClusterError();

@@ -1,5 +1,4 @@
 import type { ClusterInventory } from "../../model/inventory";
-import { OWN_BALANCER, type ServerView } from "../cluster/balancers";
 import { backendsOfPound } from "./pound/poundOutput";
 
 type Balancers = Pick<ClusterInventory, "loadBalancers">;
@@ -60,12 +59,4 @@ export function programWith({ loadBalancers }: Balancers, balancer: string, back
     if (declared?.kind === "hand-written") return PROGRAMS.handWritten;
     const isPounds = declared?.kind === "pound" && backendsOfPound(declared).some(({ name }) => name === backend);
     return PROGRAMS[isPounds ? "pound" : "haproxy"];
-}
-
-/** How an operator returns a server to rotation by hand. */
-export function enableServerAdvice({ balancer, backend, host, label = host, path }: ServerView): string {
-    const unless = "if no maintenance is running";
-    if (balancer === OWN_BALANCER) return `${unless}, return it to rotation there`;
-    if (path !== undefined) return `${unless}: poundctl enable ${path}`;
-    return `${unless}: echo "set server ${backend}/${label} state ready" | socat - SOCKET, where SOCKET is HAProxy's admin socket`;
 }

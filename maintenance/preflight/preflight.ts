@@ -13,6 +13,7 @@ import { earlierFaults } from "./earlierFaults";
 import { etcdZones } from "./etcdZones";
 import { gates } from "./gates";
 import { losses } from "./losses";
+import { nodeProxies } from "./nodeProxies";
 import { nodeRemediation } from "./nodeRemediation";
 
 /** Every safeguard, in the order in which findings are printed. */
@@ -23,6 +24,7 @@ export const PREFLIGHT: readonly PreflightCheck[] = [
     nodeRemediation,
     drainedHosts,
     downtime,
+    nodeProxies,
     earlierFaults,
     etcdZones,
     gates,

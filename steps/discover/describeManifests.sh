@@ -1,4 +1,4 @@
-# Prints the keys of describe.sh from the static pod manifests, for a control plane whose servers may be down. Needs apiFlag.sh.
+# Prints the keys of describe.sh from the static pod manifests, for a control plane whose servers may be down. Needs apiFlag.sh and $snapshots.
 manifests=/etc/kubernetes/manifests
 [ -f "$manifests/kube-apiserver.yaml" ] || exit 0
 
@@ -14,6 +14,9 @@ for name in advertise-address secure-port client-ca-file etcd-servers etcd-certf
 done
 echo "kubelet-certificate $(certificate /var/lib/kubelet/pki/kubelet-client-current.pem)"
 echo "server $(sed -n 's/^ *server: *//p' /etc/kubernetes/admin.conf 2>/dev/null | tr -d "\"'" | head -n 1)"
+# shellcheck disable=SC2012 # quorate names these files.
+newest=$(ls -t "$snapshots"/*.json 2>/dev/null | head -n 1)
+[ -z "$newest" ] || grep -m 1 '' "$newest" | sed -n 's/.*"cluster":"\([^"]*\)".*"caHash":"\([^"]*\)".*/snapshot.\2 \1/p'
 [ ! -S /run/crio/crio.sock ] || echo "runtime cri-o"
 [ ! -S /run/cri-dockerd.sock ] || echo "runtime docker"
 

@@ -3,6 +3,7 @@ import { API_FLAG } from "../apiServer/apiServerScripts";
 import { loadScript } from "../hostScript";
 import { maintenanceScript, OWN_SERVERS } from "../maintenanceScript";
 import { hasDataFunction, MEMBER_SETTINGS, memberProcess } from "../members/memberProcess";
+import { SNAPSHOT_DIRECTORY } from "../snapshot/uninstalledProgram";
 
 /** Prints how a host is set up; see describe.sh. @param peer an IPv4 address; the host's address towards it is printed too */
 export function describeScript(peer = ""): string {
@@ -12,7 +13,7 @@ export function describeScript(peer = ""): string {
 /** Prints a control plane's layout, from its static pod manifests. */
 export const DESCRIBE_MANIFESTS = maintenanceScript(
     "describe-manifests",
-    {},
+    { snapshots: SNAPSHOT_DIRECTORY },
     API_FLAG,
     loadScript(__dirname, "describeManifests.sh"),
 );

@@ -33,6 +33,11 @@ export const SHOW_KEEPALIVED = maintenanceScript("show-keepalived", {}, PROCESS,
 /** Describes the shutdown settings of a node's API server, and other load balancers on the node. */
 export const SHOW_NODE = maintenanceScript("show-node", { manifests: MANIFESTS }, OWN_SERVERS, load("showNode.sh"));
 
+/** Prints the API servers that a node's own proxy reaches; see showProxy.sh. */
+export function showProxyScript(apiPort: number): string {
+    return maintenanceScript("show-proxy", { api_port: apiPort }, load("showProxy.sh"));
+}
+
 /** Prints every IPv4 and IPv6 address at which other hosts can reach this one. */
 export const SHOW_ADDRESSES = maintenanceScript(
     "show-addresses",

@@ -9,18 +9,19 @@ import type { RollingContext } from "../../phases/hostScope";
 import { knownDrains, withoutDrained } from "../../rolling/drained";
 import { deadHostJob, type DeadHostRequest } from "./deadHostJob";
 import { REPAIR_HOST } from "./repair";
+import { isOutOfRotation } from "./undrain";
 import { awaitHost } from "./undrainPhases";
 
-// The return of a host whose etcd member was removed while it was out of service, as by a restore.
+// The return of a host whose etcd member was removed while it was out of service, as by a restore or a recovery.
 
 /** Whether a host that is out of service needs a new etcd member, or the rest of an interrupted replacement. */
 export async function needsNewMember(cluster: MaintenanceCluster, host: string): Promise<boolean> {
     if (!hasMember(cluster.inventory, host)) return false;
     // Without the API or etcd's quorum, the return itself says what is wrong.
     const drains = await knownDrains(cluster);
-    if (!Object.hasOwn(drains, host)) return false;
-    const { etcd } = withoutDrained(cluster, drains).ports(undefined, () => undefined);
-    const view = await etcd.view().catch(() => undefined);
+    const serving = withoutDrained(cluster, drains).ports(undefined, () => undefined);
+    if (!Object.hasOwn(drains, host) && !(await isOutOfRotation(serving, host))) return false;
+    const view = await serving.etcd.view().catch(() => undefined);
     if (view === undefined) return false;
     if (!view.members.some((member) => member.host === host && !member.learner)) return true;
     const { hosts } = cluster.ports(undefined, () => undefined);

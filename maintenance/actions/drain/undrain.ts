@@ -1,6 +1,7 @@
 import { isNode } from "../../../model/hosts";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import type { Io } from "../../base/io";
+import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { drainedText, type DrainRecord } from "../../cluster/drains";
 import { baselineOf, type RunBaseline } from "../../cluster/runBaseline";
 import { distributionOf } from "../../distributions/distribution";
@@ -68,23 +69,34 @@ export function undrainJob(
         async (context) => {
             const entry = (await context.ports.drains.read())[host];
             const { role } = inventoryHost(context.inventory, host);
-            const plan = { steps: entry ? [{ role, hosts: [host] }] : [], skipped: [] };
-            if (entry === undefined) return { plan, findings: [], settings, text: words.nothing };
-            const isAccepted = options.acceptFaults?.includes(entry.runId) === true;
+            const isOut = entry !== undefined || (await isOutOfRotation(context.ports, host));
+            const plan = { steps: isOut ? [{ role, hosts: [host] }] : [], skipped: [] };
+            if (!isOut) return { plan, findings: [], settings, text: words.nothing };
+            const accepted = options.acceptFaults?.filter((run) => run === entry?.runId).slice(0, 1) ?? [];
+            const isAccepted = accepted.length > 0;
             const lines = stepLines(
                 plan.steps,
-                () => `${host} (${role}): ${entry.fence ? "turn it on, " : ""}${possibleSteps(words.sequences)[role]}`,
+                () => `${host} (${role}): ${entry?.fence ? "turn it on, " : ""}${possibleSteps(words.sequences)[role]}`,
             );
             const baseline = await baselineFor(context, host, isAccepted ? undefined : entry);
             return {
                 plan,
                 findings: [],
-                text: [...lines, `It was ${drainedText(entry)}, in run ${entry.runId}.`].join("\n"),
-                settings: { ...settings, baseline, ...(isAccepted && { settledRuns: [entry.runId] }) },
+                text: [
+                    ...lines,
+                    entry ? `It was ${drainedText(entry)}, in run ${entry.runId}.` : "It is out of rotation.",
+                ].join("\n"),
+                settings: { ...settings, baseline, ...(isAccepted && { settledRuns: accepted }) },
                 verification: isAccepted ? { probed: isNode({ role }) ? [host] : [] } : undefined,
             };
         },
     );
+}
+
+/** Whether a load balancer has one of the host's servers in `drain` or `maint`, as after a recovery. */
+export async function isOutOfRotation({ balancers }: Pick<ClusterPorts, "balancers">, name: string): Promise<boolean> {
+    const servers = (await balancers.observe()).flatMap((view) => view.servers);
+    return servers.some(({ host, administrative }) => host === name && administrative !== "ready");
 }
 
 /** The other hosts count as they are now. So does this one, unless `before` has its state before the drain. */

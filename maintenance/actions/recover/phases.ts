@@ -1,8 +1,9 @@
-import { hasApiServer } from "../../../model/inventory";
+import { type ClusterInventory, hasApiServer } from "../../../model/inventory";
 import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
 import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
+import { settableBalancers } from "../../cluster/balancers";
 import { distributionOf } from "../../distributions/distribution";
 import { type Action, RESUME } from "../../engine/action";
 import { REPLACE_MEMBER } from "../../phases/etcd/replaceMember";
@@ -55,13 +56,22 @@ const keepBinary: RecoverPhase = {
     run: ({ settings: { members, id }, ports }) => onAllHosts(members, (host) => ports.recovery.saveBinary(host, id)),
 };
 
+/** Those of the lost hosts that a recovery can take out of rotation. */
+export function drainable(inventory: ClusterInventory, gone: readonly string[]): string[] {
+    const backends = settableBalancers(inventory).flatMap((balancer) => balancer.backends);
+    return backends.some(({ purpose }) => purpose === "api")
+        ? gone.filter((host) => hasApiServer(inventory, host))
+        : [];
+}
+
 const drainLost: RecoverPhase = {
     name: "drain-lost",
     purpose: "traffic",
     title: () => "take the lost control planes out of the API's rotation",
-    shouldRun: ({ settings }) => settings.stopping.length > 0,
+    shouldRun: ({ inventory, settings }) =>
+        settings.stopping.length > 0 && drainable(inventory, settings.gone).length > 0,
     async run({ inventory, settings, ports, progress }) {
-        for (const host of settings.gone.filter((name) => hasApiServer(inventory, name))) {
+        for (const host of drainable(inventory, settings.gone)) {
             await ports.balancers.setApi(host, "drain", { isLost: true }).catch((error: unknown) => {
                 progress.warn(`${errorLine(error)}; make sure that ${host} never comes back with its disk`);
             });

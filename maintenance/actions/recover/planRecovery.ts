@@ -6,6 +6,8 @@ export interface SurvivingData extends Pick<MemberRemains, "dataProblem" | "join
     readonly host: string;
     /** Whether the host is unreachable, or was reinstalled. */
     readonly isGone: boolean;
+    /** Why it counts as gone. */
+    readonly whyGone?: string;
     /** Undefined if the host has no data, or the operator has declared it lost. */
     readonly data: MemberData | undefined;
     /** A learner does not count towards quorum, and cannot be elected. Undefined if the member does not respond. */

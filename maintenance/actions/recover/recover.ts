@@ -1,41 +1,59 @@
 import { isIP } from "node:net";
-import { layoutOf } from "../../../model/hostLayout";
-import { type ClusterInventory, hasApiServer, inventoryMembers } from "../../../model/inventory";
+import { inventoryMembers } from "../../../model/inventory";
 import { hostOfUrl } from "../../../model/ipFamily";
 import { memberUnit } from "../../../steps/host/hostUnits";
 import { refuseMissingHook } from "../../endpoints/hook/refuseMissingHook";
-import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { HostKeyError, OtherMachineError, UnreachableError } from "../../adapters/ssh/remote";
+import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
+import { withoutName } from "../../base/withoutName";
 import { readMemberLog } from "../../checks/memberWords";
 import type { RecoveryPorts, Survey } from "../../cluster/recoveryPorts";
+import type { Report } from "../../cluster/report";
 import { lockedCommand } from "../../cluster/restore";
 import { restoreId, restoreIdsOf } from "../../cluster/restoreRevision";
-import { remediesFor } from "../../distributions/distribution";
 import { RESUME } from "../../engine/action";
-import { hostJob, type Job, type Proposal } from "../../engine/run";
+import { hostJob, type Job } from "../../engine/run";
 import type { SshCluster } from "../../engine/session";
 import { alarmAdvice, refuseExpired, refuseProblems, requireMember } from "../../phases/etcd/preflight";
 import { hasNewData } from "../../phases/etcd/swapData";
 import { RECOVER, type RecoverContext } from "./phases";
 import { planWithSurvivor, planRecovery, type RecoveryPlan, type SurvivingData } from "./planRecovery";
+import { recoveryTexts } from "./recoveryTexts";
 
 // `quorate recover` restores etcd's quorum after most members are permanently lost. This file inspects the members, and
 // plans the job. A rerun continues an interrupted recovery from the state on the hosts.
 
 const SUBJECT = "recovery of etcd";
+const NO_MEMBER = "it has no etcd manifest or unit, as after a reinstall";
 
-/** @param request `gone`: hosts whose data is lost although they respond @throws ConfigError, RefusedError */
-export function recoverJob(
-    cluster: SshCluster,
-    { gone, abort = false }: { readonly gone: readonly string[]; readonly abort?: boolean },
-): Job<RecoverContext> {
+/** How long a cluster without a leader gets to elect one. */
+const ELECTION_SECONDS = 15;
+
+/** The options of `quorate recover`. */
+export interface RecoverRequest {
+    /** Hosts whose data is lost although they respond. */
+    readonly gone: readonly string[];
+    readonly abort?: boolean;
+    /** Prints what the plan waits for. */
+    readonly report?: Report | undefined;
+}
+
+/** @throws ConfigError, RefusedError */
+export function recoverJob(cluster: SshCluster, { gone, abort = false, report }: RecoverRequest): Job<RecoverContext> {
     const { inventory, recovery: ports } = cluster;
     gone.forEach((host) => requireMember(inventory, host));
     if (inventory.etcd.topology === "stacked") refuseMissingHook(RECOVER.command, inventory);
     const command = commandOf(gone);
     // Kubelets restart by themselves, and start their static pods. Stopped units must be started here.
     let mayBeStopped = inventoryMembers(inventory).some((host) => memberUnit(inventory, host) !== undefined);
+    // The hosts with which an earlier plan has waited for an election. The plan after the prompt need not wait again.
+    let waitedWith: string | undefined;
+    const isQuorate = (all: readonly string[], surviving: readonly string[]): Promise<boolean> => {
+        const wait = { seconds: waitedWith === surviving.join() ? 0 : ELECTION_SECONDS, report };
+        waitedWith = surviving.join();
+        return hasQuorum(all, ports, wait);
+    };
     // Takes over an interrupted member replacement too, which cannot continue without quorum.
     return hostJob(
         cluster,
@@ -64,7 +82,7 @@ export function recoverJob(
                 return { ...base, hostLock, steps, text, replan: () => void (mayBeStopped = false) };
             }
             const isSwapped = swapStates !== undefined && hasNewData(swapStates, id);
-            if (!isSwapped && (await hasQuorum(all, ports))) {
+            if (!isSwapped && (await isQuorate(all, surviving))) {
                 if (own === undefined) throw await refusalWithQuorum(ports);
                 const steps = [{ sequence: "quorum is back", hosts: surviving, mode: "finish" as const }];
                 const text = "etcd has quorum again. Would roll back the interrupted recovery.";
@@ -100,7 +118,7 @@ export function recoverJob(
                     hosts: [host],
                     mode: "finish",
                 })),
-                ...recoveryTexts(inventory, plan, id),
+                ...recoveryTexts(inventory, plan, { id, members }),
             };
         },
     );
@@ -127,35 +145,6 @@ function commandOf(gone: readonly string[]): string {
     return [RECOVER.command, ...(gone.length === 0 ? [] : ["--gone", ...gone])].join(" ");
 }
 
-function recoveryTexts(
-    inventory: ClusterInventory,
-    { survivor, others, gone, isCorrupt }: RecoveryPlan,
-    id: string,
-): Pick<Proposal<RecoverContext>, "text" | "result"> {
-    const lost = gone.join(", ");
-    const warnings = isCorrupt
-        ? [
-              `${survivor} has the alarm CORRUPT, and no intact member survives: the recovered data may be wrong. Once the lost hosts are replaced, restore a snapshot with \`quorate restore\`.`,
-          ]
-        : [];
-    const text = [
-        `Would create a new etcd cluster from the data of ${survivor}.`,
-        ...(others.length === 0 ? [] : [`${others.join(", ")} would join it as new members.`]),
-        ...(lost
-            ? [
-                  `${lost} would be given up permanently. Writes that only they had are lost, and they must never start again with their disks.`,
-              ]
-            : []),
-        ...warnings,
-    ].join("\n");
-    const { replaceLostControlPlanes, replaceLostMembers } = remediesFor(inventory);
-    const remedy = gone.every((host) => hasApiServer(inventory, host)) ? replaceLostControlPlanes : replaceLostMembers;
-    const next = lost && `; next, ${remedy(survivor, ...gone)}`;
-    const directory = layoutOf(inventoryHost(inventory, survivor)).etcdDataDirectory;
-    const done = `etcd is recovered from ${survivor}, which keeps its previous data as ${directory}/before-${id}${next}`;
-    return { text, result: () => ({ text: [done, ...warnings].join("\n") }) };
-}
-
 /** What each member's host still has. @throws RemoteError for a host whose commands fail, unless it is named as gone */
 async function readSurvivingData(
     { inventory, recovery: ports }: SshCluster,
@@ -168,10 +157,12 @@ async function readSurvivingData(
         if (!signsOfLoss.some((sign) => error instanceof sign) && !gone.includes(host)) throw error;
     return Promise.all(
         inventoryMembers(inventory).map(async ({ name: host }) => {
-            if (failures.has(host)) return { host, isGone: true, data: undefined };
+            const lost = (whyGone: string) => ({ host, isGone: true, whyGone, data: undefined });
+            if (failures.has(host)) return lost(withoutName(errorLine(failures.get(host)), host));
             const { isMember, data, ...problems } = await ports.recovery.remains(host);
-            if (!isMember && gone.includes(host)) return { host, isGone: true, data: undefined };
-            return { host, isGone: !isMember, data: gone.includes(host) ? undefined : data, ...problems };
+            if (!isMember && gone.includes(host)) return lost(NO_MEMBER);
+            const remains = { host, isGone: !isMember, data: gone.includes(host) ? undefined : data, ...problems };
+            return isMember ? remains : { ...remains, whyGone: NO_MEMBER };
         }),
     );
 }
@@ -200,18 +191,24 @@ function withLogs(members: readonly SurvivingData[], ports: RecoveryPorts): Prom
 export async function hasQuorum(
     hosts: readonly string[],
     ports: Pick<RecoveryPorts, "etcd" | "memberStatus" | "clock">,
+    { seconds, report }: { readonly seconds: number; readonly report?: Report | undefined } = {
+        seconds: ELECTION_SECONDS,
+    },
 ): Promise<boolean> {
-    const end = ports.clock.monotonic() + 15_000;
-    do {
-        if (
-            await ports.etcd.view().then(
-                () => true,
-                () => false,
-            )
-        )
-            return true;
+    const end = ports.clock.monotonic() + seconds * 1000;
+    report?.(
+        seconds > 0
+            ? `checking for up to ${seconds}s whether etcd elects a leader`
+            : "checking that etcd still has no quorum",
+    );
+    while (!(await ports.etcd.view().then(Boolean, () => false))) {
+        if (ports.clock.monotonic() >= end) return hasLeader(hosts, ports);
         await ports.clock.pause(1000);
-    } while (ports.clock.monotonic() < end);
+    }
+    return true;
+}
+
+async function hasLeader(hosts: readonly string[], ports: Pick<RecoveryPorts, "memberStatus">): Promise<boolean> {
     const statuses = await Promise.all(hosts.map((host) => ports.memberStatus(host).catch(() => undefined)));
     return statuses.some((status) => status?.learner === false && status.leaderId !== undefined);
 }

@@ -40,9 +40,9 @@ export function discoverCommand(io: Io): Command {
             ),
             listOption(
                 "--control-plane <host>",
-                "while the API is down: read this control plane over SSH alone, for `quorate recover` or `quorate certs renew`; repeatable",
+                "while the API is down: read this control plane over SSH alone, and find the others from it, for `quorate recover` or `quorate certs renew`; repeatable",
                 "none",
-            ).conflicts("balancer"),
+            ),
             timeoutOption({ meaning: "timeout for each request", value: "20s" }),
         ]),
         ...inGroup("Output:", [

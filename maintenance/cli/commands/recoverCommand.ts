@@ -20,6 +20,7 @@ export function recoverCommand(io: Io): Command {
     );
     return command.action((options: ChangeOptions & { gone: readonly string[] }) => {
         const { runOnHosts } = require("../session") as typeof import("../session");
-        return runOnHosts(options, io, (cluster, jobs) => jobs.recoverJob(cluster, options));
+        const report = (line: string) => void io.stderr.write(`quorate: ${line}\n`);
+        return runOnHosts(options, io, (cluster, jobs) => jobs.recoverJob(cluster, { gone: options.gone, report }));
     });
 }

@@ -7,6 +7,7 @@ import { shellQuote } from "../../../steps/shellQuote";
 import { ApiError, NoAnswerError, openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { logIn, readKubeconfig, requireAuthority } from "../../adapters/kubernetes/kubeconfig";
 import { withSshFallback } from "../../adapters/kubernetes/sshFallback";
+import { announcingWaits } from "../../adapters/ssh/announcingWaits";
 import type { Tunnels } from "../../adapters/ssh/remote";
 import type { Io } from "../../base/io";
 import { givenDestination } from "../../discover/destination";
@@ -36,7 +37,7 @@ const INGRESS_UNCHECKED =
 
 const repairSteps = (
     file: string,
-): string => `this file serves only to repair etcd, and to renew expired certificates. It must list every control plane. Next:
+): string => `this file serves only to repair etcd, and to renew expired certificates. Next:
   1. If certificates have expired, run \`quorate certs renew --cluster ${file}\`. If your kubeconfig has expired too, copy /etc/kubernetes/admin.conf from a control plane.
   2. If etcd has permanently lost its quorum, run \`quorate recover --cluster ${file}\`.
   3. Once every control plane works, complete the file with \`quorate discover --save ${file}\`.`;
@@ -61,8 +62,8 @@ export async function runDiscover(
     const read =
         controlPlane.length === 0
             ? throughApi(options, previous, io)
-            : (login: Login) => discoverWithoutApi({ login, name, previous }, controlPlane);
-    const remote = await open(options, io);
+            : (login: Login) => discoverWithoutApi({ login, name, previous, balancers: balancer }, controlPlane);
+    const remote = announcingWaits(await open(options, io), report);
     try {
         const port = options.sshPort ?? (Number(previous.ssh?.port) || undefined);
         const ssh = { user: user ?? previous.ssh?.user, port };
@@ -106,21 +107,32 @@ function throughApi(
             report,
         });
         const api = openApiCaller({ ...access, dial }, [access.server], timeout);
-        return discover({ api, access, login, context, name, balancers, previous }).catch((error: unknown) => {
+        return discover({ api, access, login, context, name, balancers, previous, report }).catch((error: unknown) => {
             // Suggest a renewal: behind a load balancer, expired certificates show only as a closed connection.
             const isDown = error instanceof NoAnswerError || (error instanceof ApiError && error.code >= 500);
-            const next = previous.hosts
-                ? `\`quorate certs renew --cluster ${fileArgument(options)}\``
-                : `\`quorate discover --control-plane HOST --save ${fileArgument(options)}\` with every control plane`;
-            if (isDown)
-                error.message += `; if the cluster's certificates have expired, run ${next}, which needs only SSH`;
-            if (isDown && !previous.hosts)
-                error.message += "; the same command prepares `quorate recover` if etcd has lost its quorum";
+            if (isDown) error.message += `; ${withoutApiAdvice(options, previous)}`;
             if (error instanceof NoAnswerError)
                 error.message += "; if only SSH reaches the cluster, name one node with --ssh-address NODE=DESTINATION";
             throw error;
         });
     };
+}
+
+/** The command that works over SSH alone. It keeps the options that only the operator knows. */
+function withoutApiAdvice(options: DiscoverOptions, previous: PreviousFile): string {
+    const file = fileArgument(options);
+    if (previous.hosts)
+        return `if the cluster's certificates have expired, run \`quorate certs renew --cluster ${file}\`, and if etcd has permanently lost its quorum, \`quorate recover --cluster ${file}\`; both need only SSH`;
+    const { balancer, name, sshUser, sshPort, sshAddress = {} } = options;
+    const given = [
+        ...balancer.map((host) => ["--balancer", host]),
+        ...Object.entries({ "--name": name, "--ssh-user": sshUser, "--ssh-port": sshPort }),
+        ...Object.entries(sshAddress).map((pair) => ["--ssh-address", pair.join("=")]),
+    ];
+    const kept = given
+        .map(([flag, value]) => (value === undefined ? "" : ` ${flag} ${shellQuote(String(value))}`))
+        .join("");
+    return `if the cluster's certificates have expired, or etcd has lost its quorum, run \`quorate discover --control-plane HOST${kept} --save ${file}\` with one control plane that SSH reaches`;
 }
 
 /** Whether the inventory has a load balancer of the applications. */

@@ -95,7 +95,13 @@ export class ClusterNaming {
         const added = Object.entries({ ...source, ...(isAccessOpen && access) }).filter(([name]) => takes(name));
         const at = words.search(END);
         const options = optionsText(Object.fromEntries(added));
-        return `${isAccessOpen ? variable : ""}quorate ${words.slice(0, at)}${options}${words.slice(at)}`;
+        return `${isAccessOpen ? variable : ""}quorate ${this.withFile(words.slice(0, at))}${options}${words.slice(at)}`;
+    }
+
+    /** Discovery updates the cluster file in use, which has the names and load balancers that it cannot find. */
+    private withFile(words: string): string {
+        const { cluster } = this.source();
+        return cluster === undefined ? words : words.replace(/(?<=^discover.* --save )FILE$/, () => quoted(cluster));
     }
 
     private source(): Selection {

@@ -19,6 +19,7 @@ import { readHaproxy, type Resolver, resolverOn } from "../haproxy/haproxySetup"
 import { readKeepalived } from "../keepalived/keepalivedSetup";
 import { kubeVipGaps } from "../kubeVip/gaps";
 import { readKubeVip, servesEndpoint } from "../kubeVip/processes";
+import { nodeProxyGaps } from "./nodeProxies";
 import { shutdownGaps } from "./nodeGaps";
 import { nodeFinder } from "../serverNodes";
 import { tryReadyz } from "../haproxy/readyzCheck";
@@ -79,6 +80,7 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
     const readingKeepalived = [...mayRunKeepalived].map((host) =>
         inspect(host, async () => ({ host, setup: await readKeepalived(remote, host, address) })),
     );
+    const readingProxies = nodeProxyGaps(remote, inventory, inspect);
     const keepalived = (await Promise.all(readingKeepalived)).flat();
     const nodes = (await Promise.all(readingNodes)).flat();
     const balancers = (await Promise.all(readingBalancers)).flat();
@@ -107,6 +109,7 @@ export async function availabilityGaps(remote: Remote, inventory: ClusterInvento
         ...balancerGaps(balancers),
         ...unlisted.flat(),
         ...busy,
+        ...(await readingProxies),
         ...nodes.flatMap(({ host, node }) => shutdownGaps(host.name, node, notice, remedies)),
         ...unknown,
     ]);

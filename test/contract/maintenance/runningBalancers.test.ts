@@ -3,6 +3,7 @@ import { execFile, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync } from "node:fs";
 import { until } from "../../../lab/wait";
+import { parseDescribed } from "../../../maintenance/adapters/host/described";
 import { execOk } from "../../../maintenance/adapters/ssh/remote";
 import { systemClock } from "../../../maintenance/base/clock";
 import { findBalancerHosts } from "../../../maintenance/discover/findHosts";
@@ -13,6 +14,7 @@ import { readKeepalived } from "../../../maintenance/endpoints/keepalived/keepal
 import { balancerInventory } from "../../../model/clusterFileBalancers";
 import { Duration } from "../../../model/duration";
 import { parseInventory } from "../../../model/inventory";
+import { showProxyScript } from "../../../steps/handWritten/handWrittenScripts";
 import { discoverReadableBalancers } from "../../fakes/discoveredFile";
 import { applyEdit } from "../../fakes/printedGaps";
 import { sampleInventory } from "../../fakes/sampleCluster";
@@ -337,6 +339,40 @@ describe("real HAProxy and keepalived, as others configure them", function () {
             (text) => text.includes(`${ENDPOINT.address}/`),
         );
     }
+
+    it("stop following the API with the printed lines, and still notice a dead HAProxy", async () => {
+        await haproxy({ more: "listen web\nbind :80\nserver w1 127.1.0.3:30080" });
+        files.write("check.sh", "#!/bin/sh\nexec curl -fsk https://127.0.0.1:8443/healthz\n", 0o755);
+        await keepalived(`vrrp_script api {\nscript "/etc/check.sh"\ninterval 1\nweight -2\n}\nvrrp_instance api {
+            interface e0\nvirtual_router_id 5\nversion 3\nadvert_int 0.1
+            virtual_ipaddress {\n${ENDPOINT.address}\n}\ntrack_script {\napi\n}\n}\n`);
+        const priority = (wanted) => eventually(`priority ${wanted}`, read, (own) => own.effectivePriority === wanted);
+        await runOnBalancer("touch /run/closed");
+        await priority(98);
+        const control = await balancers();
+        for (const edit of (await gap(control, "vip-check")).edits) {
+            const file = edit.file.replace("/etc/", "");
+            files.write(file, applyEdit(files.read(file), edit));
+        }
+        await reload();
+        await runOnBalancer("kill -HUP $(cat /run/keepalived.pid)");
+        await priority(100);
+        assert.equal(await gap(control, "vip-check"), undefined);
+        await runOnBalancer("kill -STOP $(cat /run/pid)");
+        await priority(98);
+    });
+
+    for (const [what, second, expected] of [
+        ["two live servers", "127.1.0.2:6443", ["127.1.0.1", "127.1.0.2"]],
+        ["one live server", "127.1.0.2:6444", ["127.1.0.1"]],
+        ["a backup server", "127.1.0.2:6443 backup", []],
+    ])
+        it(`show what a node-local proxy reaches with ${what}`, async () => {
+            files.write("kubernetes/kubelet.conf", "    server: https://127.0.0.1:8443\n");
+            await haproxy({ bind: "127.0.0.1:8443", api: `server a 127.1.0.1:6443\nserver b ${second}` });
+            files.write("haproxy/haproxy.cfg", files.read("haproxy.cfg"));
+            assert.deepEqual(parseDescribed(await runOnBalancer(showProxyScript(6443))).values("upstream"), expected);
+        });
 
     describe("keepalived without variables", () => {
         const instance = (lines, addresses = ENDPOINT.address) =>

@@ -11,13 +11,15 @@ import { ageKeys } from "../../contract/steps/snapshotHost";
 import { printedGaps } from "../../fakes/printedGaps";
 import { root } from "../../unit/docs/manualText";
 import { untilExpired } from "../cluster/broken";
+import { CHECK_TIMES } from "../../../maintenance/endpoints/gaps/checkGaps";
 import { runDrill } from "../cluster/drilled";
 import { kubectlOk } from "../cluster/pods";
 import { journal, newestRun, runs } from "../cluster/runFolders";
 import { bootIds } from "../cluster/traces";
 import { type ClusterLab, describeProfile, suiteCluster } from "../clusterLab";
 import { certifiedLogin, SUDO_PASSWORD } from "../existing/certifiedLogin";
-import { dataDirectory, recoveryCase, replacementCase } from "../existing/etcdRepairs";
+import { dataDirectory, replacementCase } from "../existing/etcdRepairs";
+import { embeddedCertificateCase, recoveryCases } from "../existing/recovery";
 import { assertEtcUnchanged, closeGaps, CONTROL_PLANES, etcOfHosts, HOSTS, NODES, onEach } from "../existing/hosts";
 import { jumpHostCase } from "../existing/jumpHost";
 import { Operator } from "../existing/operator";
@@ -54,7 +56,8 @@ for (const profile of ["kubeadm", "kubespray"] as const) {
         data(lab);
         ssh(lab);
         drills(lab);
-        recoveryCase(() => operator);
+        embeddedCertificateCase(() => operator);
+        recoveryCases(() => operator);
     });
 }
 
@@ -272,7 +275,7 @@ function ssh(lab: ClusterLab): void {
     });
 }
 
-/** Last, because it changes the load balancers' timing. */
+/** Last, because it changes the applications' health checks. */
 function drills(lab: ClusterLab): void {
     const HAPROXY = "/etc/haproxy/haproxy.cfg";
     const onBalancers = (command: string) => onEach(lab, operator.balancers, command);
@@ -293,16 +296,22 @@ function drills(lab: ClusterLab): void {
         }
     });
 
+    it("drills: with the printed lines, a hung API server or HAProxy is noticed in time", async () => {
+        await closeGaps(operator);
+        allowDrills();
+        const drills = await runDrill(operator, 0, "api-server-hung", "haproxy-hung");
+        assert.deepEqual(
+            drills.map(({ verdict }) => verdict),
+            ["passed", "passed"],
+        );
+    });
+
     it("drills: with the gaps closed and the advised settings, every drill that applies passes", async () => {
         await closeGaps(operator);
         allowDrills();
-        const [{ reasons }] = await runDrill(operator, 5, "api-server-hung");
-        const [, timeout, servers] = /set `(timeout .*?)` and `(default-server .*?)`/.exec(reasons.join()) ?? [];
-        assert.ok(servers, reasons.join());
         const flush = `ip -4 address flush scope global to ${labNetwork.virtualAddress}/32`;
         await onBalancers(`set -e
-            sed -i 's/^backend \\(kube_api\\|web\\)$/&\\n    ${timeout}\\n    ${servers}/' ${HAPROXY}
-            sed -i 's/interval 3/interval 1/; s/fall 10/fall 2/' /etc/keepalived/keepalived.conf
+            sed -i 's/^backend \\(web\\)$/&\\n    ${CHECK_TIMES.join("\\n    ")}/' ${HAPROXY}
             mkdir -p /etc/systemd/system/keepalived.service.d
             printf '%s\\n' '[Service]' Restart=always RestartSec=5 'ExecStartPre=-${flush}' \\
                 >/etc/systemd/system/keepalived.service.d/override.conf

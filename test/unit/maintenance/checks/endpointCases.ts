@@ -51,8 +51,7 @@ export const endpointCases: readonly Case[] = [
         when: "a server was left in maintenance",
         change: server("lb2", sampleServer("ingress-http", "cp1", { operational: "down", administrative: "maint" })),
         severity: "problem",
-        expected:
-            /^lb2: server ingress-http\/cp1 is set to maint; expected ready.*set server ingress-http\/cp1 state ready/,
+        expected: /^lb2: server ingress-http\/cp1 is set to maint; expected ready.*`quorate undrain cp1`/,
     },
     {
         check: "undeclared",

@@ -36,7 +36,7 @@ describe("the status of a cluster behind an external load balancer", () => {
         const drained = sampleServer("k8s-api", "cp1", { administrative: "drain" });
         const found = statusFindings(await observed(querySucceeded([drained, ...SERVERS.slice(1)])));
         assert.deepEqual(found.map(findingText), [
-            "own balancer: server k8s-api/cp1 is set to drain; expected ready, unless its host is under maintenance; if no maintenance is running, return it to rotation there",
+            "own balancer: server k8s-api/cp1 is set to drain; expected ready, unless its host is under maintenance; if no maintenance is running, run `quorate undrain cp1`",
         ]);
     });
 

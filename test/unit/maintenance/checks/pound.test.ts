@@ -18,12 +18,9 @@ describe("the status of a cluster with Pound", () => {
         const leftInMaint = (backend: string, path = {}) =>
             server("lb1", sampleServer(backend, "cp2", { administrative: "maint", ...path }));
         assert.deepEqual(findingsAfter(leftInMaint("ingress-http", { path: "/ingress-http/ingress-http/1" })), [
-            "lb1: server ingress-http/cp2 is set to maint; expected ready, unless its host is under maintenance; if no maintenance is running: poundctl enable /ingress-http/ingress-http/1",
+            "lb1: server ingress-http/cp2 is set to maint; expected ready, unless its host is under maintenance; if no maintenance is running, run `quorate undrain cp2`",
         ]);
-        assert.match(
-            findingsAfter(leftInMaint("k8s-api")).join("\n"),
-            /: echo "set server k8s-api\/cp2 state ready" \| socat/,
-        );
+        assert.match(findingsAfter(leftInMaint("k8s-api")).join("\n"), /`quorate undrain cp2`/);
     });
 
     it("names the proxy that lacks a server, and how to reload it", () => {

@@ -41,7 +41,7 @@ describe("the cluster in printed commands", () => {
     for (const [options, written, expected = written] of [
         [FILE, "quorate etcd replace cp2", "quorate etcd replace cp2 --cluster a.yaml"],
         [FILE, "kubectl uncordon w1", "kubectl --context admin@a uncordon w1"],
-        [FILE, "quorate discover --save FILE", "quorate discover --save FILE --context admin@a"],
+        [FILE, "quorate discover --save FILE", "quorate discover --save a.yaml --context admin@a"],
         [FILE, "quorate discover > FILE", "quorate discover --context admin@a > FILE"],
         [{ ...FILE, ...ALONE }, "quorate resume", "quorate resume --cluster a.yaml --kubeconfig k --context c"],
         [{ ...STACK, cwd: "/infra" }, "quorate abort", "quorate abort --stack prod --cwd /infra"],

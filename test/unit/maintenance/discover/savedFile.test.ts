@@ -242,9 +242,12 @@ describe("quorate discover --save", function () {
             const expired = await startApiServer(ca, {}, new Date(Date.now() - 60_000));
             host().write("/.kube/config", kubeconfig(expired.url));
             writeFileSync(path(), CLUSTER_FILE);
-            const results = [await quorate("discover"), await quorate("discover", "--save", path())];
+            const results = [await quorate("discover", "--name", "prod"), await quorate("discover", "--save", path())];
             await expired.close();
-            assert.match(results[0].err, /has expired.*quorate discover --control-plane HOST/s);
+            assert.match(
+                results[0].err,
+                /has expired.*quorate discover --control-plane HOST --name prod .*one control plane/s,
+            );
             assert.match(results[1].err, /has expired.*quorate certs renew --cluster/s);
             assert.deepEqual([results[1].code, text()], [1, CLUSTER_FILE]);
         });
@@ -272,7 +275,45 @@ describe("quorate discover --save", function () {
 
             await save();
             const complete = parse(text());
-            assert.deepEqual([complete.id, complete.name, complete.hosts.length], [CLUSTER_ID, name, 4]);
+            assert.deepEqual([complete.id, complete.name, complete.hosts.length], [CLUSTER_ID, "kubernetes-3f9a1c", 4]);
+            assert.notEqual(name, complete.name);
+        });
+
+        it("keeps the name that the cluster's snapshots have, and not that of another cluster's", async () => {
+            const login = controlPlane();
+            const discovered = async () => parse((await discoverWithoutApi({ login }, ["192.0.2.21"])).text);
+            const { name, caHash } = await discovered();
+            for (const [hash, expected] of [
+                ["sha256:0a", name],
+                [caHash, "prod"],
+            ]) {
+                host().write("/var/backups/quorate/prod.json", JSON.stringify({ cluster: "prod", caHash: hash }));
+                assert.equal((await discovered()).name, expected);
+            }
+        });
+
+        it("needs one survivor, and records the load balancers that still list the lost hosts", async () => {
+            const cluster = new ExistingCluster(ca.pem);
+            const request = "req -x509 -newkey ed25519 -nodes -subj /CN=system:node:cp1.example.org -keyout - -out -";
+            const certificate = execFileSync("openssl", request.split(" "), { encoding: "utf8", stdio: "pipe" });
+            const members = cluster.machines
+                .slice(0, 3)
+                .map(({ name, address }) => ({ name, peerURLs: [`https://${address}:2380`] }));
+            Object.assign(cluster.machine("cp1").prints, {
+                ...{ "api.advertise-address": "192.0.2.21", "root-ca": btoa(ca.pem) },
+                ...{ "kubelet-certificate": btoa(certificate), server: "https://192.0.2.10:6443" },
+            });
+            cluster.machine("cp1").scripts = { "list-members": JSON.stringify(members) };
+            for (const lost of ["cp2", "cp3"]) cluster.machine(lost).reachedAt = [];
+            cluster.machines.push({ ...machine("lb1", 11, "load-balancer"), scripts: BALANCER_SCRIPTS.HAProxy });
+            const login = { remote: cluster, ssh: {}, destinations: {}, timeout };
+            const found = await discoverWithoutApi({ login, balancers: ["192.0.2.11"] }, ["192.0.2.22", "192.0.2.21"]);
+            assert.deepEqual(
+                found.inventory.loadBalancers.map(({ host, backends }) => [host, backends[0].servers.length]),
+                [["lb1.example.org", 3]],
+            );
+            assert.match(found.warnings[0], /SSH does not reach 192.0.2.22/);
+            await assert.rejects(discoverWithoutApi({ login }, ["192.0.2.22"]), /SSH does not reach/);
         });
 
         it("adds the members that etcd lists, also on hosts that are lost or reinstalled", async () => {

@@ -10,7 +10,7 @@ import { simCluster } from "../../cli/simExecution";
 import { EtcdWorld, SNAPSHOT } from "../../engine/simulation/etcdWorld";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
-import { hang, withPower } from "../../engine/simulation/simPower";
+import { boot, hang, withPower } from "../../engine/simulation/simPower";
 import { Operator } from "../../preflight/operator";
 
 describe("a control plane that was fenced during a restore @slow", function () {
@@ -61,6 +61,18 @@ describe("a control plane that was fenced during a restore @slow", function () {
             assert.equal(code, 0, error + err);
             assertReturned();
         });
+
+    it("gets a new member before it returns to rotation if only the load balancers show that it is out", async () => {
+        world.drains = {};
+        Object.assign(world.hosts.get("cp3"), { taintedAt: undefined });
+        boot(world, world.hosts.get("cp3"));
+        etcd.boot("cp3");
+        const { code, error, err } = await quorate("undrain");
+        assert.equal(code, 0, error + err);
+        assertReturned();
+        assert.deepEqual([...world.apiDrained], []);
+        assert.match((await quorate("undrain")).out, /Nothing to do/);
+    });
 
     it("stays off in a dry run, whose plan names the new member", async () => {
         assert.match((await quorate("undrain", ["--dry-run"])).out, /cp3 .*turn it on.*new etcd member/);

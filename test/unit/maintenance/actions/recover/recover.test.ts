@@ -193,11 +193,46 @@ describe("etcd of another installer", () => {
     };
 
     it("is recovered with the steps that the manual shows", async () => {
-        const world = new EtcdWorld(kubeadmInventory());
+        const { loadBalancers } = sampleInventory();
+        const world = new EtcdWorld({
+            ...kubeadmInventory({ encryptionFile: "/etc/kubernetes/enc/keys.yaml" }),
+            loadBalancers,
+        });
         world.lose("cp2", "cp3");
         const { err } = await world.run(recover);
         const result = err.slice(err.indexOf("quorate: etcd is recovered")).replace(/before-\w+/, "before-ID");
         assert.equal(result, fenced("docs/operations/disaster-recovery.md", "recovered kubeadm cluster"));
+    });
+
+    it("drains nothing without a known load balancer, and asks for those that its file may lack", async () => {
+        const world = new EtcdWorld({ ...kubeadmInventory(), loadBalancers: [], foundingId: undefined });
+        world.lose("cp2", "cp3");
+        const { err } = await world.run(recover);
+        assert.doesNotMatch(err, /drain/);
+        assert.match(err, /`quorate discover --save FILE`, with --balancer HOST/);
+    });
+
+    it("ends Kubespray's steps with a playbook that reaches the workers", async () => {
+        const world = new EtcdWorld({ ...kubeadmInventory(), installer: "kubespray" });
+        world.lose("cp2", "cp3");
+        assert.doesNotMatch((await world.run(recover)).err.match(/ansible-playbook.*/g).at(-1), /--limit/);
+    });
+
+    it("says why hosts count as lost and what it waits for, and waits for no second election after the prompt", async () => {
+        const world = new EtcdWorld(kubeadmInventory());
+        world.lose("cp2", "cp3");
+        const [reported, prompts, times] = [[], [], []];
+        const ask = async (text) => (
+            prompts.push(text),
+            await world.clock.pause(60_000),
+            times.push(world.clock.monotonic()),
+            "yes"
+        );
+        const job = (cluster) => recoverJob(cluster, { gone: [], report: (line) => reported.push(line) });
+        await world.run(job, { io: { ask }, before: () => void times.push(world.clock.monotonic()) });
+        assert.match(prompts[0], /\n {2}cp2: no SSH\n {2}cp3: no SSH\n/);
+        assert.match(reported.join("\n"), /up to 15s .*\n.*still has no quorum$/);
+        assert.ok(times[1] - times[0] < 15_000, `${times[1] - times[0]} ms`);
     });
 
     it("abandons a host that was replaced by another machine", async () => {

@@ -5,6 +5,8 @@ import { checkedReboot } from "../../../../fakes/checkedPlans";
 import { parseDescribed } from "../../../../../maintenance/adapters/host/described";
 import { parseKeepalived } from "../../../../../maintenance/endpoints/keepalived/keepalivedSetup";
 import { availabilityGaps } from "../../../../../maintenance/endpoints/gaps/availabilityGaps";
+import { findingLines } from "../../../../../maintenance/checks/check";
+import { PREFLIGHT } from "../../../../../maintenance/preflight/preflight";
 import { gapsText } from "../../../../../maintenance/report/gapsText";
 import { balancerInventory, balancersSchema } from "../../../../../model/clusterFileBalancers";
 import { parseInventory } from "../../../../../model/inventory";
@@ -158,7 +160,13 @@ describe("availability gaps", () => {
         const printed = printedGaps(gapsText(await gaps(balancers)));
         assert.deepEqual(
             printed.map(({ id, hosts }) => `${id} ${hosts.join()}`),
-            ["admin-socket lb1,lb2", "readyz-check lb1,lb2", "nopreempt lb1,lb2", "shutdown-delay cp1,cp2,cp3"],
+            [
+                "admin-socket lb1,lb2",
+                "readyz-check lb1,lb2",
+                "slow-check lb1,lb2",
+                "nopreempt lb1,lb2",
+                "shutdown-delay cp1,cp2,cp3",
+            ],
         );
         for (const edit of printed.flatMap(({ edits }) => edits)) files[edit.file] = applyEdit(files[edit.file]!, edit);
         assert.deepEqual(await gaps(balancers), []);
@@ -202,7 +210,7 @@ describe("availability gaps", () => {
             command.startsWith("# quorate: resolve") ? Promise.reject(new Error("timed out")) : exec(host, command);
         assert.deepEqual(
             (await gaps(balancers)).map(({ id }) => id),
-            ["admin-socket", "readyz-check", "nopreempt", "unlisted-server", "shutdown-delay"],
+            ["admin-socket", "readyz-check", "slow-check", "nopreempt", "unlisted-server", "shutdown-delay"],
         );
     });
 
@@ -226,6 +234,46 @@ describe("availability gaps", () => {
         files[KEEPALIVED] = found[0]!.edits.reduce(applyEdit, files[KEEPALIVED]!);
         assert.equal(files[KEEPALIVED], files[`lb2:${KEEPALIVED}`]);
         assert.deepEqual(await preemptionGaps(), []);
+    });
+
+    it("shorten a slow check wherever its times are set, and keep the order of the lines", async () => {
+        const { files, gaps } = cluster();
+        files[HAPROXY] = `defaults\n    timeout check 10s\n${FILES[HAPROXY]}`
+            .replace("fall 2", "fall 2 maxconn 9\n    timeout check 20s")
+            .replace("6443 check", "6443 check inter 5s rise 3");
+        const slowCheck = async () => printedGaps(gapsText(await gaps())).find(({ id }) => id === "slow-check");
+        files[HAPROXY] = (await slowCheck()).edits.reduce(applyEdit, files[HAPROXY]);
+        assert.equal(await slowCheck(), undefined);
+        assert.match(files[HAPROXY], /default-server maxconn 9\n +server cp1_x \S+ check rise 3\n/);
+    });
+
+    it("replace keepalived's check of the API only where the VIP serves applications, on a free port", async () => {
+        const { files, gaps } = cluster({ lb1: "port\t8404" });
+        const vipCheck = async () => printedGaps(gapsText(await gaps())).find(({ id }) => id === "vip-check");
+        assert.equal(await vipCheck(), undefined);
+        files[KEEPALIVED] = FILES[KEEPALIVED].replace("{ true; }", "curl -k https://localhost:6443/healthz");
+        const [frontend, ...rest] = (await vipCheck()).edits;
+        files[HAPROXY] = applyEdit(files[HAPROXY], frontend);
+        assert.deepEqual((await vipCheck()).edits, rest);
+        const before = files[KEEPALIVED];
+        files[KEEPALIVED] = rest.reduce(applyEdit, before);
+        assert.equal(await vipCheck(), undefined);
+        assert.match(files[KEEPALIVED], /weight -2\n +script .*127.0.0.1:8405\/alive/);
+        Object.assign(files, { [KEEPALIVED]: before, [HAPROXY]: FILES[HAPROXY].replace(/listen database[^]*/, "") });
+        assert.equal(await vipCheck(), undefined);
+    });
+
+    it("refuse only the control plane that is the one upstream of a worker's proxy", async () => {
+        const upstreams = (...names) =>
+            names
+                .map((name) => `upstream\t${SAMPLE.hosts.find((each) => each.name === name)?.address ?? name}`)
+                .join("\n");
+        const gaps = await cluster({ w1: upstreams("cp1", "cp2"), w2: upstreams("cp1"), w3: upstreams(VIP) }).gaps();
+        const check = PREFLIGHT.find(({ name }) => /proxies/.test(name));
+        const refusal = (host, settings = {}) =>
+            findingLines(check.evaluate({ facts: { gaps }, plan: { steps: [{ hosts: [host] }] }, settings })).join();
+        assert.match(refusal("cp1"), /^on w2, .* no API server but that of cp1.*: list every control plane/);
+        assert.deepEqual([refusal("cp2"), refusal("w2"), refusal("cp1", { acceptDowntime: true })], ["", "", ""]);
     });
 
     it("include a nopreempt that state MASTER disables", async () => {
