@@ -31,6 +31,7 @@ import { closedIngress, whyIngressInconclusive, ingressCheck } from "../proofs/i
 import { podNetworkCheck, reachable } from "../proofs/podNetworkCheck";
 import type { DetachedStep } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
+import { withExpiredCertificates } from "./bootCertificates";
 import { HostKeyError, type Remote, RemoteError, UnreachableError, execOk } from "../ssh/remote";
 import { parseAddresses } from "./addressOutput";
 import { unreadyApiServer } from "./apiServerOnHost";
@@ -103,7 +104,8 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
             const each = timeout.isLongerThan(CONFIGURATION_TEST) ? timeout : CONFIGURATION_TEST;
             const script = boots ? rebootObstaclesScript(at(host), units, each) : restartObstaclesScript(units, each);
             const output = await run(host, script, "checking its services", each.times(3));
-            const problems = output.split("\n").filter((line) => line !== "" && !line.startsWith("warning "));
+            const lines = output.split("\n").filter((line) => line !== "" && !line.startsWith("warning "));
+            const problems = await withExpiredCertificates(remote, at(host), lines);
             return { problems, warnings: linesOf(output, "warning") };
         },
         async runningStep(host) {

@@ -373,6 +373,7 @@ export const SENT: readonly string[] = [
     handWritten.showHaproxyScript(6443),
     handWritten.SHOW_KEEPALIVED,
     handWritten.SHOW_NODE,
+    handWritten.showProxyScript(6443),
     handWritten.tryReadyzScript(7, "backend api", 1),
     handWritten.SHOW_ADDRESSES,
     handWritten.stopKeepalivedScript("keepalived"),
