@@ -2,7 +2,7 @@
 # A file would not show what the proxy has loaded, so this opens up to 48 connections to it. Prints nothing without such a proxy.
 server=$(awk '$1 == "server:" { print $2; exit }' /etc/kubernetes/kubelet.conf 2>/dev/null)
 [[ $server =~ //(localhost|127\.[0-9.]+|\[::1\]):([0-9]+) ]] || exit 0
-address=${BASH_REMATCH[1]//[][]/} port=${BASH_REMATCH[2]}
+port=${BASH_REMATCH[2]} address=$(tr -d '[]' <<<"${BASH_REMATCH[1]}")
 owners=$(timeout 5 ss -Hltnp "sport = :$port" | grep -o 'pid=[0-9]*,' | sort -u)
 [ -n "$owners" ] || exit 0
 
