@@ -111,18 +111,26 @@ function explain(explained: Map<string, Set<GraphResource>>, check: string, find
 
 /** One finding for each object and fix. */
 function merged(rule: WorkloadRule, findings: readonly Finding[]): WorkloadFinding[] {
+    const isAboutSpec = !LIVE_RULES.includes(rule);
     const alike = [...groupBy(findings, ({ resource }) => resource).values()].flatMap((own) => [
         ...groupBy(own, ({ fix }) => fix).values(),
     ]);
     return alike.flatMap((same) =>
         same.slice(0, 1).map(({ resource, consequence = rule.consequence, fix = "", handled }) => {
             const pods = new Set(same.flatMap((each) => each.pods ?? resource.live?.pods ?? []));
+            const { namespace, workload } = objectNameOf(resource);
             return {
-                ...{ rule: rule.name, check: rule.alias ?? rule.name, level: rule.level, ...consequence },
-                ...objectNameOf(resource),
+                rule: rule.name,
+                check: rule.alias ?? rule.name,
+                level: rule.level,
+                effect: consequence.effect,
+                heading: consequence.heading,
+                namespace,
+                workload,
                 pods: [...pods].map(({ name, node }) => ({ name, node })),
                 detail: [...new Set(same.map(({ detail }) => detail))].join("; "),
-                fix: WORKLOAD_RULES.some((each) => each === rule) ? throughOwner(resource, fix) : fix,
+                fix: isAboutSpec ? throughOwner(resource, fix) : fix,
+                ...(consequence.isGuess && { isGuess: true }),
                 ...(handled !== undefined && { handled }),
             };
         }),

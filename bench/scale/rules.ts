@@ -1,7 +1,8 @@
 import { checkWorkloads } from "../../policies/checkWorkloads";
 import { table } from "../table";
 
-const ROUNDS = 2;
+const ROUNDS = 3;
+const FACTOR = 10;
 const SHARED_LABELS = { "app.kubernetes.io/part-of": "shop" };
 
 function object(apiVersion: string, kind: string, name: string, spec: object, namespace = "shop"): object {
@@ -39,27 +40,25 @@ const SHAPES: Readonly<Record<string, readonly [units: number, unit: (name: stri
     "PDBs, each for all Deployments": [2000, (app) => [deployment(app), budget(app, {})]],
 };
 
-/** The CPU time of the fastest round, in milliseconds. */
-function cost(objects: readonly object[]): number {
-    const rounds = Array.from({ length: ROUNDS }, () => {
-        const before = process.cpuUsage();
-        checkWorkloads(objects);
-        const { user, system } = process.cpuUsage(before);
-        return (user + system) / 1000;
-    });
-    return Math.min(...rounds);
+/** The mean CPU time of an evaluation, in milliseconds. */
+function cost(objects: readonly object[], times: number): number {
+    const before = process.cpuUsage();
+    for (let done = 0; done < times; done++) checkWorkloads(objects);
+    const { user, system } = process.cpuUsage(before);
+    return (user + system) / 1000 / times;
 }
 
-/** Measures the workload rules at two sizes, one ten times the other. */
+/** Measures the workload rules at two sizes. The smaller one runs more often, so that both pay for their garbage. */
 function main(): void {
     const rows = Object.entries(SHAPES).map(([shape, [units, unit]]) => {
         const objectsOf = (length: number): object[] => Array.from({ length }, (_, i) => unit(`app${i}`)).flat();
-        const [few, many] = [objectsOf(units), objectsOf(units * 10)];
-        // The larger one first, so that both run compiled code.
-        const [large, small] = [cost(many), cost(few)];
+        const [few, many] = [objectsOf(units), objectsOf(units * FACTOR)];
+        const rounds = Array.from({ length: ROUNDS }, () => ({ small: cost(few, FACTOR), large: cost(many, 1) }));
+        const small = Math.min(...rounds.map((round) => round.small));
+        const large = Math.min(...rounds.map((round) => round.large));
         return [shape, `${few.length}, ${many.length}`, small.toFixed(0), large.toFixed(0), (large / small).toFixed(1)];
     });
-    process.stdout.write(`${table(["", "objects", "ms", "ms at 10 x", "ratio"], rows)}\n`);
+    process.stdout.write(`${table(["", "objects", "ms", `ms at ${FACTOR} x`, "ratio"], rows)}\n`);
 }
 
 main();

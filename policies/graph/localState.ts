@@ -84,7 +84,7 @@ function mayHoldData(pod: PodShape, volume: Value): boolean {
     const isGenerated =
         mountsIn(initContainersOf(pod), name).length > 0 ||
         mounts.some((mount) => !isWritable(mount) || Boolean(at(mount, "subPath")));
-    const purposes = mounts.filter(isWritable).map((mount) => purposeOf(name, pathOf(mount), isGenerated));
+    const purposes = mounts.filter(isWritable).map((mount) => purposeOf(name, pathOf(mount), isGenerated && !isOnHost));
     return purposes.includes("data") || (purposes.includes("unknown") && !isOnHost && !writesToClaim(pod));
 }
 
@@ -125,7 +125,7 @@ function mountsIn(containers: readonly Container[], volume: string): Value[] {
 function describe(pod: PodShape, volume: Value): DataVolume {
     const [name, hostPath] = [nameOf(volume), text(at(volume, "hostPath", "path"))];
     const paths = mountsOf(pod, name).map(pathOf);
-    const isGuess = !paths.some((each) => purposeOf(name, each, true) === "data");
+    const isGuess = !paths.some((each) => purposeOf(name, each, hostPath === undefined) === "data");
     if (hostPath !== undefined) return { name, text: `hostPath ${hostPath}`, isGuess, isEmptyDir: false, hostPath };
     const path = paths.find((each) => purposeOf(name, each, true) !== "scratch") ?? paths[0];
     const kind = isEmptyDir(volume) ? "emptyDir" : "ephemeral volume";

@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { type Fields, UNKNOWN, type Value, at, fields, isAbsent, isRecord, items, text } from "./value";
 
 // Matches many selectors against many targets through an index of labels, so that the cost follows the number of
@@ -50,12 +49,11 @@ class Group<Other> implements Matches<Other> {
     maybe: Other | undefined;
 
     get sure(): Iterable<Other> {
-        const { matched } = this;
-        return {
-            *[Symbol.iterator]() {
-                for (const members of matched) yield* members;
-            },
-        };
+        return this.matched.length > 1 ? this : (this.matched[0] ?? []);
+    }
+
+    *[Symbol.iterator](): Iterator<Other> {
+        for (const members of this.matched) yield* members;
     }
 
     add(match: Match, others: readonly Other[]): void {
@@ -87,6 +85,10 @@ export function relate<S, T>(
     selectors: readonly (readonly [S, readonly Requirement[]])[],
     targets: readonly (readonly [T, Target])[],
 ): Relation<S, T> {
+    if (selectors.length === 0 || targets.length === 0) {
+        const [noTargets, noSelectors] = [new Group<T>(), new Group<S>()];
+        return { targetsOf: () => noTargets, selectorsOf: () => noSelectors };
+    }
     const [selecting, selected] = [grouped<S, readonly Requirement[], T>(selectors), grouped<T, Target, S>(targets)];
     const candidatesOf = indexOf(selected);
     for (const selector of selecting) {
@@ -106,21 +108,26 @@ export function matches(requirements: readonly Requirement[], target: Target): M
 
 interface Alike<Member, Shape, Other> {
     readonly shape: Shape;
-    readonly members: readonly Member[];
+    readonly members: Member[];
     readonly group: Group<Other>;
 }
 
 function grouped<Member, Shape, Other>(all: readonly (readonly [Member, Shape])[]): Alike<Member, Shape, Other>[] {
-    return [...groupBy(all, ([, shape]) => JSON.stringify(shape)).values()].flatMap((same) =>
-        same.slice(0, 1).map(([, shape]) => ({ shape, members: same.map(([one]) => one), group: new Group<Other>() })),
-    );
+    const groups = new Map<string, Alike<Member, Shape, Other>>();
+    for (const [member, shape] of all) {
+        const key = JSON.stringify(shape);
+        const alike = groups.get(key) ?? { shape, members: [], group: new Group<Other>() };
+        alike.members.push(member);
+        groups.set(key, alike);
+    }
+    return [...groups.values()];
 }
 
 function lookupOf<Member, Other>(all: readonly Alike<Member, unknown, Other>[]): (member: Member) => Matches<Other> {
-    const pairs = all.flatMap(({ members, group }) => members.map((member) => ({ member, group })));
-    const byMember = groupBy(pairs, ({ member }) => member);
+    const byMember = new Map<Member, Group<Other>[]>();
+    for (const { members, group } of all) for (const member of members) append(byMember, member, group);
     return (member) => {
-        const groups = (byMember.get(member) ?? []).map(({ group }) => group);
+        const groups = byMember.get(member) ?? [];
         if (groups.length === 1 && groups[0] !== undefined) return groups[0];
         const merged = new Group<Other>();
         for (const { matched, maybe } of groups) {
@@ -131,15 +138,22 @@ function lookupOf<Member, Other>(all: readonly Alike<Member, unknown, Other>[]):
     };
 }
 
+function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
+    if (lists.get(key)?.push(value) === undefined) lists.set(key, [value]);
+}
+
 /** Returns the targets that may meet a selector's rarest requirement. */
 function indexOf<T extends { readonly shape: Target }>(all: readonly T[]): (of: readonly Requirement[]) => Iterable<T> {
-    const entries = all.flatMap((target) => {
+    const index = new Map<string, T[]>();
+    for (const target of all) {
         const { labels, fixed } = target.shape;
-        const keys = [...fields(labels), ...fields(fixed)].flatMap(([key, value]) => [key, entryOf(key, value)]);
-        return (labels === UNKNOWN ? [...keys, ""] : keys).map((key) => ({ key, target }));
-    });
-    const index = groupBy(entries, ({ key }) => key);
-    const listsOf = ({ key, operator, values }: Requirement): (typeof entries)[] | undefined => {
+        if (labels === UNKNOWN) append(index, "", target);
+        for (const [key, value] of [...fields(labels), ...fields(fixed)]) {
+            append(index, key, target);
+            append(index, entryOf(key, value), target);
+        }
+    }
+    const listsOf = ({ key, operator, values }: Requirement): T[][] | undefined => {
         if (typeof key !== "string") return undefined;
         const isKnown = Array.isArray(values) && !items(values).includes(UNKNOWN);
         if (operator !== "Exists" && !(operator === "In" && isKnown)) return undefined;
@@ -150,7 +164,7 @@ function indexOf<T extends { readonly shape: Target }>(all: readonly T[]): (of: 
     return (requirements) => {
         const usable = requirements.map(listsOf).filter((lists) => lists !== undefined);
         const [rarest] = usable.toSorted((one, other) => sizeOf(one) - sizeOf(other));
-        return rarest === undefined ? all : new Set(rarest.flat().map(({ target }) => target));
+        return rarest === undefined ? all : new Set(rarest.flat());
     };
 }
 

@@ -89,7 +89,8 @@ function resource(type: string, name: string, properties: Value): GraphResource 
     return { urn: `${type}::${name}`, type, name, properties, protect: false, deleteBeforeReplace: false };
 }
 
-function objectResource(object: object): GraphResource {
+/** One Kubernetes object as a resource. */
+export function objectResource(object: object): GraphResource {
     const properties = object as Value;
     const version = text(at(properties, "apiVersion")) ?? "";
     const type = `kubernetes:${version.includes("/") ? "" : "core/"}${version}:${text(at(properties, "kind"))}`;

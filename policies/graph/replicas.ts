@@ -1,6 +1,6 @@
 import { groupBy } from "../../model/groupBy";
 import { KIND, type Matches, NAME, NAMESPACE, type Relation, equals, relate } from "./matching";
-import { type GraphResource, type Typed, kindOf, nameOf } from "./resource";
+import { type GraphResource, type Typed, kindOf, nameOf, sharedByRules } from "./resource";
 import { UNKNOWN, type Value, at, count, isAbsent, text } from "./value";
 import { type Workload, namespaceOf, replacesPods, workloadsOf } from "./workloads";
 
@@ -39,7 +39,9 @@ export function autoscalerMinimum(autoscaler: GraphResource): number | undefined
 }
 
 /** The workloads that a drain moves, each with its scaler's range, or else its own `replicas`, which defaults to 1. */
-export function countedOf(resources: readonly GraphResource[]): readonly Counted[] {
+export const countedOf = sharedByRules((resource) => replacesPods(resource) || mayScale(resource), withReplicas);
+
+function withReplicas(resources: readonly GraphResource[]): readonly Counted[] {
     const workloads = workloadsOf(resources.filter(replacesPods)).filter(({ podSpec }) => !isAbsent(podSpec));
     const scaling = referencesOf(resources.filter(mayScale), workloads);
     return workloads.map((workload) => {

@@ -46,3 +46,24 @@ export function unknownIn(resource: GraphResource): string {
     if (resource.isUnread) return `${kindOf(resource)} objects could not be listed`;
     return `${nameOf(resource)} has values that are not known yet`;
 }
+
+/**
+ * Returns a function that computes its result once for the same resources, however many rules ask for it.
+ * @param reads which resources the computation is given
+ */
+export function sharedByRules<T>(
+    reads: (resource: Typed) => boolean,
+    compute: (resources: readonly GraphResource[]) => T,
+): (resources: readonly GraphResource[]) => T {
+    const known = new WeakMap<GraphResource, { readonly given: readonly GraphResource[]; readonly result: T }>();
+    return (resources) => {
+        const given = resources.filter(reads);
+        const [first] = given;
+        const last = first && known.get(first);
+        if (last?.given.length === given.length && last.given.every((each, index) => each === given[index]))
+            return last.result;
+        const result = compute(given);
+        if (first !== undefined) known.set(first, { given, result });
+        return result;
+    };
+}

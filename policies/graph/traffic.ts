@@ -1,9 +1,16 @@
 import { isServingPort } from "../../model/containers";
-import { type Counted, countedOf } from "./replicas";
-import { type GraphResource, kindOf, unknownIn } from "./resource";
+import { type Counted, countedOf, mayScale } from "./replicas";
+import { type GraphResource, type Typed, kindOf, sharedByRules, unknownIn } from "./resource";
 import { isService, selectionsOf } from "./selectors";
 import { UNKNOWN, type Value, at, hasUnknown, isAbsent, items, text } from "./value";
-import { type Container, containersOf, hasUnknownContainers, namespaceOf, workloadsOf } from "./workloads";
+import {
+    type Container,
+    containersOf,
+    hasUnknownContainers,
+    namespaceOf,
+    replacesPods,
+    workloadsOf,
+} from "./workloads";
 
 /** The names that charts and operator SDKs give to a Service for scrapers, whatever they call its port. */
 const FOR_SCRAPERS = /(?:^|-)(?:metrics(?:-service|-svc)?|exporter)$/;
@@ -26,7 +33,14 @@ export interface Served extends Counted {
 }
 
 /** The long-running workloads of a stack that are not scaled to zero, with the Service ports that reach them. */
-export function servedOf(resources: readonly GraphResource[]): readonly Served[] {
+export const servedOf = sharedByRules(carriesTraffic, withInlets);
+
+/** Whether {@link servedOf} reads resources of this type. */
+export function carriesTraffic(resource: Typed): boolean {
+    return replacesPods(resource) || kindOf(resource) === "DaemonSet" || isService(resource) || mayScale(resource);
+}
+
+function withInlets(resources: readonly GraphResource[]): readonly Served[] {
     const daemons = workloadsOf(resources.filter((each) => kindOf(each) === "DaemonSet"));
     const workloads: readonly Counted[] = [
         ...countedOf(resources).filter(({ most }) => most !== 0),

@@ -27,6 +27,9 @@ export function purposeOf(volume: string, mountPath: string, isGenerated: boolea
     if (VOLATILE.test(mountPath) && !isData) return "scratch";
     // Only the last directory counts, because one below /tmp was mounted for a purpose, such as /tmp/kafka-logs.
     if (TEMPORARY.test(directories.at(-1) ?? "")) return isNamedData ? "data" : "scratch";
+    // In /opt/db/conf, `db` names the application.
+    if (isData && isGenerated && !isNamedData && !STATE.test(mountPath) && SETTINGS.test(directories.at(-1) ?? ""))
+        return "unknown";
     if (isData || STATE.test(mountPath)) return "data";
     if (directories.some((each) => SETTINGS.test(each)))
         return OWN_SETTINGS.test(mountPath) && !isGenerated ? "unknown" : "scratch";

@@ -39,7 +39,8 @@ export const budgetOverlap = stackRule({
     },
 });
 
-/** PDBs with the same name are in different clusters. */
+/** Sorted by name, so that every source reports the same one. PDBs with the same name are in different clusters. */
 function distinct(budgets: readonly GraphResource[]): GraphResource[] {
-    return [...new Map(budgets.map((budget) => [nameOf(budget), budget])).values()];
+    const byName = new Map(budgets.map((budget) => [nameOf(budget), budget]));
+    return [...byName.keys()].sort().flatMap((name) => byName.get(name) ?? []);
 }

@@ -1,9 +1,7 @@
 import { hasPreStop, preStopDelay } from "../graph/preStopHook";
-import { mayScale } from "../graph/replicas";
 import { kindOf } from "../graph/resource";
 import { usesRecreate } from "../graph/rollouts";
-import { isService } from "../graph/selectors";
-import { type Served, containersLacking, servedOf } from "../graph/traffic";
+import { type Served, containersLacking, carriesTraffic, servedOf } from "../graph/traffic";
 import { at, hasUnknown, items, text } from "../graph/value";
 import { type Container, containersOf, gracePeriod, hasUnknownContainers, replacesPods } from "../graph/workloads";
 import { UNKNOWN_VALUES, type Verdict, skipIf, violation } from "./finding";
@@ -36,12 +34,13 @@ export const preStop = stackRule({
     settings: { seconds: { default: 5, minimum: 1, means: "minimum delay in seconds" } },
     alias: "early-sigterm",
     consequence: { effect: "fails-requests", heading: "Can fail requests when it is evicted" },
-    concerns: (resource) => replacesPods(resource) || isService(resource) || mayScale(resource),
+    concerns: carriesTraffic,
     check: (resources, { seconds }) => servedOf(resources).flatMap((workload) => verdictsOn(workload, seconds)),
 });
 
 function verdictsOn(workload: Served, seconds: number): readonly Verdict[] {
     const { resource, podSpec, most, unknown } = workload;
+    if (!replacesPods(resource)) return [];
     const isStatefulSet = kindOf(resource) === "StatefulSet";
     const spec = at(resource.properties, "spec");
     // If the only pod always stops before its replacement starts, a delay has nowhere to send the requests.

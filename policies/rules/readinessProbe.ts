@@ -1,7 +1,4 @@
-import { mayScale } from "../graph/replicas";
-import { kindOf } from "../graph/resource";
-import { isService } from "../graph/selectors";
-import { type Inlet, type Served, containersLacking, servedOf } from "../graph/traffic";
+import { type Inlet, type Served, containersLacking, carriesTraffic, servedOf } from "../graph/traffic";
 import { UNKNOWN, at, isAbsent } from "../graph/value";
 import { type Container, containersOf, hasUnknownContainers, replacesPods, workloadOf } from "../graph/workloads";
 import { UNKNOWN_VALUES, type Verdict, skipIf, violation } from "./finding";
@@ -25,8 +22,7 @@ export const readinessProbe = stackRule({
     severity: "high",
     settings: {},
     consequence: { effect: "fails-requests", heading: "No readiness probe, so new pods get requests too early" },
-    concerns: (resource) =>
-        replacesPods(resource) || kindOf(resource) === "DaemonSet" || isService(resource) || mayScale(resource),
+    concerns: carriesTraffic,
     check: (resources) => [
         ...servedOf(resources).flatMap(verdictsOn),
         ...resources

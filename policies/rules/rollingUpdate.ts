@@ -1,8 +1,6 @@
-import { mayScale } from "../graph/replicas";
 import { kindOf } from "../graph/resource";
 import { hasClaims, rolloutLimit, usesRecreate } from "../graph/rollouts";
-import { isService } from "../graph/selectors";
-import { servedOf } from "../graph/traffic";
+import { carriesTraffic, servedOf } from "../graph/traffic";
 import { at, hasUnknown } from "../graph/value";
 import { UNKNOWN_VALUES, replicasText, skipIf, violation } from "./finding";
 import { stackRule } from "./rule";
@@ -21,10 +19,11 @@ export const rollingUpdate = stackRule({
     severity: "high",
     settings: {},
     consequence: { effect: "risk", heading: "Down during every rollout" },
-    concerns: (resource) => kindOf(resource) === "Deployment" || isService(resource) || mayScale(resource),
+    concerns: carriesTraffic,
     check: (resources) =>
         servedOf(resources).flatMap((workload) => {
             const { resource, least, inlets, unknown } = workload;
+            if (kindOf(resource) !== "Deployment") return [];
             const spec = at(resource.properties, "spec");
             if ((least !== undefined && least < 2) || (inlets.length === 0 && unknown === undefined)) return [];
             if (hasUnknown(at(spec, "strategy"))) return skipIf(resource, UNKNOWN_VALUES);

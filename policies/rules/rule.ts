@@ -1,3 +1,4 @@
+import { groupBy } from "../../model/groupBy";
 import type { GraphResource, Typed } from "../graph/resource";
 import { type Value, hasUnknown } from "../graph/value";
 import { exemptionTest } from "./exemptions";
@@ -121,7 +122,10 @@ export function evaluate(rule: Check, resources: readonly GraphResource[], optio
             ? rule.check(concerned, settings)
             : concerned.flatMap((resource) => rule.check(resource, settings));
     const isExempt = exemptionTest([rule.name, rule.alias ?? rule.name], options.exempt ?? []);
-    const found = verdicts.filter((each) => "message" in each);
+    const found = groupBy(
+        verdicts.filter((each) => "message" in each),
+        ({ resource }) => isExempt(resource),
+    );
     const skips = [
         ...concerned
             .filter((each) => hasUnknown(rule.reads?.(each)))
@@ -129,8 +133,8 @@ export function evaluate(rule: Check, resources: readonly GraphResource[], optio
         ...verdicts.filter((each) => "why" in each),
     ].filter(({ resource }) => !resource.isUnread && !isExempt(resource));
     return {
-        findings: found.filter(({ resource }) => !isExempt(resource)),
-        exempted: found.filter(({ resource }) => isExempt(resource)),
+        findings: found.get(false) ?? [],
+        exempted: found.get(true) ?? [],
         skipped: [...new Map(skips.map((skip) => [skip.resource, skip])).values()],
     };
 }

@@ -1,12 +1,14 @@
 import { type Counted, countedOf, mayScale } from "../graph/replicas";
-import { selectsLabels } from "../graph/selectors";
+import { isBudget, selectionsOf, selectsLabels } from "../graph/selectors";
 import { type Value, at, count, hasUnknown, mayBe, possibleItems } from "../graph/value";
 import { replacesPods } from "../graph/workloads";
-import { UNKNOWN_VALUES, type Verdict, replicasText, skipIf, violation } from "./finding";
+import { type Consequence, UNKNOWN_VALUES, type Verdict, replicasText, skipIf, violation } from "./finding";
 import { stackRule } from "./rule";
 import { HOST_NAME } from "./spreadOverNodes";
 
 const POLICY = "nodeTaintsPolicy: Honor";
+const PENDING: Consequence = { effect: "degraded", heading: "Lacks replicas until the node is back" };
+const ON_FEWER_NODES: Consequence = { effect: "risk", heading: "Can block a drain on fewer nodes" };
 
 /** The drained node counts as a domain without pods, so no other node may have more than `maxSkew`. */
 export const spreadAllowsDrain = stackRule({
@@ -25,16 +27,27 @@ export const spreadAllowsDrain = stackRule({
     settings: { nodes: { default: 3, minimum: 2, means: "the fewest nodes that a workload can run on" } },
     alias: "pods-can-move",
     consequence: { effect: "blocks-drain", heading: "Blocks a drain" },
-    concerns: (resource) => replacesPods(resource) || mayScale(resource),
-    check: (resources, { nodes }) =>
-        countedOf(resources).flatMap((workload) =>
-            possibleItems(at(workload.podSpec, "topologySpreadConstraints")).flatMap((constraint) =>
-                verdictOn(workload, constraint, nodes),
-            ),
-        ),
+    concerns: (resource) => replacesPods(resource) || mayScale(resource) || isBudget(resource),
+    check: (resources, { nodes }) => {
+        const constraintsOf = ({ podSpec }: Counted): readonly Value[] =>
+            possibleItems(at(podSpec, "topologySpreadConstraints"));
+        const workloads = countedOf(resources).filter((workload) => constraintsOf(workload).length > 0);
+        const budgets = selectionsOf(resources.filter(isBudget), workloads);
+        return workloads.flatMap((workload) => {
+            const [budget] = budgets.selectorsOf(workload).sure;
+            return constraintsOf(workload).flatMap((constraint) =>
+                verdictOn(workload, constraint, nodes, budget !== undefined),
+            );
+        });
+    },
 });
 
-function verdictOn({ resource, labels, most }: Counted, constraint: Value, nodes: number): readonly Verdict[] {
+function verdictOn(
+    { resource, labels, most }: Counted,
+    constraint: Value,
+    nodes: number,
+    hasBudget: boolean,
+): readonly Verdict[] {
     const [key, when, taints] = ["topologyKey", "whenUnsatisfiable", "nodeTaintsPolicy"].map((k) => at(constraint, k));
     const match = selectsLabels(at(constraint, "labelSelector"), labels);
     const isStrict = mayBe(key, HOST_NAME) && mayBe(when, "DoNotSchedule");
@@ -48,10 +61,7 @@ function verdictOn({ resource, labels, most }: Counted, constraint: Value, nodes
         `drain unless it can run on ${Math.ceil(most / skew) + 1} nodes or more`;
     const stuck = resource.live?.pods.filter(({ obstacles }) => obstacles?.some((one) => one.detail.includes(POLICY)));
     const isHarmless = stuck?.length === 0;
-    return [
-        violation(resource, detail, `write ${POLICY} in the constraint`, {
-            consequence: isHarmless ? { effect: "risk", heading: "Can block a drain on fewer nodes" } : undefined,
-            explains: isHarmless ? [] : undefined,
-        }),
-    ];
+    const consequence = isHarmless ? ON_FEWER_NODES : stuck === undefined && !hasBudget ? PENDING : undefined;
+    const explains = isHarmless ? [] : undefined;
+    return [violation(resource, detail, `write ${POLICY} in the constraint`, { consequence, explains })];
 }

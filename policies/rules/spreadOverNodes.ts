@@ -1,8 +1,7 @@
-import { mayScale } from "../graph/replicas";
-import { isService, selectsLabels } from "../graph/selectors";
-import { type Served, servedOf } from "../graph/traffic";
+import { selectsLabels } from "../graph/selectors";
+import { type Served, carriesTraffic, servedOf } from "../graph/traffic";
 import { type Value, at, count, hasUnknown, items, mayBe, possibleItems } from "../graph/value";
-import { containersOf, replacesPods } from "../graph/workloads";
+import { containersOf } from "../graph/workloads";
 import { UNKNOWN_VALUES, skipIf, violation } from "./finding";
 import { stackRule } from "./rule";
 import { uncounted } from "./tooFewReplicas";
@@ -28,7 +27,7 @@ export const spreadOverNodes = stackRule({
     severity: "high",
     settings: {},
     consequence: { effect: "risk", heading: "All replicas can be on one node" },
-    concerns: (resource) => replacesPods(resource) || isService(resource) || mayScale(resource),
+    concerns: carriesTraffic,
     check: (resources) =>
         servedOf(resources).flatMap((workload) => {
             const { resource, least, inlets, unknown } = workload;

@@ -1,6 +1,7 @@
 import type { V1Pod, V1Service } from "@kubernetes/client-node";
+import { isSidecarPolicy } from "../../../model/containers";
 import { groupBy } from "../../../model/groupBy";
-import { resourcesOf } from "../../../policies/graph/objects";
+import { objectResource } from "../../../policies/graph/objects";
 import { containersWithPorts, servedOf } from "../../../policies/graph/traffic";
 import { unprobedContainers } from "../../../policies/rules/readinessProbe";
 import type { PodRisks } from "../../cluster/impact";
@@ -11,6 +12,8 @@ import { eligibleNodes } from "./placement";
 import { ownerNames } from "./podOwners";
 import { serves } from "./podView";
 
+/** The labels by which a Service can select one pod of a StatefulSet. */
+const MEMBER_LABELS = ["statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"];
 const BALANCED = { isHeadless: false, followsReadiness: true };
 
 /** The risks of evicting these pods, by UID. A pod that is gone has no entry. */
@@ -26,10 +29,7 @@ export async function podRisks(reads: ClusterReads, pods: readonly EvictablePod[
     const replicas = groupBy(owners, (key) => key);
     const byUid = new Map(all.map((pod) => [pod.metadata?.uid, pod as V1Pod]));
     const readyOf = ({ namespace, owner }: EvictablePod): number => replicas.get(`${namespace}/${owner}`)?.length ?? 0;
-    const unprobed = unprobedByPod(
-        pods.map((pod) => ({ ...pod, object: byUid.get(pod.uid), ready: readyOf(pod) })),
-        services,
-    );
+    const unprobed = unprobedByPod(pods, byUid, services, readyOf);
     const fragile = groupBy([...byUid.values()].filter(restartsAfterOneTimeout), ({ spec }) => spec?.nodeName);
     const risks: Record<string, PodRisks> = {};
     for (const evictable of pods) {
@@ -57,27 +57,52 @@ export function restartsAfterOneTimeout({ metadata, spec, status }: V1Pod): bool
 }
 
 /**
- * By UID, the containers that the rule `readiness-probe` finds. Each pod that lacks a probe stands in for its workload.
+ * By UID, the containers that the rule `readiness-probe` finds. One pod stands in for the template of all that are alike.
  * @param services undefined if they may not be listed; every declared port then counts as reached
  */
 function unprobedByPod(
-    pods: readonly (EvictablePod & { readonly object: V1Pod | undefined; readonly ready: number })[],
+    pods: readonly EvictablePod[],
+    objects: ReadonlyMap<string | undefined, V1Pod>,
     services: readonly V1Service[] | undefined,
-): Map<string, string[]> {
-    const workloads = pods.flatMap(({ uid, namespace, owner, object, ready }) => {
-        const { containers = [], initContainers = [] } = object?.spec ?? {};
-        if ([...containers, ...initContainers].every(({ readinessProbe }) => readinessProbe)) return [];
-        const kind = owner.startsWith("StatefulSet/") ? "StatefulSet" : "Deployment";
-        const spec = { replicas: Math.max(ready, 1), template: object };
-        return { apiVersion: "apps/v1", kind, metadata: { namespace, name: uid }, spec };
+    readyOf: (pod: EvictablePod) => number,
+): Map<string, readonly string[]> {
+    const lacking = pods.filter(({ uid }) => lacksProbe(objects.get(uid)));
+    const alike = groupBy(lacking, ({ namespace, owner, uid }) => {
+        const labels = objects.get(uid)?.metadata?.labels;
+        const revision = labels?.["pod-template-hash"] ?? labels?.["controller-revision-hash"];
+        return revision === undefined ? uid : `${namespace}/${owner}/${revision}`;
     });
-    if (workloads.length === 0) return new Map();
-    const objects = [...workloads, ...(services ?? []).map((each) => ({ ...each, apiVersion: "v1", kind: "Service" }))];
+    const workloads = [...alike].flatMap(([name, [pod]]) => {
+        if (pod === undefined) return [];
+        const { metadata, spec } = objects.get(pod.uid) ?? {};
+        const labels = Object.entries(metadata?.labels ?? {}).filter(([key]) => !MEMBER_LABELS.includes(key));
+        const template = { metadata: { labels: Object.fromEntries(labels) }, spec };
+        return {
+            apiVersion: "apps/v1",
+            kind: pod.owner.startsWith("StatefulSet/") ? "StatefulSet" : "Deployment",
+            metadata: { namespace: pod.namespace, name },
+            spec: { replicas: Math.max(readyOf(pod), 1), template },
+        };
+    });
+    const namespaces = new Set<string | undefined>(lacking.map(({ namespace }) => namespace));
+    const nearby = (services ?? []).filter(({ metadata }) => namespaces.has(metadata?.namespace));
+    const all = [
+        ...workloads,
+        ...nearby.map(({ metadata, spec }) => ({ apiVersion: "v1", kind: "Service", metadata, spec })),
+    ];
     return new Map(
-        servedOf(resourcesOf(objects, undefined)).map((each) => {
-            const assumed = services === undefined ? containersWithPorts(each.podSpec) : [];
-            const inlets = [...each.inlets, ...assumed.map((one) => ({ containers: [one], ...BALANCED }))];
-            return [each.resource.name, unprobedContainers(inlets).map(({ name }) => name)];
+        servedOf(all.map(objectResource)).flatMap(({ resource, podSpec, inlets }) => {
+            const assumed = services === undefined ? containersWithPorts(podSpec) : [];
+            const found = unprobedContainers([
+                ...inlets,
+                ...assumed.map((one) => ({ containers: [one], ...BALANCED })),
+            ]);
+            return (alike.get(resource.name) ?? []).map(({ uid }) => [uid, found.map(({ name }) => name)] as const);
         }),
     );
+}
+
+function lacksProbe({ spec }: V1Pod = {}): boolean {
+    const sidecars = (spec?.initContainers ?? []).filter(({ restartPolicy }) => isSidecarPolicy(restartPolicy));
+    return [...sidecars, ...(spec?.containers ?? [])].some(({ readinessProbe }) => !readinessProbe);
 }

@@ -12,7 +12,12 @@ export function liveWorkloads(facts: ImpactFacts, drained: readonly string[]): L
     const pods = facts.pods.filter(({ node, ending }) => nodes.has(node) && !ending);
     const describe = podDescriber(facts, pods);
     const replacements = new Map(facts.replacements?.map((result) => [result.workload, result]));
-    const described = pods.map((pod) => ({ pod, live: describe(pod) })).sort((a, b) => rank(a) - rank(b));
+    const described = pods
+        .map((pod) => {
+            const live = describe(pod);
+            return { pod, live, rank: rankOf(pod, live) };
+        })
+        .sort((a, b) => a.rank - b.rank);
     return [...groupBy(described, ({ pod }) => `${pod.namespace}/${ownerOf(pod)}`).values()].flatMap((own) =>
         own.slice(0, 1).map(({ pod }) => ({
             namespace: pod.namespace,
@@ -28,7 +33,7 @@ function ownerOf({ owner, name }: EvictablePod): string {
     return owner || `Pod/${name}`;
 }
 
-function rank({ pod, live }: { readonly pod: EvictablePod; readonly live: LivePod }): number {
+function rankOf(pod: EvictablePod, live: LivePod): number {
     if (pod.doNotEvict) return 0;
     if (live.jobFailures.length > 0) return 2;
     return /^(Deployment|ReplicaSet|Job)\//.test(pod.owner) ? 3 : 1;

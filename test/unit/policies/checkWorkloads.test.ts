@@ -147,6 +147,16 @@ describe("workload rules on placement", () => {
             assert.deepEqual(rulesOf(fine), []);
     });
 
+    it("do not claim that it blocks a drain without a PDB", () => {
+        assert.equal(findingOf("spread-allows-drain", spread({}).slice(0, 2)).effect, "degraded");
+    });
+
+    it("name the same one of two overlapping PDBs in any order", () => {
+        const objects = [workload(), budget({}, "a"), budget({}, "b")];
+        for (const all of [objects, objects.toReversed()])
+            assert.equal(findingOf("budget-overlap", all).workload, "PodDisruptionBudget/b");
+    });
+
     it("find a spread that selects other pods, or none", () => {
         for (const labelSelector of [undefined, { matchLabels: { app: "other" } }])
             assert.deepEqual(rulesOf(spread({ labelSelector })), ["spread-over-nodes"]);
@@ -193,6 +203,22 @@ describe("workload rules on local data", () => {
     it("take a StatefulSet's claim template as the place of its data", () => {
         const spec = { volumeClaimTemplates: [{ metadata: { name: "db" } }] };
         assert.deepEqual(losses(mounting("a", ["/home/app"], { kind: "StatefulSet", spec })), []);
+    });
+
+    it("take generated settings of a database that has a claim as scratch, unless they are on the host", () => {
+        const volumeMounts = [
+            { name: "files", mountPath: "/opt/db/conf", subPath: "conf" },
+            { name: "db", mountPath: "/db" },
+        ];
+        const spec = { volumeClaimTemplates: [{ metadata: { name: "db" } }] };
+        const database = (source) =>
+            workload({
+                kind: "StatefulSet",
+                spec,
+                pod: { containers: [{ ...app, volumeMounts }], volumes: [{ name: "files", ...source }] },
+            });
+        assert.deepEqual(losses(database({ emptyDir: {} })), []);
+        assert.deepEqual(losses(database({ hostPath: { path: "/srv/db" } })), ["Loses local data: hostPath /srv/db"]);
     });
 
     it("find a pod without a controller, but not a chart's test", () => {
