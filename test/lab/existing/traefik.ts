@@ -32,7 +32,7 @@ events {}
 http {
     access_log off;
     ${["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path /tmp/${name};`).join(" ")}
-    server { listen 8080; return 200 $hostname; }
+    server { listen [::]:8080 ipv6only=off; return 200 $hostname; }
 }
 `;
 
