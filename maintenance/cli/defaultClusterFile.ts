@@ -16,7 +16,10 @@ const hasKubeconfig = ({ kubeconfig, context }: Options) => (kubeconfig ?? conte
 /** By command, whether it can run without a cluster file. In that case `./cluster.yaml` is not used by default. */
 const NEEDS_NONE: Readonly<Record<string, (options: Options, args: readonly string[]) => boolean>> = {
     doctor: (options, args) =>
-        args.length === 0 && !options["bundle"] && (hasKubeconfig(options) || options["namespace"] !== undefined),
+        args.length === 0 &&
+        !options["bundle"] &&
+        !options["filename"] &&
+        (hasKubeconfig(options) || options["namespace"] !== undefined),
     drill: ({ list }) => list === true,
     export: hasKubeconfig,
     import: hasKubeconfig,

@@ -35,6 +35,7 @@ describe("./cluster.yaml", () => {
             "etcd defrag",
             "doctor",
             "doctor pod a --context a",
+            "doctor -f app.yaml -n shop",
             "export",
         ]) {
             const { err } = await quorate(line);

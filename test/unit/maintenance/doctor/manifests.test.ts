@@ -4,6 +4,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { stringify } from "yaml";
 import { run } from "../../../../maintenance/cli/main";
+import { manifestReport } from "../../../../maintenance/doctor/manifestReport";
+import { manifestText } from "../../../../maintenance/doctor/workloadText";
+import { noColours } from "../../../../maintenance/report/paint";
 import { fakeIo } from "../../../fakes/fakeIo";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { fenced } from "../../docs/manualText";
@@ -211,6 +214,36 @@ describe("quorate doctor -f", () => {
             assert.match(err, /app\.yaml/);
             assert.match(err, cause);
         });
+
+    it("does not crash on a value of the wrong type anywhere @slow", () => {
+        const owned = { ownerReferences: [{ apiVersion: "a.example/v1", kind: "A", name: "a", controller: true }] };
+        const { template } = controller("bare").spec;
+        const pod = {
+            apiVersion: "v1",
+            kind: "Pod",
+            ...template,
+            metadata: { name: "a", ...template.metadata, ...owned },
+        };
+        const objects = [...safeApplication("web", withData("/data")), pod];
+        const damage = (parent) =>
+            Object.entries(parent).forEach(([key, value]) => {
+                if (typeof value === "object") damage(value);
+                // The reader checks an object's identity.
+                if (
+                    objects.some(
+                        (each) => (parent === each && key !== "spec") || (parent === each.metadata && key === "name"),
+                    )
+                )
+                    return;
+                for (parent[key] of [null, 7, "text", [null], { a: [] }])
+                    assert.match(
+                        manifestText(manifestReport(["-"], objects, {}), { paint: noColours, all: true }),
+                        /4 objects/,
+                    );
+                parent[key] = value;
+            });
+        objects.forEach(damage);
+    });
 
     it("prints no secret, and no control character of a name", async () => {
         const name = "a\u001b[2J\u009b1m\n::error::\u202eb";
