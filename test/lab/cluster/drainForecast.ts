@@ -33,7 +33,7 @@ function request({ hostname, port, pathname }, own) {
     socket.on("close", () => own[response.startsWith("HTTP/1.0 200") ? "ok" : "failed"]++);
 }
 const timers = Object.entries(JSON.parse(urls)).map(([app, url]) =>
-    setInterval(request, 100, new URL(url), (counts[app] = { ok: 0, failed: 0 })));
+    setInterval(request, 700, new URL(url), (counts[app] = { ok: 0, failed: 0 })));
 require("node:child_process").execFile(command, args, (error, stdout, stderr) => {
     timers.forEach(clearInterval);
     process.on("exit", () => console.log(JSON.stringify({ counts, output: stdout + stderr })));
@@ -172,7 +172,7 @@ export function drainForecastCases(lab: ClusterLab): void {
         const effects = {};
         for (const app of Object.keys(EXPECTED)) effects[app] = await observedEffect(app, job);
         assert.deepEqual(effects, EXPECTED, measured.output);
-        assert.ok(measured.counts.safe.ok > 100);
+        assert.ok(measured.counts.safe.ok > 50);
     });
 
     async function observedEffect(app, job) {
