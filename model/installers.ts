@@ -33,6 +33,8 @@ export const SUPPORTED_COMMANDS: readonly string[] = [
         "undrain",
         "fence",
         "repair",
+        "shutdown",
+        "start",
         "upgrade --packages",
         "resume",
         "abort",

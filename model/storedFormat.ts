@@ -31,6 +31,7 @@ export const STORED_FORMATS = {
      */
     drainRecord: { field: ANNOTATION, version: 2 },
     powerRecord: { field: ANNOTATION, version: 1 },
+    shutdownRecord: { field: "formatVersion", version: 1 },
     hostLock: { field: "formatVersion", version: 1 },
     /** The host scripts steps.sh, accept.sh and reset.sh check it, too. */
     ownerFile: { field: "format", version: 1 },

@@ -88,7 +88,7 @@ const INTRODUCTION =
     "| `quorate:workloads` | required | with `quorate:layer: workloads`: [the cluster's " +
     "workloads](#quorateworkloads) |\n" +
     "| `quorate:sshPrivateKey` | the SSH agent | SSH private key in OpenSSH format; a secret |\n" +
-    "| `quorate:registryPasswords` | none | passwords of [private registries](../guide/registries.md), by host; secrets |\n" +
+    "| `quorate:registryPasswords` | none | passwords of [private registries](../guide/settings.md#use-mirrors-private-registries-and-bundles), by host; secrets |\n" +
     "| `quorate:secretFiles` | none | [files with credentials](../guide/settings.md#pass-a-secret-file) for control " +
     "plane components, by component and name; secrets |\n" +
     "| `quorate:snapshotSecrets` | none | credentials of the [snapshot](../guide/snapshots.md) stores, and the " +

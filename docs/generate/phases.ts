@@ -4,6 +4,8 @@ import { FENCE_SEQUENCE } from "../../maintenance/actions/drain/fencePhases";
 import { departureOf } from "../../maintenance/actions/leave/departure";
 import { DESTROY } from "../../maintenance/actions/leave/destroy";
 import { REBOOT } from "../../maintenance/actions/reboot/reboot";
+import { SHUTDOWN } from "../../maintenance/actions/shutdown/shutdownPhases";
+import { START } from "../../maintenance/actions/shutdown/startPhases";
 import { type Action, allSteps, type Sequence, type Sequences } from "../../maintenance/engine/action";
 import type { RunPlan } from "../../maintenance/engine/plan";
 import { planHeading, planText } from "../../maintenance/rolling/planText";
@@ -67,7 +69,9 @@ export function phasesPage(): string {
         head("Phases of maintenance"),
         "The phases of each command, in order. Phases with the same step number run concurrently. In a lockstep sequence, each phase finishes on all hosts before the next one starts. [Rolling reboots](../guide/reboot.md) and [Disaster recovery](../operations/disaster-recovery.md) explain them. On the lab, `quorate reboot --dry-run` prints:",
         `\`\`\`\n${planHeading(REBOOT)}\n${planText(LAB, REBOOT)}\n\`\`\``,
-        ...[...ROLLING_ACTIONS, ...HOST_ACTIONS].flatMap((action) => section(titleOf(action), action.sequences)),
+        ...[...ROLLING_ACTIONS, ...HOST_ACTIONS, SHUTDOWN, START].flatMap((action) =>
+            section(titleOf(action), action.sequences),
+        ),
         ...section(FENCE_HOST.command, { "any role": FENCE_SEQUENCE }),
         "`quorate repair` runs these phases, and then those of `quorate undrain`.",
         ...section("A host leaves", departures()),

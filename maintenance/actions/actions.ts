@@ -1,8 +1,9 @@
 import { Duration } from "../../model/duration";
 import { StoredFormatError } from "../../model/storedFormat";
 import { lockedCommand, type RestoreLock } from "../cluster/restore";
+import { isShutdownLock } from "../cluster/wholeCluster";
 import type { Action } from "../engine/action";
-import { isUnfinished } from "../engine/lock/hostLock";
+import { heldBy, isUnfinished } from "../engine/lock/hostLock";
 import type { RollingAction } from "../rolling/rolling";
 import { hostJob, type Job } from "../engine/run";
 import type { SshCluster } from "../engine/session";
@@ -73,6 +74,7 @@ export const HOST_ACTIONS: readonly Action<Context>[] = [
 
 /**
  * The job that finishes or rolls back the command that holds a host lock.
+ * @throws LockHeldError for the lock of a shutdown, which must not be repeated on hosts that were turned on again
  * @throws StoredFormatError for a command that this version does not know
  */
 export function interruptedJob(
@@ -80,6 +82,7 @@ export function interruptedJob(
     lock: RestoreLock,
     { abort, ...keys }: { readonly abort: boolean } & RestoreKeys,
 ): Job<Context> {
+    if (isShutdownLock(lock)) throw heldBy(lock);
     const command = lockedCommand(lock);
     const action = HOST_ACTIONS.find((each) => `${command} `.startsWith(`${each.command} `));
     const words = command.slice(action?.command.length).trim().split(" ");

@@ -4,6 +4,7 @@ import { isPlanning, parseHolder } from "../cluster/lockHolder";
 import { lockedCommand } from "../cluster/restore";
 import type { LeaseRecord } from "../cluster/runStore";
 import { isUpRun } from "../cluster/upRun";
+import { isShutdownLock, SHUTDOWN_LOCK_ADVICE } from "../cluster/wholeCluster";
 import { hostLocksOf, type Observation } from "../facts/clusterFacts";
 import { joinWithAnd, problem, warning, type Check, type Finding } from "./check";
 import { GRACE_FACTOR } from "./leases";
@@ -21,7 +22,9 @@ export const hostLocks: Check<Observation> = {
                     subject: "host lock",
                     found: `\`${lockedCommand(claim)}\` has locked ${joinWithAnd(locks.map(({ host }) => host))} since ${claim.since} (${claim.holder})`,
                     expected: "no operation in progress",
-                    next: "wait for it to finish, or, if that process is gone, run `quorate resume` (with `--take-over` from another machine) or `quorate abort`",
+                    next: isShutdownLock(claim)
+                        ? `unless it is still running, ${SHUTDOWN_LOCK_ADVICE}`
+                        : "wait for it to finish, or, if that process is gone, run `quorate resume` (with `--take-over` from another machine) or `quorate abort`",
                 }),
             ),
         );

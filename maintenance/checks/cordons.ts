@@ -3,6 +3,7 @@ import { valueOf } from "../facts/queryResult";
 import type { Observation } from "../facts/clusterFacts";
 import type { SharedFacts } from "../facts/sharedFacts";
 import { isUpRun } from "../cluster/upRun";
+import { SHUTDOWN_RUN, START_COMMAND } from "../cluster/wholeCluster";
 import { mergeSubjects, staysUp, warning, type Check } from "./check";
 import { isLive } from "./clusterLock";
 
@@ -75,6 +76,7 @@ export const runLeftovers: Check<Observation> = {
 function nextFor(node: string, run: string | undefined): string {
     const uncordon = `run \`kubectl uncordon ${node}\``;
     if (!run) return `wait for its maintenance to finish, or ${uncordon}`;
+    if (run === SHUTDOWN_RUN) return `run \`${START_COMMAND}\``;
     if (isUpRun(run)) return `run \`pulumi up\`, with or without the host; if that has nothing to change, ${uncordon}`;
     return "wait for it; if its process is gone, run `quorate resume` on its machine, or `quorate abort` on any";
 }

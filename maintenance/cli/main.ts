@@ -28,6 +28,7 @@ import { rebootCommand } from "./commands/rebootCommand";
 import { recoverCommand } from "./commands/recoverCommand";
 import { restoreCommand } from "./commands/restoreCommand";
 import { abortCommand, resumeCommand, unlockCommand } from "./commands/resumeCommand";
+import { shutdownCommand, startCommand } from "./commands/shutdownCommand";
 import { snapshotCommand } from "./commands/snapshot/snapshotCommand";
 import { statusCommand } from "./commands/statusCommand";
 import { upgradeCommand } from "./commands/upgradeCommand";
@@ -80,6 +81,7 @@ export function program(io: Io): Command {
                 etcdCommand(io),
             ],
         ],
+        ["Turn the whole cluster off and on:", [shutdownCommand(io), startCommand(io)]],
         [
             "Back up and restore:",
             [snapshotCommand(io), restoreCommand(io), recoverCommand(io), exportCommand(io), importCommand(io)],

@@ -92,7 +92,7 @@ function healthProblems(facts: SharedFacts): string[] {
 }
 
 /** Like {@link healthProblems}, from fresh facts. A failed query counts as a problem. */
-async function currentHealthProblems(
+export async function currentHealthProblems(
     inventory: ClusterInventory,
     ports: ClusterPorts,
     baseline: SharedFacts["baseline"],

@@ -6,6 +6,7 @@ import type { DrainRecord } from "../../cluster/drains";
 import { SIGTERM_DELAY } from "../../cluster/kubelets";
 import type { NodeView } from "../../cluster/nodes";
 import { isUpRun } from "../../cluster/upRun";
+import { SHUTDOWN_RUN } from "../../cluster/wholeCluster";
 import type { Action, PlanRun } from "../../engine/action";
 import type { HostScope } from "../../phases/hostScope";
 import { cordon } from "../../phases/node/cordon";
@@ -19,7 +20,7 @@ import { REBOOT, REBOOT_SEQUENCES } from "./reboot";
 
 /** What interrupted runs have left on nodes and Deployments. */
 export interface Leftovers {
-    /** Nodes that a run has cordoned, other than drained hosts and those of a host removal. */
+    /** Nodes that a run has cordoned, other than drained hosts and those of a host removal or a shutdown. */
     readonly cordoned: readonly string[];
     /** Nodes with a run's taint. */
     readonly tainted: readonly string[];
@@ -34,7 +35,10 @@ export async function findLeftovers({ nodes, rollouts }: ClusterPorts, drains: D
     const [all, held] = await Promise.all([nodes.list({ withRequests: false }), rollouts.held()]);
     const names = (isLeft: (node: NodeView) => boolean) => all.filter(isLeft).map(({ name }) => name);
     return {
-        cordoned: names(({ name, cordonedByRun: run }) => !!run && !isUpRun(run) && !Object.hasOwn(drains, name)),
+        cordoned: names(
+            ({ name, cordonedByRun: run }) =>
+                !!run && !isUpRun(run) && run !== SHUTDOWN_RUN && !Object.hasOwn(drains, name),
+        ),
         tainted: names(({ avoided }) => avoided),
         labelled: names((node) => !node.cordoned && (node.excluded || node.excludedFromRemediation)),
         held,

@@ -19,6 +19,13 @@ export interface AccessOverSsh extends ClusterAccess {
     close(): void;
 }
 
+/** The credentials of a control plane's admin kubeconfig, for any address of an API server. */
+export async function readAdminAccess(remote: Remote, host: RemoteHost): Promise<ClusterAccess> {
+    const text = await execOk(remote, host, `cat ${ADMIN}`, { timeout: TIMEOUT, what: `reading ${ADMIN}` });
+    const access = readKubeconfig({ subject: `${ADMIN} of ${host.name}`, text });
+    return { ...access, dial: dialDirectly, serverName: CERTIFICATE_NAME };
+}
+
 /**
  * API access for a caller that has only SSH: the admin kubeconfig of the first control plane, and a tunnel to each API
  * server.
@@ -28,16 +35,12 @@ export async function openAccessOverSsh(
     remote: Remote & Tunnels,
     controlPlanes: readonly [ControlPlane, ...ControlPlane[]],
 ): Promise<AccessOverSsh> {
-    const [first] = controlPlanes;
-    const text = await execOk(remote, first, `cat ${ADMIN}`, { timeout: TIMEOUT, what: `reading ${ADMIN}` });
-    const access = readKubeconfig({ subject: `${ADMIN} of ${first.name}`, text });
+    const access = await readAdminAccess(remote, controlPlanes[0]);
     const forwards = await Promise.all(
         controlPlanes.map((host) => openLoopbackForward(remote, host, layoutOf(host).apiPort)),
     );
     return {
         ...access,
-        dial: dialDirectly,
-        serverName: CERTIFICATE_NAME,
         forwards: forwards.map(({ port }) => `https://127.0.0.1:${port}`),
         close: () => forwards.forEach((forward) => forward.close()),
     };

@@ -22,6 +22,8 @@ interface Webhook {
     readonly service: ServiceName;
     /** What to do if the backend cannot be restored. */
     readonly alternative: string;
+    /** The API groups that an admission webhook matches. */
+    readonly groups?: readonly string[];
 }
 
 const ADMISSION_KINDS = ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration"];
@@ -33,8 +35,8 @@ const CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
  * @throws ApiError, NoAnswerError
  */
 export async function webhooksWithoutBackend(api: ApiCaller): Promise<string[]> {
-    const admission = await readEach(ADMISSION_KINDS, (kind) => admissionWebhooks(api, kind));
-    const webhooks = [...admission.flat(), ...(await listPages<Webhook>(api, { path: CRDS }, parseConversions))];
+    const admission = await failClosedWebhooks(api);
+    const webhooks = [...admission, ...(await listPages<Webhook>(api, { path: CRDS }, parseConversions))];
     const nameOf = ({ namespace, name }: ServiceName) => `${namespace}/${name}`;
     const services = new Map(webhooks.map(({ service }) => [nameOf(service), service]));
     const problems = new Map(
@@ -47,14 +49,24 @@ export async function webhooksWithoutBackend(api: ApiCaller): Promise<string[]> 
     });
 }
 
+/** The admission webhooks with `failurePolicy: Fail` that call a Service. @throws ApiError, NoAnswerError */
+export async function failClosedWebhooks(api: ApiCaller): Promise<Webhook[]> {
+    return (await readEach(ADMISSION_KINDS, (kind) => admissionWebhooks(api, kind))).flat();
+}
+
 async function admissionWebhooks(api: ApiCaller, kind: string): Promise<readonly Webhook[]> {
     const path = `/apis/admissionregistration.k8s.io/v1/${kind.toLowerCase()}s`;
     const alternative = "set failurePolicy: Ignore, or delete the webhook if it is obsolete";
     return (await listPages<V1ValidatingWebhookConfiguration>(api, { path })).flatMap(({ metadata, webhooks = [] }) =>
-        webhooks.flatMap(({ name, failurePolicy, clientConfig: { service } }) =>
+        webhooks.flatMap(({ name, failurePolicy, rules = [], clientConfig: { service } }) =>
             service === undefined || failurePolicy === "Ignore"
                 ? []
-                : { title: `webhook ${name} of ${kind} ${metadata?.name}`, service, alternative },
+                : {
+                      title: `webhook ${name} of ${kind} ${metadata?.name}`,
+                      service,
+                      alternative,
+                      groups: rules.flatMap(({ apiGroups = [] }) => apiGroups),
+                  },
         ),
     );
 }

@@ -4,6 +4,7 @@ import { respondsScript, SHOW_PREVIOUS_KERNEL_LOG } from "../../../steps/power/p
 import { verifyLock } from "../../base/fence";
 import { type PowerControl, PowerError, type PowerStore } from "../../cluster/power";
 import { openHostScripts } from "../host/hostScripts";
+import { inventoryHost } from "../ssh/inventoryHost";
 import type { Remote } from "../ssh/remote";
 import { openFenceAgent, settingsHash } from "./fenceAgent";
 
@@ -11,9 +12,9 @@ const [SSH_PORT, KUBELET_PORT] = [22, 10250];
 const PROBE_TIMEOUT = Duration.seconds(15);
 const LOG_TIMEOUT = Duration.seconds(45);
 
-/** Fence agents on this machine, and SSH. */
-export function openPowerControl(remote: Remote, inventory: ClusterInventory, store: PowerStore): PowerControl {
-    const { run, at } = openHostScripts(remote, inventory, PROBE_TIMEOUT);
+/** The fence agents on this machine. They need neither SSH nor the API. */
+export function fenceAgents(inventory: ClusterInventory): Pick<PowerControl, "status" | "off" | "on" | "settingsHash"> {
+    const at = (host: string) => inventoryHost(inventory, host);
     const settingsOf = (host: string) => {
         const { power } = at(host);
         if (power === undefined) throw new PowerError(`${host} has no power settings`);
@@ -21,11 +22,19 @@ export function openPowerControl(remote: Remote, inventory: ClusterInventory, st
     };
     const agentOf = (host: string) => openFenceAgent(settingsOf(host), undefined, verifyLock);
     return {
-        ...store,
         status: async (host) => agentOf(host).status(),
         off: async (host) => agentOf(host).off(),
         on: async (host) => agentOf(host).on(),
         settingsHash: async (host) => settingsHash(settingsOf(host), [at(host).address, at(host).instanceId]),
+    };
+}
+
+/** Fence agents on this machine, and SSH. */
+export function openPowerControl(remote: Remote, inventory: ClusterInventory, store: PowerStore): PowerControl {
+    const { run, at } = openHostScripts(remote, inventory, PROBE_TIMEOUT);
+    return {
+        ...store,
+        ...fenceAgents(inventory),
         async respondsTo(host, peer) {
             const { address, ssh } = at(host);
             const ports = [...new Set([ssh.port ?? SSH_PORT, SSH_PORT, KUBELET_PORT])];

@@ -1,3 +1,4 @@
+import { uptime } from "node:os";
 import { Duration } from "../../../model/duration";
 import { ageOf, type ClockReading, readClock } from "../../base/clockReading";
 import { fenced } from "../../base/fence";
@@ -8,6 +9,7 @@ import { RefusedError } from "../../base/refusedError";
 import { holderText, parseHolder } from "../../cluster/lockHolder";
 import { hostLocks, type RecoveryPorts, type Survey } from "../../cluster/recoveryPorts";
 import { lockedCommand, type RestoreLock, storedCommand } from "../../cluster/restore";
+import { isShutdownLock, SHUTDOWN_LOCK_ADVICE } from "../../cluster/wholeCluster";
 import { isAliveHere, ownHolder } from "./lease";
 
 // The host lock: a file on the control planes and etcd hosts that names the command in progress. Commands that stop the
@@ -68,12 +70,16 @@ function locksOf({ storedState }: Survey): RestoreLock[] {
  * @throws LockHeldError for a holder that may be alive
  * @throws RefusedError for an interrupted command that has to be finished first
  */
-export function lockState(survey: Survey, { command, takesOver, unblocks }: Operation, takeOver: boolean): LockState {
+export function lockState(survey: Survey, operation: Operation, takeOver: boolean): LockState {
+    const { command, takesOver, unblocks, isRoutine } = operation;
     const isMemberCommand = /^quorate etcd (move-leader|promote|remove)/.test(command);
     const replaced = locksOf(survey).filter((lock) => {
         const other = lockedCommand(lock);
         // Safe without a liveness check: a member replacement that is still running holds the Lease.
         if (isMemberCommand && unblocks?.test(other)) return false;
+        // A shutdown keeps its lock, and the start may need a recovery first. One that still runs elsewhere stops at its next check.
+        if (isShutdownLock(lock) && isRoutine) throw heldBy(lock);
+        if (isShutdownLock(lock) && !isRunningHere(lock)) return true;
         if (!takeOver && !isGone(lock)) throw heldBy(lock);
         if (other === command || !UNFINISHED.test(other) || takesOver?.test(other)) return true;
         if (unblocks?.test(other)) return false;
@@ -101,8 +107,18 @@ function isGone({ holder }: RestoreLock): boolean {
     return parseHolder(holder)?.machine === machineName() && !isAliveHere(holder);
 }
 
-function heldBy(lock: RestoreLock): LockHeldError {
+/** A power cut reboots this machine too, after which another process may have the holder's PID. */
+function isRunningHere({ holder, since }: RestoreLock): boolean {
+    return isAliveHere(holder) && Date.parse(since) > Date.now() - uptime() * 1000;
+}
+
+/** The error that names a host lock's holder, with advice. */
+export function heldBy(lock: RestoreLock): LockHeldError {
     const command = `\`${lockedCommand(lock)}\``;
+    if (isShutdownLock(lock)) {
+        const advice = isRunningHere(lock) ? `wait until ${command} has finished` : SHUTDOWN_LOCK_ADVICE;
+        return new LockHeldError(lock.holder, new Date(lock.since), advice);
+    }
     const next = isGone(lock)
         ? `${command} was interrupted: finish it with \`quorate resume\`, or roll it back with \`quorate abort\``
         : `wait until ${command} has finished; if that process is gone, run \`quorate resume --take-over\` or \`quorate abort --take-over\``;
@@ -115,6 +131,8 @@ export interface HostLockRequest {
     readonly command: string;
     /** Names the data that the operation stages and sets aside. */
     readonly id: string;
+    /** Whether the lock stays when the run ends, for the command that has to follow. */
+    readonly isKept?: () => boolean;
 }
 
 /**
@@ -140,6 +158,7 @@ export class HostLock {
         private readonly store: Store,
         private readonly hosts: readonly string[],
         private readonly lock: RestoreLock,
+        private readonly isKept = () => false,
     ) {}
 
     /**
@@ -177,7 +196,7 @@ export class HostLock {
             throw error;
         }
         if (!found.replaced.every(isGone)) await clock.pause(CHECK_VALIDITY.times(2).milliseconds);
-        return new HostLock(store, hosts, lock);
+        return new HostLock(store, hosts, lock, wanted.isKept);
     }
 
     /** Checks the lock now, and again before the change's commands. @throws LockLostError */
@@ -192,8 +211,8 @@ export class HostLock {
     }
 
     /** Releases the lock, except on hosts where another command has taken it over. */
-    release(): Promise<void> {
-        return onAllHosts(this.hosts, (host) => this.store.restore.release(host, this.lock));
+    async release(): Promise<void> {
+        if (!this.isKept()) await onAllHosts(this.hosts, (host) => this.store.restore.release(host, this.lock));
     }
 
     private async check(): Promise<void> {

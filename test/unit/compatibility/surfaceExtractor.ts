@@ -35,6 +35,7 @@ const JSON_OUTPUTS: Readonly<Record<string, Location>> = {
     "restore --dry-run": "RestorePlan",
     restore: "RestoreResult",
     "run --dry-run": "RunPlan",
+    "shutdown and start": "PowerResult",
     "run event": ["runReporters.ts", "write"],
     "run lane event": ["runDisplay.ts", "write"],
     "run webhook": "Notice",

@@ -326,6 +326,10 @@ describe("status with a cluster lock", () => {
         assert.match(onlyProblem(changes), /`quorate recover` has locked cp1/);
     });
 
+    it("names `quorate start` for the lock of a shutdown", () => {
+        assert.match(onlyProblem([withHostLock("quorate shutdown", "cp1", "cp2", "cp3")]), /run `quorate start`/);
+    });
+
     it("finds a lock on an etcd host", () => {
         const changes = [withHostLock("quorate etcd replace e2", "e2"), memberDown("e2")];
         assert.match(onlyProblem(changes, inventoryWithExternalEtcd()), /`quorate etcd replace e2` has locked e2/);

@@ -1,0 +1,97 @@
+import pLimit from "p-limit";
+import { Duration } from "../../../model/duration";
+import { groupBy } from "../../../model/groupBy";
+import { unlessLockLost } from "../../base/lockErrors";
+import { type EvictablePod, podNames } from "../../cluster/pods";
+import type { RunningCluster } from "../../cluster/wholeCluster";
+import { type PodOrder, readPodOrder, type Wave } from "./podOrder";
+import { missingAfter, PARALLEL } from "./shared";
+import { preparation, RETRY, type ShutdownScope, type ShutdownSettings } from "./shutdownContext";
+import type { Part } from "./timeLimit";
+
+const VOLUMES = Duration.parse("2m");
+
+/** Deletes instead of evicting, because PDBs block once no node is schedulable. */
+export const deletePods = preparation(
+    "storage",
+    {
+        name: "delete-pods",
+        purpose: "pods",
+        title: () => "delete the pods that have volumes, storage daemons last, and wait for the volumes to detach",
+        // Otherwise their replacements would start on a node that is about to go down.
+        shouldRun: ({ settings }) => settings.state.isCordoned,
+    },
+    async (scope, api) => {
+        let order: PodOrder | undefined;
+        const unread = await missingAfter(scope, scope.settings.limit.cap("first", RETRY), async () => {
+            order = await readPodOrder(
+                api,
+                runningNodes(scope.settings.hosts, await api.nodes.list({ withRequests: false })),
+            );
+            return [];
+        });
+        if (order === undefined) return unread;
+        const { first, primaries, replicas, storage } = order.waves;
+        const ofFirst = await deleteWave(scope, api, "first", first);
+        const ofPrimaries = await deleteWave(scope, api, "primaries", primaries);
+        // A primary that still runs needs its replicas, and its storage.
+        if (ofPrimaries.length > 0) return [...ofFirst, ...ofPrimaries];
+        return [
+            ...ofFirst,
+            ...(await deleteWave(scope, api, "replicas", replicas)),
+            ...(await awaitDetached(scope, api, "volumes", [...first, ...primaries, ...replicas])),
+            ...(await deleteWave(scope, api, "storage", storage)),
+            ...(await awaitDetached(scope, api, "storage", storage)),
+        ];
+    },
+);
+
+/** The nodes whose kubelet can stop a pod. */
+export function runningNodes(
+    hosts: ShutdownSettings["hosts"],
+    nodes: readonly { readonly name: string; readonly ready: boolean }[],
+): string[] {
+    const responding = Object.values(hosts).flat();
+    return nodes.filter(({ name, ready }) => ready && responding.includes(name)).map(({ name }) => name);
+}
+
+function deleteWave(
+    scope: ShutdownScope,
+    api: RunningCluster,
+    wave: Wave,
+    pods: readonly EvictablePod[],
+): Promise<readonly string[]> {
+    const uids = new Set(pods.map(({ uid }) => uid));
+    const nodes = [...new Set(pods.map(({ node }) => node))];
+    const grace = Duration.seconds(pods.reduce((most, { graceSeconds }) => Math.max(most, graceSeconds), 0));
+    return missingAfter(scope, scope.settings.limit.cap(wave, grace.plus(RETRY)), async () => {
+        const left = (await api.pods.evictable(nodes)).filter(({ uid }) => uids.has(uid));
+        const limit = pLimit(PARALLEL);
+        const deletions = left
+            .filter(({ ending }) => !ending)
+            .map((pod) => limit(() => api.pods.delete(pod)).then(() => [], unlessLockLost));
+        const failures = new Set((await Promise.all(deletions)).flat());
+        return left.length === 0 ? [] : [`still running: ${podNames(left)}`, ...failures];
+    });
+}
+
+function awaitDetached(
+    scope: ShutdownScope,
+    api: RunningCluster,
+    part: Part,
+    deleted: readonly EvictablePod[],
+): Promise<readonly string[]> {
+    const left = groupBy(deleted, ({ node }) => node);
+    return missingAfter(scope, scope.settings.limit.cap(part, VOLUMES), async () => {
+        const attached: string[] = [];
+        for (const [node, pods] of left) {
+            const volumes = await api.nodes.volumesAttached(
+                node,
+                pods.flatMap(({ claims }) => claims),
+            );
+            if (volumes.length === 0) left.delete(node);
+            attached.push(...volumes.map((volume) => `volume ${volume} is attached to ${node}`));
+        }
+        return attached;
+    });
+}

@@ -1,0 +1,72 @@
+import { ownerKey } from "../../cluster/evictionQueues";
+import type { BudgetView, EvictablePod } from "../../cluster/pods";
+import { primaryBudgets } from "../../cluster/primaries";
+import type { InfrastructurePods, RunningCluster } from "../../cluster/wholeCluster";
+
+/**
+ * The order in which pods are deleted.
+ *
+ * A primary that can fail over stops before its replicas, and after its operator. Its clean shutdown then sends the
+ * replicas everything that it has acknowledged. In the other order it would accept writes that no replica gets, and
+ * whichever replica starts first after the boot would be promoted without them.
+ */
+export const WAVES = ["first", "primaries", "replicas", "storage"] as const;
+
+/** See {@link WAVES}. */
+export type Wave = (typeof WAVES)[number];
+
+/** How a shutdown stops the pods that have volumes. */
+export interface PodOrder {
+    readonly waves: Readonly<Record<Wave, readonly EvictablePod[]>>;
+    /** The pods that stop with their hosts, like the pods without volumes, each with the reason. */
+    readonly kept: readonly { readonly pod: EvictablePod; readonly why: string }[];
+}
+
+/** A webhook for these API groups may be needed to create a pod. */
+const CORE_GROUPS = ["", "*", "apps"];
+
+/** Reads the pods of these nodes, and orders them. */
+export async function readPodOrder(api: RunningCluster, nodes: readonly string[]): Promise<PodOrder> {
+    const [pods, budgets, infrastructure] = await Promise.all([
+        api.pods.evictable(nodes),
+        api.pods.budgets(),
+        api.infrastructurePods(),
+    ]);
+    return podOrder(pods, budgets, infrastructure);
+}
+
+/** A PDB marks a primary. Without one, ordinal 0 of a StatefulSet goes last, as when it is scaled down. Pure. */
+export function podOrder(
+    pods: readonly EvictablePod[],
+    budgets: readonly BudgetView[],
+    { storage, webhooks }: InfrastructurePods,
+): PodOrder {
+    const marked = primaryBudgets({ pods, budgets });
+    const primaries = pods.filter(({ uid }) => uid in marked);
+    const withPrimary = new Set(primaries.map(ownerKey));
+    const groups = primaries.flatMap(({ owner }) => /^\w+\.(.+)\//.exec(owner)?.[1] ?? []);
+    const isOperator = ({ uid }: EvictablePod) => webhooks.get(uid)?.some((group) => groups.includes(group));
+    const waveOf = (pod: EvictablePod): Wave => {
+        if (!pod.storage) return "first";
+        if (storage.has(pod.uid)) return "storage";
+        if (withPrimary.has(ownerKey(pod))) return pod.uid in marked ? "primaries" : "replicas";
+        return /-0$/.test(pod.name) ? "primaries" : "first";
+    };
+    const all = pods
+        .filter((pod) => pod.storage || isOperator(pod))
+        .map((pod) => ({ pod, why: whyKept(pod, webhooks) }));
+    const of = (wave: Wave) => all.filter(({ pod, why }) => why === "" && waveOf(pod) === wave).map(({ pod }) => pod);
+    return {
+        waves: { first: of("first"), primaries: of("primaries"), replicas: of("replicas"), storage: of("storage") },
+        kept: all.filter(({ why }) => why !== ""),
+    };
+}
+
+function whyKept(pod: EvictablePod, webhooks: InfrastructurePods["webhooks"]): string {
+    const lost = pod.localVolumes?.find(({ staysOnNode }) => !staysOnNode);
+    if (pod.owner === "") return "it has no controller";
+    if (lost !== undefined) return `it would lose its data in ${lost.text}`;
+    if (pod.toleratesCordon) return "its replacement would start at once";
+    const isNeeded = webhooks.get(pod.uid)?.some((group) => CORE_GROUPS.includes(group));
+    return isNeeded ? "it serves an admission webhook, which could reject its replacement" : "";
+}

@@ -1,0 +1,75 @@
+import pLimit from "p-limit";
+import { Duration } from "../../../model/duration";
+import { UnreachableError } from "../../adapters/ssh/remote";
+import { fenced } from "../../base/fence";
+import { unlessLockLost } from "../../base/lockErrors";
+import type { Phase } from "../../base/phase";
+import { hasAgent, lackingAfter, PARALLEL } from "./shared";
+import type { ShutdownScope } from "./shutdownContext";
+
+// Each host shuts itself down. `off` is never sent: it would cut a host's power before its disks are unmounted, and
+// wrong settings may control another machine.
+
+const OFF_TIMEOUT = Duration.parse("5m");
+/** How long an inhibitor or a package installation may delay a host, unless there is a deadline. */
+const INHIBITOR_TIMEOUT = Duration.seconds(60);
+
+/** Shuts down the workers. */
+export const powerOffWorkers: Phase<ShutdownScope> = {
+    name: "power-off-workers",
+    purpose: "change",
+    title: () => "shut down the workers, and wait until they are off",
+    shouldRun: ({ settings }) => settings.hosts.workers.length > 0,
+    run: (scope) => powerOff(scope, "workers"),
+};
+
+/** Shuts down the other hosts at the same time, because one of them may be the SSH bastion. */
+export const powerOffServers: Phase<ShutdownScope> = {
+    name: "power-off-servers",
+    purpose: "change",
+    title: () => "shut down the other hosts, and wait until they are off",
+    // These hosts store the lock, so it is verified only before the phase.
+    run: (scope) =>
+        fenced(
+            () => Promise.resolve(),
+            async () => {
+                const { ports, settings } = scope;
+                await powerOff(scope, "servers");
+                for (const host of settings.hosts.own)
+                    await ports.machines.powerOff(host, true).catch((error: unknown) => {
+                        settings.state.problems.push(`${host} may still be on: ${unlessLockLost(error)}`);
+                    });
+            },
+        ),
+};
+
+async function powerOff(scope: ShutdownScope, group: "workers" | "servers"): Promise<void> {
+    const { inventory, ports, settings, progress } = scope;
+    const { machines, clock } = ports;
+    const { limit, record, state } = settings;
+    const forcedAt = clock.monotonic() + (limit.total === undefined ? INHIBITOR_TIMEOUT.milliseconds : 0);
+    const requested = new Set<string>();
+    const agents = pLimit(PARALLEL);
+    const request = async (host: string): Promise<void> => {
+        await machines.powerOff(host, clock.monotonic() >= forcedAt).catch((error: unknown) => {
+            if (!(error instanceof UnreachableError)) throw error;
+            // Its power may have failed, or only its network.
+            if (!requested.has(host)) progress.warn(`${host} has become unreachable, and may not have been shut down`);
+        });
+        requested.add(host);
+    };
+    const lacking = await lackingAfter(scope, limit.cap(group, OFF_TIMEOUT), settings.hosts[group], async (host) => {
+        if (!requested.has(host)) await request(host);
+        if (await machines.bootId(host).catch((error: unknown) => void unlessLockLost(error))) {
+            if (clock.monotonic() >= forcedAt) await request(host).catch(unlessLockLost);
+            return "it still responds";
+        }
+        if (!hasAgent(inventory, host, record)) return "";
+        const status = await limit.within(group, () => agents(() => machines.status(host))).catch(unlessLockLost);
+        if (status === "on") return "its fence agent reports that it is on";
+        if (status !== "off")
+            progress.warn(`${host} has stopped responding, but is not confirmed to be off: ${status}`);
+        return "";
+    });
+    state.problems.push(...[...lacking].map(([host, why]) => `${host} may still be on: ${why}`));
+}

@@ -1,0 +1,163 @@
+import type { Duration } from "../../../model/duration";
+import type { ClusterInventory } from "../../../model/inventory";
+import { errorLine } from "../../base/errorLine";
+import { shortList } from "../../base/shortList";
+import { podNames } from "../../cluster/pods";
+import { lockableHosts, type RecoveryPorts } from "../../cluster/recoveryPorts";
+import { restoreId } from "../../cluster/restoreRevision";
+import { isShutdownLock, type ShutdownRecord, type WholeCluster } from "../../cluster/wholeCluster";
+import type { Action } from "../../engine/action";
+import type { LockState } from "../../engine/lock/hostLock";
+import type { Job, Proposal } from "../../engine/run";
+import { summary } from "../../phases/awaitNonePending";
+import {
+    byHandWarning,
+    canTakeSnapshot,
+    type Optional,
+    readCluster,
+    readHosts,
+    readPower,
+    readSaved,
+    refuseLiveRun,
+} from "./readState";
+import { type PodOrder, WAVES } from "./podOrder";
+import { planLines, type PowerResult, startCommand } from "./shared";
+import type { ShutdownContext, ShutdownSettings } from "./shutdownContext";
+import { SHUTDOWN } from "./shutdownPhases";
+import { TimeLimit } from "./timeLimit";
+
+/** The options of `quorate shutdown`. */
+export interface ShutdownRequest {
+    /** The time that a UPS has left. */
+    readonly deadline?: Duration | undefined;
+    /** When the command has started, by the monotonic clock. */
+    readonly startedAt: number;
+}
+
+/**
+ * Shuts down every host that responds. It takes only the host lock: the Lease could not be released once the API is down.
+ * With a deadline, no other run and no failure of the lock stops it, because the power will fail anyway.
+ */
+export function shutdownJob(cluster: WholeCluster, { deadline, startedAt }: ShutdownRequest): Job<ShutdownContext> {
+    const { inventory, recovery } = cluster;
+    const limit = new TimeLimit(recovery.clock, deadline, startedAt);
+    const claim: RecoveryPorts["restore"]["claim"] = (host, lock, instead) =>
+        recovery.restore.claim(host, lock, instead).catch(() => lock);
+    const restore = deadline === undefined ? recovery.restore : { ...recovery.restore, claim };
+    const ports = { ...recovery, restore, lease: () => Promise.resolve(undefined) };
+    return {
+        clusterName: inventory.clusterName,
+        clock: recovery.clock,
+        lock: { kind: "hosts", ports, operation: { command: SHUTDOWN.command } },
+        needsConsent: deadline === undefined,
+        plan: (found) => planShutdown(cluster, limit, found),
+    };
+}
+
+async function planShutdown(
+    cluster: WholeCluster,
+    limit: TimeLimit,
+    found: LockState,
+): Promise<Proposal<ShutdownContext>> {
+    const { inventory, recovery, machines } = cluster;
+    const warnings: string[] = [];
+    const optional: Optional = (what, query) =>
+        limit.within("plan", query).catch((error: unknown) => void warnings.push(`${what}: ${errorLine(error)}`));
+    const [{ hosts, problems, unreachable }, connected] = await Promise.all([
+        readHosts(cluster),
+        cluster.connect().catch((error: unknown) => void warnings.push(errorLine(error))),
+    ]);
+    const api = connected?.(inventory);
+    if (api === undefined) warnings.push("the API is down, so all pods stop with their hosts");
+    if (api !== undefined && limit.total === undefined) await refuseLiveRun(api);
+    const responding = Object.values(hosts).flat();
+    const [seen, power = {}] = await Promise.all([
+        connected && readCluster(inventory, connected, hosts, optional),
+        optional("the fence agents were not checked", () => readPower(cluster)),
+    ]);
+    const wrongPower = responding.filter((host) => power[host] === "off");
+    const unknown = unreachable.filter((host) => power[host] !== "off" && power[host] !== "on");
+    problems.push(
+        ...unreachable.filter((host) => power[host] === "on").map((host) => `${host} is on, but unreachable`),
+    );
+    if (unknown.length > 0)
+        (responding.length > 0 ? warnings : problems).push(
+            `unreachable, and not known to be off: ${shortList(unknown)}`,
+        );
+    warnings.push(...byHandWarning(inventory, responding, power));
+    const isResumed = found.replaced.some(isShutdownLock);
+    // What an interrupted shutdown has stopped was not broken before.
+    const saved = isResumed || seen?.outOfService === undefined ? readSaved(cluster, warnings) : undefined;
+    const record: ShutdownRecord = {
+        outOfService: seen?.outOfService ?? saved?.outOfService,
+        wrongPower: [...new Set([...wrongPower, ...(saved?.wrongPower ?? [])])],
+        baseline: isResumed ? saved?.baseline : (seen?.baseline ?? saved?.baseline),
+    };
+    const takesSnapshot = api !== undefined && canTakeSnapshot(inventory, warnings);
+    const state: ShutdownSettings["state"] = { isCommitted: isResumed, isCordoned: false, problems };
+    const settings: ShutdownSettings = { api, limit, record, takesSnapshot, hosts, state };
+    const locked = lockableHosts(inventory).filter(
+        (host) => found.storedState.has(host) && !record.outOfService?.includes(host),
+    );
+    const data: PowerResult = { hosts: responding, outOfService: record.outOfService ?? [] };
+    return {
+        action: actionFor(inventory, settings),
+        context: { inventory, settings, ports: { clock: recovery.clock, machines, record: cluster.record, recovery } },
+        plan: { steps: [{ sequence: "cluster", hosts: responding, mode: isResumed ? "finish" : undefined }] },
+        hostLock: {
+            hosts: locked,
+            command: SHUTDOWN.command,
+            id: restoreId(recovery.clock.now()),
+            isKept: () => state.isCommitted,
+        },
+        text: planText(inventory, settings, seen?.order, [...warnings, ...problems, ...(seen?.warnings ?? [])]),
+        result: () => ({
+            text: `${inventory.clusterName} is shut down${state.snapshot ? `, after the snapshot ${state.snapshot}` : ""}; ${startCommand(record.outOfService)} starts it`,
+            data,
+        }),
+    };
+}
+
+function actionFor(
+    { clusterName }: ClusterInventory,
+    { limit, state, record }: ShutdownSettings,
+): Action<ShutdownContext> {
+    return {
+        ...SHUTDOWN,
+        ...(limit.total && { equip: (run) => run }),
+        verify: () => Promise.resolve(summary(state.problems)),
+        summary(outcome) {
+            const start = startCommand(record.outOfService);
+            if (outcome.kind !== "finished")
+                return `${outcome.why}; the shutdown is rolled back, and ${clusterName} keeps running`;
+            return (
+                outcome.unhealthy &&
+                `${outcome.unhealthy}; check that, then run \`${SHUTDOWN.command}\` again; ${start} starts the cluster`
+            );
+        },
+    };
+}
+
+function planText(
+    { clusterName }: ClusterInventory,
+    { api, hosts, limit, record, takesSnapshot }: ShutdownSettings,
+    order: PodOrder | undefined,
+    warnings: readonly string[],
+): string {
+    const waves = WAVES.map((wave) => order?.waves[wave] ?? [])
+        .filter((wave) => wave.length > 0)
+        .map(podNames);
+    const kept = (order?.kept ?? []).map(({ pod, why }) => `${podNames([pod])} (${why})`);
+    const steps = [
+        takesSnapshot && "take an etcd snapshot",
+        api !== undefined && "cordon all nodes",
+        waves.length > 0 &&
+            `delete these pods, with their grace periods and regardless of PodDisruptionBudgets: ${waves.join("; then ")}`,
+        hosts.servers.length > 0 && "stop the API servers",
+        ...[hosts.workers, hosts.servers].map((names) => names.length > 0 && `shut down ${shortList(names)}`),
+        ...hosts.own.map((name) => `shut down ${name}, on which quorate runs`),
+    ];
+    const notes = kept.length > 0 ? [`these pods stop only with their hosts: ${summary(kept)}`] : [];
+    const heading = `Would shut down ${clusterName}${limit.total ? ` within ${limit.total}` : ""}:`;
+    return `${planLines(heading, steps, [...warnings, ...notes])}\nTo start it again, run ${startCommand(record.outOfService)}.`;
+}

@@ -1,0 +1,65 @@
+import { Duration } from "../../../model/duration";
+import type { ClusterInventory } from "../../../model/inventory";
+import type { Clock } from "../../base/clock";
+import { InterruptedError } from "../../base/interruptedError";
+import { unlessLockLost } from "../../base/lockErrors";
+import type { Phase } from "../../base/phase";
+import type { RunningCluster, ShutdownRecord, WholeCluster } from "../../cluster/wholeCluster";
+import { summary } from "../../phases/awaitNonePending";
+import type { Scope } from "../../phases/hostScope";
+import type { Part, TimeLimit } from "./timeLimit";
+
+/** What a shutdown has planned, and what it has found so far. */
+export interface ShutdownSettings {
+    /** Undefined if no API server is ready. */
+    readonly api: RunningCluster | undefined;
+    readonly limit: TimeLimit;
+    readonly record: ShutdownRecord;
+    readonly takesSnapshot: boolean;
+    /** The hosts that respond, in the order in which they are shut down. `own` runs this process. */
+    readonly hosts: Readonly<Record<"workers" | "servers" | "own", readonly string[]>>;
+    readonly state: {
+        /** Whether only `quorate start` can undo the shutdown, which then keeps its lock. */
+        isCommitted: boolean;
+        isCordoned: boolean;
+        snapshot?: string;
+        /** Why hosts may still be on. */
+        readonly problems: string[];
+    };
+}
+
+/** The context of `quorate shutdown`. */
+export interface ShutdownContext {
+    readonly inventory: ClusterInventory;
+    readonly settings: ShutdownSettings;
+    readonly ports: Pick<WholeCluster, "machines" | "record" | "recovery"> & { readonly clock: Clock };
+}
+
+/** The scope of its phases. */
+export type ShutdownScope = Scope<ShutdownContext>;
+
+/** For requests that the API rejects, and for a pod after its grace period. */
+export const RETRY = Duration.seconds(60);
+
+/** A phase that needs the API. Its failure is only a warning, because the power will go anyway. */
+export function preparation(
+    part: Part,
+    phase: Omit<Phase<ShutdownScope>, "run">,
+    work: (scope: ShutdownScope, api: RunningCluster) => Promise<readonly string[]>,
+): Phase<ShutdownScope> {
+    return {
+        ...phase,
+        shouldRun: (scope) => scope.settings.api !== undefined && (phase.shouldRun?.(scope) ?? true),
+        async run(scope) {
+            const { api, limit } = scope.settings;
+            const failures = await limit
+                .within(part, () => work(scope, api as RunningCluster))
+                .catch((error: unknown) => {
+                    if (error instanceof InterruptedError) throw error;
+                    return [unlessLockLost(error)];
+                });
+            if (failures.length > 0)
+                scope.progress.warn(`continuing, although ${phase.name} has not finished: ${summary(failures)}`);
+        },
+    };
+}

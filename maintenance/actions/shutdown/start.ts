@@ -1,0 +1,221 @@
+import type { Duration } from "../../../model/duration";
+import { type ClusterInventory, inService } from "../../../model/inventory";
+import { RefusedError } from "../../base/refusedError";
+import { shortList } from "../../base/shortList";
+import { markDrained } from "../../cluster/drains";
+import { lockableHosts } from "../../cluster/recoveryPorts";
+import { restoreId } from "../../cluster/restoreRevision";
+import { SHUTDOWN_RUN, type ShutdownRecord, type WholeCluster } from "../../cluster/wholeCluster";
+import type { Action } from "../../engine/action";
+import type { LockState } from "../../engine/lock/hostLock";
+import type { Job, Proposal } from "../../engine/run";
+import { summary } from "../../phases/awaitNonePending";
+import { refuseUnknownHosts } from "../../rolling/rolling";
+import { hasAgent, isServer, outOfServiceHosts, planLines, type PowerResult, startCommand } from "./shared";
+import type { StartContext, StartSettings } from "./startContext";
+import { START } from "./startPhases";
+
+// A start is two jobs. The first turns on the servers, and has no lock to take. The second can read which hosts are
+// fenced, and takes over the lock of the shutdown.
+
+/** The options of `quorate start`. */
+export interface StartRequest {
+    /** Hosts that stay off, besides those that the cluster or the last shutdown has recorded. */
+    readonly outOfService: readonly string[];
+    readonly bootTimeout: Duration;
+    readonly readyTimeout: Duration;
+}
+
+const BY_OPERATOR = "named in --out-of-service";
+const VERIFY = "verify the pod network, ingress and the workloads";
+
+/** For a cluster whose API is down: turns on what the API needs, and the load balancers. @throws ConfigError */
+export function startServersJob(cluster: WholeCluster, request: StartRequest): Job<StartContext> {
+    const { inventory, recovery } = cluster;
+    const record = cluster.record.read();
+    const stayOff = new Map([
+        ...excludedHosts(inventory, request),
+        ...(record?.outOfService ?? []).map((host) => [host, "drained or fenced, according to the shutdown"] as const),
+        ...outOfServiceHosts(inventory),
+    ]);
+    const hosts = inventory.hosts
+        .filter((host) => isServer(inventory, host) && !stayOff.has(host.name))
+        .map(({ name }) => name);
+    const isBlind = record?.outOfService === undefined && request.outOfService.length === 0;
+    const unknown = `which of these hosts are fenced or drained cannot be read while the API is down; to leave one off, run ${startCommand(["HOST"])}`;
+    return {
+        ...jobOf(cluster, { ...recovery, lease: () => Promise.resolve(undefined) }),
+        needsConsent: isBlind,
+        async plan() {
+            const steps = [
+                ...turnOnSteps(inventory, await silentHosts(cluster, hosts), record),
+                "wait for etcd's quorum and an API server",
+                "turn on the workers that are neither fenced nor drained, and wait for their nodes",
+                "uncordon the nodes that the shutdown has cordoned, at the same time",
+                VERIFY,
+            ];
+            const running = (): never => {
+                throw new Error("the API is down");
+            };
+            return {
+                action: {
+                    ...START,
+                    summary: (outcome) => (outcome.kind === "finished" ? "" : stopped(outcome.why, request)),
+                },
+                context: contextOf(cluster, request, { record, running }),
+                plan: { steps: [{ sequence: "servers", hosts }] },
+                text: planText(inventory, steps, stayOff, isBlind ? [unknown] : []),
+            };
+        },
+    };
+}
+
+/** For a cluster whose API is up: turns on the other hosts, uncordons, and verifies. @throws ConfigError */
+export function startJob(cluster: WholeCluster, request: StartRequest): Job<StartContext> {
+    const excluded = excludedHosts(cluster.inventory, request);
+    const record = cluster.record.read();
+    return {
+        ...jobOf(cluster, cluster.recovery),
+        plan: (found) => planStart(cluster, request, { found, excluded, record }),
+    };
+}
+
+async function planStart(
+    cluster: WholeCluster,
+    request: StartRequest,
+    {
+        found,
+        excluded,
+        record,
+    }: { found: LockState; excluded: Map<string, string>; record: ShutdownRecord | undefined },
+): Promise<Proposal<StartContext>> {
+    const { inventory, recovery } = cluster;
+    const connected = await cluster.connect();
+    if (connected === undefined)
+        throw new RefusedError(
+            START.noun,
+            ["the API is down again"],
+            `run ${startCommand(request.outOfService)} again`,
+        );
+    const api = connected(inventory);
+    const [drains, nodes] = await Promise.all([api.drains.read(), api.nodes.list({ withRequests: false })]);
+    const stayOff = new Map([...excluded, ...outOfServiceHosts(inventory, drains, nodes)]);
+    const hosts = inventory.hosts.map(({ name }) => name).filter((name) => !stayOff.has(name));
+    const silent = await silentHosts(
+        cluster,
+        inventory.hosts.map(({ name }) => name),
+    );
+    const context = contextOf(cluster, request, {
+        record,
+        running() {
+            // The health checks excuse a missing server only if it is drained.
+            const absent = [...stayOff.keys(), ...context.settings.state.down];
+            const marks = absent.map(
+                (name) => [name, { by: START.command, reason: "", since: "", runId: "" }] as const,
+            );
+            const used = inService(markDrained(inventory, { ...Object.fromEntries(marks), ...drains }));
+            return { inventory: used, api: connected(used) };
+        },
+    });
+    const { state } = context.settings;
+    const cordoned = nodes
+        .filter(({ name, cordonedByRun }) => cordonedByRun === SHUTDOWN_RUN && !excluded.has(name))
+        .map(({ name }) => name);
+    const steps = [
+        ...turnOnSteps(
+            inventory,
+            silent.filter((name) => hosts.includes(name)),
+            record,
+        ),
+        cordoned.length > 0 && `wait for the nodes, and uncordon ${shortList(cordoned)} at the same time`,
+        VERIFY,
+    ];
+    const awake = Object.keys(drains).filter((name) => stayOff.has(name) && !silent.includes(name));
+    const warnings = awake.map(
+        (name) =>
+            `${name} is on, although it is ${stayOff.get(name)}; \`quorate undrain ${name}\` returns it to service`,
+    );
+    const data: PowerResult = { hosts, outOfService: [...stayOff.keys()] };
+    const without = stayOff.size > 0 ? `, without ${shortList(data.outOfService)}` : "";
+    return {
+        action: actionFor(inventory, request, state),
+        context,
+        plan: { steps: [{ sequence: "cluster", hosts }] },
+        hostLock: {
+            hosts: lockableHosts(inventory).filter((host) => found.storedState.has(host)),
+            command: START.command,
+            id: restoreId(recovery.clock.now()),
+            isKept: () => !state.isUncordoned,
+        },
+        text: planText(inventory, steps, stayOff, warnings),
+        result: () => ({ text: `${inventory.clusterName} is up and healthy${without}`, data }),
+    };
+}
+
+function actionFor(
+    { clusterName }: ClusterInventory,
+    request: StartRequest,
+    state: StartSettings["state"],
+): Action<StartContext> {
+    return {
+        ...START,
+        verify: () => Promise.resolve(summary(state.problems)),
+        summary(outcome) {
+            if (outcome.kind !== "finished") return stopped(outcome.why, request);
+            const next = `check the cluster with \`quorate status\`, fix this, then run ${startCommand(request.outOfService)} again`;
+            return outcome.unhealthy && `${clusterName} is up, but ${outcome.unhealthy}; ${next}`;
+        },
+    };
+}
+
+function stopped(why: string, { outOfService }: StartRequest): string {
+    return `${why}; the start is not finished: run ${startCommand(outOfService)} again`;
+}
+
+function jobOf({ inventory }: WholeCluster, ports: WholeCluster["recovery"]): Omit<Job<StartContext>, "plan"> {
+    const lock = { kind: "hosts", ports, operation: { command: START.command } } as const;
+    return { clusterName: inventory.clusterName, clock: ports.clock, lock };
+}
+
+function contextOf(
+    { inventory, machines, record, recovery }: WholeCluster,
+    { bootTimeout, readyTimeout, outOfService: excluded }: StartRequest,
+    found: Pick<StartSettings, "record" | "running">,
+): StartContext {
+    const state = { down: [], isUncordoned: false, problems: [] };
+    return {
+        inventory,
+        ports: { clock: recovery.clock, machines, record, recovery },
+        settings: { ...found, bootTimeout, readyTimeout, excluded, state },
+    };
+}
+
+function excludedHosts(inventory: ClusterInventory, { outOfService }: StartRequest): Map<string, string> {
+    refuseUnknownHosts(outOfService, inventory);
+    return new Map(outOfService.map((host) => [host, BY_OPERATOR]));
+}
+
+async function silentHosts({ machines }: WholeCluster, hosts: readonly string[]): Promise<string[]> {
+    const answers = await Promise.allSettled(hosts.map((host) => machines.bootId(host)));
+    return hosts.filter((_, index) => answers[index]?.status === "rejected");
+}
+
+/** The hosts that need a hand are all listed, however many there are. */
+function turnOnSteps(inventory: ClusterInventory, hosts: readonly string[], record: ShutdownRecord | undefined) {
+    const byAgent = hosts.filter((name) => hasAgent(inventory, name, record));
+    const byHand = hosts.filter((name) => !byAgent.includes(name));
+    return [
+        byAgent.length > 0 && `turn on ${shortList(byAgent)} with their fence agents`,
+        byHand.length > 0 && `wait until you have turned on ${byHand.join(", ")} by hand`,
+    ];
+}
+
+function planText(
+    { clusterName }: ClusterInventory,
+    steps: readonly (string | false)[],
+    stayOff: ReadonlyMap<string, string>,
+    warnings: readonly string[],
+): string {
+    const left = [...stayOff].map(([host, why]) => `${host} is not turned on: it is ${why}.`);
+    return [planLines(`Would start ${clusterName}:`, steps, warnings), ...left].join("\n");
+}

@@ -1,0 +1,33 @@
+import { Duration } from "../../../model/duration";
+import type { ClusterInventory } from "../../../model/inventory";
+import type { Clock } from "../../base/clock";
+import type { RunningCluster, ShutdownRecord, WholeCluster } from "../../cluster/wholeCluster";
+import type { Scope } from "../../phases/hostScope";
+
+/** What a start has planned, and what it has found so far. */
+export interface StartSettings {
+    readonly bootTimeout: Duration;
+    readonly readyTimeout: Duration;
+    readonly record: ShutdownRecord | undefined;
+    /** The hosts that the operator wants to stay off, and cordoned. */
+    readonly excluded: readonly string[];
+    /** The cluster without the hosts that stay off. @throws until an API server is ready */
+    running(): { readonly inventory: ClusterInventory; readonly api: RunningCluster };
+    readonly state: {
+        /** The hosts that have not come up. */
+        readonly down: string[];
+        /** Whether the lock may be released. */
+        isUncordoned: boolean;
+        readonly problems: string[];
+    };
+}
+
+/** The context of `quorate start`. */
+export interface StartContext {
+    readonly inventory: ClusterInventory;
+    readonly settings: StartSettings;
+    readonly ports: Pick<WholeCluster, "machines" | "record" | "recovery"> & { readonly clock: Clock };
+}
+
+/** The scope of its phases. */
+export type StartScope = Scope<StartContext>;

@@ -1,0 +1,39 @@
+import { Duration } from "../../../model/duration";
+import type { ClusterInventory } from "../../../model/inventory";
+import {
+    API_SERVER_STOP_DEADLINE,
+    STOP_API_SERVER_UNIT,
+    stopApiServerScript,
+} from "../../../steps/apiServer/apiServerScripts";
+import { FORCE_POWER_OFF, resumeScript } from "../../../steps/power/shutdownScripts";
+import { bootIdScript, rebootScript } from "../../../steps/reboot/rebootScripts";
+import { RebootInhibitedError } from "../../cluster/hosts";
+import type { Machines } from "../../cluster/wholeCluster";
+import { fenceAgents } from "../power/powerControl";
+import type { Remote } from "../ssh/remote";
+import { unreadyApiServer } from "./apiServerOnHost";
+import { openHostScripts } from "./hostScripts";
+
+const SHORT = Duration.seconds(10);
+const STOP = { unit: STOP_API_SERVER_UNIT, what: "stopping the API server", deadline: API_SERVER_STOP_DEADLINE };
+
+/** Hosts over SSH, and their fence agents. */
+export function openMachines(remote: Remote, inventory: ClusterInventory): Machines {
+    const { run, change, at } = openHostScripts(remote, inventory, SHORT);
+    const { status, on } = fenceAgents(inventory);
+    return {
+        status,
+        on,
+        bootId: async (host) => (await run(host, bootIdScript(at(host)), "reading its boot id")).trim(),
+        unreadyApiServer: (host) => unreadyApiServer(remote, at(host)),
+        async stopApiServer(host, report) {
+            await change(host, { ...STOP, script: stopApiServerScript([], true, at(host)) }, report);
+        },
+        async powerOff(host, isForced) {
+            const script = isForced ? FORCE_POWER_OFF : rebootScript(at(host), false, "poweroff");
+            const [, inhibitors] = /^inhibited (.*)/.exec(await run(host, script, "shutting it down")) ?? [];
+            if (inhibitors !== undefined) throw new RebootInhibitedError(inhibitors);
+        },
+        resume: async (host) => void (await run(host, resumeScript(at(host)), "checking that it is up")),
+    };
+}
