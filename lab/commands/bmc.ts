@@ -29,7 +29,8 @@ export async function bmc(): Promise<void> {
             port: bmcPort(findHost(host)),
             password,
             isOn: `grep -rqs --include=cgroup.procs . ${groups}`,
-            switchPower: [...lab, "power", host],
+            // The lab refuses concurrent changes.
+            switchPower: ["flock", "--close", statePath("bmc", "switching"), ...lab, "power", host],
         });
     }
     const optionsFile = statePath("bmc", "options");

@@ -1,0 +1,158 @@
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { parseDocument } from "yaml";
+import { bmcPrograms, ensurePrograms } from "../../../lab/programs";
+import { Progress } from "../../../lab/progress";
+import { findHost } from "../../../lab/topology";
+import { type ClusterLab, untilPrinted } from "../clusterLab";
+import type { Operator } from "../existing/operator";
+import { Hardware } from "./deadHosts";
+import { kubectlOk } from "./pods";
+import { installPolicy, removePolicy, STORE_LOG } from "./policyWebhook";
+
+/** What the cases run on. */
+export interface PoweredCluster {
+    readonly lab: ClusterLab;
+    /** The lab's machines: load balancers, control planes, workers. */
+    readonly machines: readonly string[];
+    /** Only for a cluster that another installer has created. */
+    readonly operator?: () => Operator;
+    /** Runs a shutdown and its start, and checks what the cluster's workloads have lost. */
+    readonly around?: (cycle: () => Promise<void>) => Promise<void>;
+}
+
+/** `quorate shutdown` and `quorate start`, with a simulated BMC for each host. Every case ends with a healthy cluster. */
+export function shutdownCases({ lab, machines, operator, around = (cycle) => cycle() }: PoweredCluster): void {
+    const hardware = new Hardware(lab);
+    const outputs = path.join(lab.state, "outputs.json");
+    const worker = machines.at(-1)!;
+    /** By machine, the name of its host and node. */
+    const names = new Map<string, string>();
+    let original: string | undefined;
+
+    function setPower(): void {
+        const client = operator?.();
+        const file = parseDocument(client?.clusterFile ?? (original ??= readFileSync(outputs, "utf8")));
+        const at = client ? ["hosts"] : ["inventory", "hosts"];
+        for (const [index, { name, address }] of file.getIn(at).toJSON().entries()) {
+            const machine = machines.find((each) => findHost(each).address === address)!;
+            names.set(machine, name);
+            file.setIn([...at, index, "power"], hardware.power(machine));
+        }
+        if (client) client.clusterFile = String(file);
+        else writeFileSync(outputs, JSON.stringify(file.toJS()));
+    }
+    before(async () => {
+        await ensurePrograms(bmcPrograms, new Progress());
+        await hardware.start();
+    });
+    beforeEach(setPower);
+    after(async () => {
+        if (original !== undefined) writeFileSync(outputs, original);
+        await hardware.stop();
+    });
+
+    const quorate = (...args: string[]) => (operator?.() ?? lab).quorate(...args);
+    const running = () => machines.filter((machine) => hardware.processes(machine).length > 0);
+    const cordoned = () =>
+        kubectlOk(lab, "get", "nodes", "-o", "jsonpath={.items[?(@.spec.unschedulable)].metadata.name}");
+    const healthy = () => untilPrinted("a healthy cluster", 300_000, () => quorate("status"), /./);
+
+    async function exits(wanted: number, ...args: string[]): Promise<string> {
+        const started = Date.now();
+        const { status, stdout, stderr } = await quorate(...args);
+        const text = `$ quorate ${args.join(" ")}\n${stderr}${stdout}`;
+        writeFileSync(path.join(lab.state, "shutdown.log"), text, { flag: "a" });
+        assert.equal(status, wanted, text);
+        console.log(`      quorate ${args.join(" ")}: ${Math.round((Date.now() - started) / 1000)} s`);
+        return text;
+    }
+
+    async function power(state: string, hosts: readonly string[]): Promise<void> {
+        const { status, stderr } = await lab.lab("power", hosts.join(), state);
+        assert.equal(status, 0, stderr);
+    }
+
+    async function shutDown(...options: string[]): Promise<void> {
+        assert.deepEqual(await hardware.commandsDuring(machines, () => exits(0, "shutdown", ...options)), []);
+        assert.deepEqual(running(), []);
+    }
+
+    /** The workers first, and the load balancers last. Each group has booted before the next one gets power. */
+    async function turnOnInReverse(hosts: readonly string[]): Promise<void> {
+        for (const role of ["w", "cp", "lb"]) {
+            const group = hosts.filter((host) => host.startsWith(role));
+            if (group.length > 0) await power("on", group);
+        }
+    }
+
+    it("webhook: start alone undoes a shutdown, past a webhook that fails closed, and keeps an operator's cordon", async () => {
+        await lab.on("w1", `rm -f ${STORE_LOG}`);
+        await installPolicy(lab, names.get("w1")!);
+        await kubectlOk(lab, "cordon", names.get("cp1")!);
+        await around(async () => {
+            await shutDown("--yes");
+            let text = "";
+            const commands = await hardware.commandsDuring(machines, async () => (text = await exits(0, "start")));
+            assert.deepEqual(
+                commands,
+                machines.map((machine) => `${machine} on`),
+            );
+            assert.match(text, /webhook policy.quorate.test is down and fails closed/);
+        });
+        assert.equal(await lab.on("w1", `cat ${STORE_LOG}`), "started\nstopped\nstarted");
+        assert.equal(await cordoned(), names.get("cp1"));
+        assert.doesNotMatch(
+            await kubectlOk(lab, "get", "validatingwebhookconfigurations,nodes", "-o", "json"),
+            /quorate.dev\/(start|excluded|cordoned)/,
+        );
+        await removePolicy(lab);
+        await kubectlOk(lab, "uncordon", names.get("cp1")!);
+        await healthy();
+    });
+
+    it("by hand: hosts are turned on in reverse order after a UPS's shutdown, and one worker stays off", async () => {
+        await around(async () => {
+            await shutDown("--deadline", "10m");
+            await turnOnInReverse(machines.slice(0, -1));
+            assert.match(await exits(75, "reboot", "--dry-run"), /run `quorate start/);
+            await hardware.withDeadBmc(worker, async () => {
+                const text = await exits(4, "start", "--boot-timeout", "20s", "--ready-timeout", "45s");
+                assert.ok(text.includes(`is up, but ${names.get(worker)} has not come up within 20s`), text);
+            });
+            assert.equal(await cordoned(), names.get(worker));
+            await exits(0, "start");
+        });
+        assert.equal(await cordoned(), "");
+        await healthy();
+    });
+
+    it("fenced: a fenced host stays off, also in a start after an outage", async () => {
+        const name = names.get(worker)!;
+        await power("off", [worker]);
+        const condition = ["get", "node", name, "-o", 'jsonpath={.status.conditions[?(@.type=="Ready")].status}'];
+        await untilPrinted(`${name} to be down`, 120_000, () => lab.kubectl(...condition), /Unknown/);
+        await exits(0, "fence", name, "--is-off", "--yes");
+        const others = machines.slice(0, -1);
+        await shutDown("--yes");
+        await exits(0, "start");
+        assert.deepEqual(running(), others);
+        await power("off", others);
+        await exits(4, "start");
+        await exits(0, "start", "--yes");
+        assert.deepEqual(running(), others);
+        await power("on", [worker]);
+        await exits(0, "undrain", name, "--no-probe");
+        await healthy();
+    });
+
+    it("outage: all hosts lose power and return in the worst order, and the cluster heals without any command", async () => {
+        await power("off", machines);
+        await turnOnInReverse(machines);
+        const started = Date.now();
+        await healthy();
+        console.log(`      healthy ${Math.round((Date.now() - started) / 1000)} s after the last host`);
+        assert.deepEqual(await hardware.commandsDuring(machines, () => exits(0, "start")), []);
+    });
+}
