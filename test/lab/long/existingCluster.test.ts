@@ -21,6 +21,7 @@ import { certifiedLogin, SUDO_PASSWORD } from "../existing/certifiedLogin";
 import { dataDirectory, replacementCase } from "../existing/etcdRepairs";
 import { embeddedCertificateCase, recoveryCases } from "../existing/recovery";
 import { assertEtcUnchanged, closeGaps, CONTROL_PLANES, etcOfHosts, HOSTS, NODES, onEach } from "../existing/hosts";
+import { dualStackCases } from "../existing/dualStack";
 import { jumpHostCase } from "../existing/jumpHost";
 import { Operator } from "../existing/operator";
 import { killWhen, LOAD, nothingLeft, rebootsAll, withoutFailedRequest } from "../existing/runs";
@@ -53,6 +54,7 @@ for (const profile of ["kubeadm", "kubespray"] as const) {
         restore(lab);
         replacementCase(() => operator, profile);
         if (profile !== "kubeadm") return;
+        dualStackCases(() => operator);
         data(lab);
         ssh(lab);
         drills(lab);
