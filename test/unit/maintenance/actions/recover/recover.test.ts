@@ -6,6 +6,7 @@ import type { SshCluster } from "../../../../../maintenance/engine/session";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { kubeadmInventory } from "../../../../fakes/kubeadmCluster";
 import { inventoryWithExternalEtcd, sampleInventory } from "../../../../fakes/sampleCluster";
+import { fenced } from "../../../docs/manualText";
 import { EtcdWorld, failing, killAt } from "../../engine/simulation/etcdWorld";
 
 const recover = (cluster: SshCluster) => recoverJob(cluster, { gone: [] });
@@ -200,7 +201,7 @@ describe("etcd of another installer", () => {
         world.lose("cp2", "cp3");
         const { err } = await world.run(recover);
         const result = err.slice(err.indexOf("quorate: etcd is recovered")).replace(/before-\w+/, "before-ID");
-        assert.match(result, /--node-name cp2[^]*enc\/keys\.yaml[^]*`quorate undrain cp3`/);
+        assert.equal(result, fenced("docs/operations/disaster-recovery.md", "recovered kubeadm cluster"));
     });
 
     it("drains nothing without a known load balancer, and asks for those that its file may lack", async () => {
