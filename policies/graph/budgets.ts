@@ -26,9 +26,9 @@ export function evictable({ field, value }: Allowance, replicas: number): number
     return field === "maxUnavailable" ? amount : replicas - amount;
 }
 
-/** Whether the PDB allows no eviction, whatever the number of pods. */
+/** Whether the PDB allows no eviction, whatever the number of pods. One with neither field allows none. */
 export function allowsNoEviction({ field, value }: Allowance): boolean {
-    if (field === "minAvailable") return value === "100%";
+    if (field === "minAvailable") return value === "100%" || isAbsent(value);
     return value === 0 || value === "0" || value === "0%";
 }
 

@@ -4,7 +4,8 @@ import { isService } from "./selectors";
 import { type Value, at, isAbsent, mayBe, possibleItems } from "./value";
 import { namespaceOf } from "./workloads";
 
-const INGRESS = "kubernetes:networking.k8s.io/v1:Ingress";
+/** Without a cluster to ask for its APIs, many charts render a beta version, with `backend` and `serviceName`. */
+const INGRESS = /^kubernetes:(?:networking\.k8s\.io|extensions)\/v1(?:beta1)?:Ingress$/;
 const GATEWAY_ROUTE = /^kubernetes:gateway\.networking\.k8s\.io\/\w+:(?:HTTP|GRPC|TLS|TCP|UDP)Route$/;
 
 /** Whether a resource is needed to follow an Ingress, or a route of the Gateway API, to its pods. */
@@ -24,7 +25,7 @@ export function backendsOf(resources: readonly GraphResource[]): Relation<Backen
     return relate(
         resources
             .filter(isRoute)
-            .flatMap((route) => (route.type === INGRESS ? ingressBackends(route) : routeBackends(route)))
+            .flatMap((route) => (INGRESS.test(route.type) ? ingressBackends(route) : routeBackends(route)))
             .map((backend) => [backend, [equals(NAMESPACE, backend.namespace), equals(NAME, backend.name)]]),
         resources.filter(isService).map((service) => {
             const fixed = { [NAMESPACE]: namespaceOf(service), [NAME]: at(service.properties, "metadata", "name") };
@@ -34,14 +35,15 @@ export function backendsOf(resources: readonly GraphResource[]): Relation<Backen
 }
 
 function isRoute({ type }: Typed): boolean {
-    return type === INGRESS || GATEWAY_ROUTE.test(type);
+    return INGRESS.test(type) || GATEWAY_ROUTE.test(type);
 }
 
 function ingressBackends(route: GraphResource): Backend[] {
     const spec = at(route.properties, "spec");
     const paths = possibleItems(at(spec, "rules")).flatMap((rule) => possibleItems(at(rule, "http", "paths")));
-    return [at(spec, "defaultBackend"), ...paths.map((path) => at(path, "backend"))]
-        .map((backend) => ({ route, namespace: namespaceOf(route), name: at(backend, "service", "name") }))
+    return [at(spec, "defaultBackend") ?? at(spec, "backend"), ...paths.map((path) => at(path, "backend"))]
+        .map((backend) => at(backend, "service", "name") ?? at(backend, "serviceName"))
+        .map((name) => ({ route, namespace: namespaceOf(route), name }))
         .filter(({ name }) => !isAbsent(name));
 }
 

@@ -15,7 +15,8 @@ import { UNKNOWN, type Value, at, fields, isAbsent, isRecord, items, text } from
 import { type Workload, makesPods, namespaceOf } from "./workloads";
 
 const SERVICE = "kubernetes:core/v1:Service";
-const BUDGET = "kubernetes:policy/v1:PodDisruptionBudget";
+/** Without a cluster to ask for its APIs, many charts render the beta version. */
+const BUDGETS = ["kubernetes:policy/v1:PodDisruptionBudget", "kubernetes:policy/v1beta1:PodDisruptionBudget"];
 
 /**
  * Kubernetes' built-in types. Others are charts, or custom resources from which an operator may create pods, such as a
@@ -35,7 +36,7 @@ export function isService({ type }: Typed): boolean {
 
 /** Whether it is a PodDisruptionBudget. */
 export function isBudget({ type }: Typed): boolean {
-    return type === BUDGET;
+    return BUDGETS.includes(type);
 }
 
 /** Whether the resource may create pods that are not visible in the stack. */

@@ -2,8 +2,8 @@ import { groupBy } from "../../model/groupBy";
 import { allowanceOf, allowsNoEviction, evictable } from "../graph/budgets";
 import { type Selected, countedOf, mayScale, replicaTotals } from "../graph/replicas";
 import { type GraphResource, controllerOf, nameOf, unknownIn } from "../graph/resource";
-import { isBudget, selectionsOf } from "../graph/selectors";
-import { UNKNOWN, at, hasUnknown, isRecord } from "../graph/value";
+import { isBudget, selectionsOf, selectsNothing } from "../graph/selectors";
+import { UNKNOWN, at, hasUnknown, isAbsent, isRecord } from "../graph/value";
 import { isOperated, namespaceOf, replacesPods } from "../graph/workloads";
 import { type Finding, UNKNOWN_VALUES, replicasText, skipIf, violation } from "./finding";
 import { stackRule } from "./rule";
@@ -30,7 +30,10 @@ export const budgetAllowsEviction = stackRule({
     consequence: { effect: "blocks-drain", heading: "Blocks a drain" },
     concerns: (resource) => isBudget(resource) || replacesPods(resource) || mayScale(resource),
     check: (resources) => {
-        const budgets = resources.filter((each) => isBudget(each) && !isRecord(controllerOf(each.properties)));
+        const budgets = resources.filter(
+            (each) => isBudget(each) && !selectsNothing(each) && !isRecord(controllerOf(each.properties)),
+        );
+        const isLive = resources.some(({ live }) => live !== undefined);
         const selections = selectionsOf(budgets, countedOf(resources));
         const copies = groupBy(budgets, copyKey);
         const [totalOf, summaries] = [replicaTotals(), new Map<Selected, Map<number, Summary>>()];
@@ -38,7 +41,7 @@ export const budgetAllowsEviction = stackRule({
             const matches = selections.targetsOf(budget);
             const [selected, count] = [totalOf(matches), copies.get(copyKey(budget))?.length ?? 1];
             const byCount = summaries.get(selected) ?? new Map<number, Summary>();
-            const summary = byCount.get(count) ?? summaryOf(selected, count);
+            const summary = byCount.get(count) ?? summaryOf(selected, count, isLive);
             summaries.set(selected, byCount.set(count, summary));
             const allowance = allowanceOf(budget);
             if (allowsNoEviction(allowance)) return blocked(budget, summary, "");
@@ -76,7 +79,7 @@ function copyKey(budget: GraphResource): string {
  * Among workloads with the same name, a PDB may be meant only for the largest. But if the stack has as many copies of
  * the PDB as of the workload, it also covers the smallest.
  */
-function summaryOf(selected: Selected, copies: number): Summary {
+function summaryOf(selected: Selected, copies: number, isLive: boolean): Summary {
     const covered = [...selected.copies.values()].filter(({ length }) => length <= copies).flat();
     const totals = [undefined, ...covered.filter(({ least }) => least !== 0)].flatMap(
         (one) => selected.least(one) ?? [],
@@ -89,7 +92,7 @@ function summaryOf(selected: Selected, copies: number): Summary {
         names: [...resources.slice(0, NAMED).map(nameOf), ...more].join(" and "),
         resources,
         isOperated: resources.some(isOperated),
-        refused: live.length === 0 ? undefined : live.flatMap(({ pods }) => pods.filter(({ refusal }) => refusal)),
+        refused: isLive ? live.flatMap(({ pods }) => pods.filter(({ refusal }) => refusal)) : undefined,
     };
 }
 
@@ -97,7 +100,8 @@ function summaryOf(selected: Selected, copies: number): Summary {
 function blocked(budget: GraphResource, { least, resources, refused }: Summary, whose: string): Finding {
     const { field, value } = allowanceOf(budget);
     const fix = `write maxUnavailable: 1${least === 1 ? ", which accepts an outage while the only pod moves" : ""}`;
-    return violation(budget, `${field} ${String(value)} forbids every eviction${whose}`, fix, {
+    const cause = isAbsent(value) ? "has neither minAvailable nor maxUnavailable, which" : `${field} ${String(value)}`;
+    return violation(budget, `${cause} forbids every eviction${whose}`, fix, {
         consequence: refused?.length === 0 ? { effect: "risk", heading: "Can block a drain" } : undefined,
         explains: resources,
         pods: refused,

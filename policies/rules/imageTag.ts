@@ -1,3 +1,4 @@
+import type { GraphResource } from "../graph/resource";
 import { at, text } from "../graph/value";
 import { allContainersOf, containerFields, makesPods, workloadOf } from "../graph/workloads";
 import { violation } from "./finding";
@@ -22,13 +23,19 @@ export const imageTag = resourceRule({
     concerns: makesPods,
     reads: (resource) => containerFields(resource, "image"),
     check: (resource) =>
-        allContainersOf(workloadOf(resource)?.podSpec).flatMap((container) => {
+        allContainersOf(isChartTest(resource) ? undefined : workloadOf(resource)?.podSpec).flatMap((container) => {
             const image = text(at(container.value, "image"));
-            const problem = image === undefined ? undefined : problemOf(image);
+            const isInjected = container.name === "istio-proxy" && image === "auto";
+            const problem = image === undefined || isInjected ? undefined : problemOf(image);
             if (problem === undefined) return [];
             return violation(resource, `image ${image} ${problem}`, "write a version or a digest", { container });
         }),
 });
+
+/** `helm template` prints a chart's tests, which only `helm test` runs. */
+function isChartTest({ properties }: GraphResource): boolean {
+    return /^test(?:-success)?$/.test(text(at(properties, "metadata", "annotations", "helm.sh/hook")) ?? "");
+}
 
 /** A tag comes after the last slash: a colon before it belongs to the registry's port. */
 function problemOf(image: string): string | undefined {
