@@ -63,8 +63,9 @@ export function resourcesOf(
         if (listed.has(keyOf(owner)) || pods[0]?.resource !== resource || owner.workload.startsWith("Node/")) return [];
         return ownerResource(owner, { replicas: pods.length, template: templateOf(pods.map((each) => each.resource)) });
     });
-    const withFacts = own.map((resource) => {
+    const withFacts = own.flatMap((resource) => {
         const key = makesPods(resource) ? keyOf(objectNameOf(resource)) : "";
+        if (live !== undefined && !states.has(key) && isIdlePod(resource)) return [];
         const podLabels = podsOf.get(key)?.map((pod) => at(pod.resource.properties, "metadata", "labels"));
         return { ...resource, live: states.get(key), podLabels };
     });
@@ -111,6 +112,14 @@ function unreadResource(kind: string): GraphResource[] {
 
 function isFinishedPod({ type, properties }: GraphResource): boolean {
     return type === POD && ["Succeeded", "Failed"].includes(text(at(properties, "status", "phase")) ?? "");
+}
+
+/** In a cluster, a drain has nothing to evict of a pod that has no node or is terminating. */
+function isIdlePod({ type, properties }: GraphResource): boolean {
+    return (
+        type === POD &&
+        (!at(properties, "spec", "nodeName") || Boolean(at(properties, "metadata", "deletionTimestamp")))
+    );
 }
 
 /** `Kind/name` of an object's controller. For the pod of a Deployment, whose ReplicaSet is named after it, that is the Deployment. */

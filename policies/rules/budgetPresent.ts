@@ -3,7 +3,7 @@ import { firstOf } from "../graph/matching";
 import { type Counted, countedOf, mayScale } from "../graph/replicas";
 import { type GraphResource, nameOf, unknownIn } from "../graph/resource";
 import { isBudget, partialSelectionsOf, selectionsOf } from "../graph/selectors";
-import { UNKNOWN } from "../graph/value";
+import { UNKNOWN, at } from "../graph/value";
 import { replacesPods } from "../graph/workloads";
 import { type Finding, UNKNOWN_VALUES, type Verdict, replicasText, skipIf, violation } from "./finding";
 import { stackRule } from "./rule";
@@ -31,7 +31,7 @@ export const budgetPresent = stackRule({
             const { resource, least } = workload;
             // An autoscaler that may go down to one pod has several now.
             const replicas = Math.max(least ?? 2, resource.live?.readyReplicas ?? 0);
-            if (replicas < 2) return [];
+            if (replicas < 2 || runsToCompletion(workload)) return [];
             const { sure, maybe } = anyPod.selectorsOf(workload);
             const [budget, second] = firstOf(sure, 2);
             if (budget === undefined) {
@@ -46,6 +46,12 @@ export const budgetPresent = stackRule({
         });
     },
 });
+
+/** The steps of a workflow are no replicas. Their owner has no scale, so `maxUnavailable` would forbid every eviction. */
+function runsToCompletion({ podSpec }: Counted): boolean {
+    const policy = at(podSpec, "restartPolicy");
+    return policy === "Never" || policy === "OnFailure";
+}
 
 function tooLoose(workload: Counted, budget: GraphResource, replicas: number): readonly Verdict[] {
     const allowance = allowanceOf(budget);

@@ -8,7 +8,7 @@ import { resourceRule } from "./rule";
 
 const FIX = "wait for it to finish, leave its node out, or start it again afterwards";
 
-type Work = Pick<LivePod, "doNotEvict" | "isSafeToEvict" | "isWorking" | "jobFailures">;
+type Work = Pick<LivePod, "name" | "doNotEvict" | "isSafeToEvict" | "isWorking" | "jobFailures">;
 
 /** Whether a Job is running only a cluster can tell. */
 export const podsLost = resourceRule({
@@ -35,14 +35,15 @@ export const podsLost = resourceRule({
         if (!keepsPods(resource)) return [];
         if (hasUnknown(evictionAnnotations(annotations))) return skipIf(resource, UNKNOWN_VALUES);
         const marks = { doNotEvict: doNotEvictMark(annotations), isSafeToEvict: isSafeToEvict(annotations) };
-        return lossesOf(resource, { ...marks, isWorking: false, jobFailures: [] }).map((detail) =>
+        return lossesOf(resource, { ...marks, name: resource.name, isWorking: false, jobFailures: [] }).map((detail) =>
             violation(resource, detail, FIX),
         );
     },
 });
 
 function lossesOf(resource: GraphResource, pod: Work): readonly string[] {
-    const isBare = kindOf(resource) === "Pod" && !pod.isSafeToEvict;
+    // A pod can control other pods, as Spark's driver does.
+    const isBare = kindOf(resource) === "Pod" && pod.name === resource.name && !pod.isSafeToEvict;
     const details = [
         ...(pod.doNotEvict ? [`is marked ${pod.doNotEvict}`] : []),
         ...pod.jobFailures,

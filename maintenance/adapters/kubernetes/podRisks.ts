@@ -70,13 +70,13 @@ function unprobedByPod(
     const alike = groupBy(lacking, ({ namespace, owner, uid }) => {
         const labels = objects.get(uid)?.metadata?.labels;
         const revision = labels?.["pod-template-hash"] ?? labels?.["controller-revision-hash"];
-        return revision === undefined ? uid : `${namespace}/${owner}/${revision}`;
+        // An operator can give the pods of one revision roles, which Services select.
+        return revision === undefined ? uid : `${namespace}/${owner}/${JSON.stringify(templateLabels(labels))}`;
     });
     const workloads = [...alike].flatMap(([name, [pod]]) => {
         if (pod === undefined) return [];
         const { metadata, spec } = objects.get(pod.uid) ?? {};
-        const labels = Object.entries(metadata?.labels ?? {}).filter(([key]) => !MEMBER_LABELS.includes(key));
-        const template = { metadata: { labels: Object.fromEntries(labels) }, spec };
+        const template = { metadata: { labels: templateLabels(metadata?.labels) }, spec };
         return {
             apiVersion: "apps/v1",
             kind: pod.owner.startsWith("StatefulSet/") ? "StatefulSet" : "Deployment",
@@ -100,6 +100,10 @@ function unprobedByPod(
             return (alike.get(resource.name) ?? []).map(({ uid }) => [uid, found.map(({ name }) => name)] as const);
         }),
     );
+}
+
+function templateLabels(labels: Readonly<Record<string, string>> = {}): Record<string, string> {
+    return Object.fromEntries(Object.entries(labels).filter(([key]) => !MEMBER_LABELS.includes(key)));
 }
 
 function lacksProbe({ spec }: V1Pod = {}): boolean {

@@ -62,6 +62,41 @@ describe("workload rules with the facts of a cluster", () => {
         assert.deepEqual(effects(objects, running(["w1", "w2", "w3"])), ["budget-allows-eviction: risk"]);
     });
 
+    it("do not claim that a PDB without pods blocks", () => {
+        const idle = budget({ maxUnavailable: 0, selector: { matchLabels: { app: "builds" } } }, "builds");
+        assert.deepEqual(effects([workload(), service(), budget(), idle], running(["w1", "w2"])), [
+            "budget-allows-eviction: risk",
+            "selector-matches: risk",
+        ]);
+    });
+
+    it("advise no PDB for the steps of a workflow, which it would keep from being evicted", () => {
+        const ownerReferences = [{ apiVersion: "example.com/v1", kind: "Workflow", name: "web", controller: true }];
+        const pods = ["web-0", "web-1"].map((name) => ({
+            ...object("v1", "Pod", "", { containers: [app], restartPolicy: "Never" }),
+            metadata: { namespace: "shop", name, ownerReferences },
+        }));
+        const state = running(["w1", "w2"], { serves: false, isWorking: true }, "Workflow.example.com/web");
+        assert.deepEqual(effects(pods, state), ["pods-lost: loses-work"]);
+    });
+
+    it("report no loss for a pod without a controller that is terminating, or has no node", () => {
+        const pod = (nodeName, deletionTimestamp?) => ({
+            ...object("v1", "Pod", "", { containers: [app], nodeName }),
+            metadata: { namespace: "shop", name: "debug", deletionTimestamp },
+        });
+        for (const bare of [pod(undefined), pod("w1", "2026-11-21T12:00:00Z")])
+            assert.deepEqual(effects([workload(), service(), budget(), bare], running(["w1", "w2"])), []);
+    });
+
+    it("know that a pod whose controller is another pod has a controller", () => {
+        const executors = running(["w1"], { serves: false, isWorking: true }, "Pod/driver");
+        assert.deepEqual(
+            checkPlannedDrain({ workloads: [executors] }).map(({ detail }) => detail),
+            ["is interrupted"],
+        );
+    });
+
     it("read an operator's workload from its pods, whose roles have separate PDBs", () => {
         const ownerReferences = [{ apiVersion: "example.com/v1", kind: "Database", name: "web", controller: true }];
         const pods = ["primary", "replica"].map((role, index) => ({

@@ -96,5 +96,16 @@ describe("the risks of evicting a pod", () => {
         ] as const)
             it(`with ${what}`, async () =>
                 assert.deepEqual((await risksIn([pod("db-0", spec)], services)).unprobed, expected));
+
+        it("with a Service for one role among the pods of one revision", async () => {
+            const pods = ["replica", "primary"].map((role, index) =>
+                pod(`db-${index}`, { containers: [http] }, { labels: { "controller-revision-hash": "1", role } }),
+            );
+            const services = [service({ selector: { role: "primary" } })];
+            const reads = { list: async (resource) => (resource === "v1/pods" ? pods : services) };
+            const evicted = pods.map(({ metadata: { uid } }) => ({ uid, namespace: "shop", owner: "StatefulSet/db" }));
+            const risks = await podRisks(reads, evicted);
+            assert.deepEqual([risks["db-0"].unprobed, risks["db-1"].unprobed], [[], ["app"]]);
+        });
     });
 });
