@@ -1,5 +1,13 @@
 import type { PolicyConfigSchema, ResourceValidationPolicy, StackValidationPolicy } from "@pulumi/policy";
-import { type Change, type ResourceRule, type Rule, type Settings, type StackRule, evaluate } from "../rules/rule";
+import {
+    type Change,
+    type Check,
+    type ResourceRule,
+    type Rule,
+    type Settings,
+    type StackRule,
+    evaluate,
+} from "../rules/rule";
 import { type SkippedRule, notCheckedPolicy } from "./notChecked";
 import { plainProperties } from "./plainProperties";
 import { PreviewResources } from "./previewResources";
@@ -17,6 +25,20 @@ export function policiesOf(rules: readonly Rule[]): (ResourceValidationPolicy | 
         ...rules.map((rule) => (rule.scope === "resource" ? resourcePolicy(rule, shared) : stackPolicy(rule, shared))),
         notCheckedPolicy(shared.skips),
     ];
+}
+
+/**
+ * A rule that needs a running cluster, and so checks nothing in a preview. Pulumi rejects a configuration that names a
+ * policy which the pack lacks, and `quorate doctor` reads the same file.
+ */
+export function configuredOnly({ name, settings }: Check): StackValidationPolicy {
+    return {
+        name,
+        description: "Only `quorate doctor` can check this, on a running cluster.",
+        enforcementLevel: "disabled",
+        configSchema: configSchema(settings),
+        validateStack() {},
+    };
 }
 
 function resourcePolicy(rule: ResourceRule, { resources, skips }: Shared): ResourceValidationPolicy {

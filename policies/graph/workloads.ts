@@ -16,6 +16,8 @@ const TEMPLATES: Readonly<Record<string, readonly string[]>> = {
 const DEPLOYMENT = "kubernetes:apps/v1:Deployment";
 const STATEFUL_SET = "kubernetes:apps/v1:StatefulSet";
 const DAEMON_SET = "kubernetes:apps/v1:DaemonSet";
+const REPLACING = new Set(Object.keys(TEMPLATES).filter((type) => !/:(?:DaemonSet|Job|CronJob|Pod)$/.test(type)));
+const TYPES_BY_KIND = new Map(Object.keys(TEMPLATES).map((type) => [kindOf({ type }), type]));
 /** The prefix of the type of a custom resource that is known only as the owner of running pods. */
 const OPERATED = "kubernetes:operated/v1:";
 
@@ -54,7 +56,7 @@ export function makesPods({ type }: Typed): boolean {
 
 /** Whether a drain evicts its pods, and it replaces them with pods that keep running. */
 export function replacesPods(resource: Typed): boolean {
-    return makesPods(resource) && !["DaemonSet", "Job", "CronJob", "Pod"].includes(kindOf(resource));
+    return REPLACING.has(resource.type) || isOperated(resource);
 }
 
 /** Whether its object alone shows that a drain evicts a pod of it. A Helm hook, such as a chart's test, runs only for a moment. */
@@ -65,7 +67,7 @@ export function keepsPods(resource: GraphResource): boolean {
 
 /** The type of a pod's controller. @param kind followed by its API group if it is a custom kind */
 export function typeOfOwner(kind: string): string {
-    return Object.keys(TEMPLATES).find((type) => kindOf({ type }) === kind) ?? `${OPERATED}${kind}`;
+    return TYPES_BY_KIND.get(kind) ?? `${OPERATED}${kind}`;
 }
 
 /** Whether it is a custom resource whose operator creates pods directly. */

@@ -132,6 +132,9 @@ describe("pulumi preview --policy-pack policies", function () {
                 "odd-etcd": { minimum: 1, enforcementLevel: "advisory" },
                 "budget-unhealthy-pods": "remediate",
                 "pre-stop-fits-grace": "remediate",
+                "requests-and-limits": { exempt: ["shop/w*"] },
+                // The same file serves doctor, whose rules on a live cluster the pack does not have.
+                "bound-pods": { exempt: ["shop/web"] },
             };
             await project().write({ "policies.json": JSON.stringify(config) });
             checked = await check(program("bad"), { args: ["--policy-pack-config", "policies.json"] });
@@ -140,6 +143,13 @@ describe("pulumi preview --policy-pack policies", function () {
         it("passes with advisory findings, and skips disabled rules", () => {
             assert.equal(checked.code, 0, checked.output);
             assert.deepEqual(findingsOf(checked, "image-tag"), []);
+        });
+
+        it("leaves out exempt objects", () => {
+            const names = findingsOf(checked, "requests-and-limits").map(
+                ({ message }) => /^(\w+ \S+), container/m.exec(message)?.[1],
+            );
+            assert.deepEqual(names, ["DaemonSet shop/speaker"]);
         });
 
         it("applies the configured thresholds", () => {

@@ -297,3 +297,30 @@ describe("an exemption", () => {
         assert.deepEqual(verdict({}, configuration)[1], []);
     });
 });
+
+describe("workload rules on a template that rendered badly", () => {
+    const variants = (value, wrong) =>
+        typeof value !== "object" || value === null
+            ? [wrong]
+            : [
+                  wrong,
+                  ...Object.entries(value).flatMap(([key, inner]) =>
+                      variants(inner, wrong).map((part) =>
+                          Array.isArray(value) ? value.with(Number(key), part) : { ...value, [key]: part },
+                      ),
+                  ),
+              ];
+
+    for (const wrong of [null, "text", 7, [null]])
+        it(`do not fail on ${JSON.stringify(wrong)} in any place`, () => {
+            const containers = [{ ...app, volumeMounts: [{ name: "data", mountPath: "/data" }] }];
+            const objects = [
+                workload({ pod: { containers, volumes: [{ name: "data", emptyDir: {} }] } }),
+                service(),
+                budget(),
+            ];
+            for (const [index, each] of objects.entries())
+                for (const variant of variants(each, wrong).slice(1))
+                    assert.doesNotThrow(() => checkWorkloads(objects.with(index, variant)), JSON.stringify(variant));
+        });
+});
