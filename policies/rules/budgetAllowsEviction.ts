@@ -99,7 +99,7 @@ function summaryOf(selected: Selected, copies: number, isLive: boolean): Summary
 /** On a cluster, an autoscaler may keep more replicas than its minimum. */
 function blocked(budget: GraphResource, { least, resources, refused }: Summary, whose: string): Finding {
     const { field, value } = allowanceOf(budget);
-    const fix = `write maxUnavailable: 1${least === 1 ? ", which accepts an outage while the only pod moves" : ""}`;
+    const fix = `write maxUnavailable: 1 instead${least === 1 ? ", which accepts an outage while the only pod moves" : ""}`;
     const cause = isAbsent(value) ? "has neither minAvailable nor maxUnavailable, which" : `${field} ${String(value)}`;
     return violation(budget, `${cause} forbids every eviction${whose}`, fix, {
         consequence: refused?.length === 0 ? { effect: "risk", heading: "Can block a drain" } : undefined,

@@ -7,6 +7,7 @@ import { UNKNOWN_VALUES, skipIf, violation } from "./finding";
 import { resourceRule } from "./rule";
 
 const FIX = "wait for it to finish, leave its node out, or start it again afterwards";
+const MANIFEST_FIX = "run it from a Deployment or a Job that tolerates an eviction";
 
 type Work = Pick<LivePod, "name" | "doNotEvict" | "isSafeToEvict" | "isWorking" | "jobFailures">;
 
@@ -36,7 +37,7 @@ export const podsLost = resourceRule({
         if (hasUnknown(evictionAnnotations(annotations))) return skipIf(resource, UNKNOWN_VALUES);
         const marks = { doNotEvict: doNotEvictMark(annotations), isSafeToEvict: isSafeToEvict(annotations) };
         return lossesOf(resource, { ...marks, name: resource.name, isWorking: false, jobFailures: [] }).map((detail) =>
-            violation(resource, detail, FIX),
+            violation(resource, detail, MANIFEST_FIX),
         );
     },
 });

@@ -244,7 +244,7 @@ describe("the advice of workload rules", () => {
             assert.deepEqual(
                 findings.map(({ fix, handled }) => [fix, handled]),
                 [
-                    ["write maxUnavailable: 1, which accepts an outage while the only pod moves", undefined],
+                    ["write maxUnavailable: 1 instead, which accepts an outage while the only pod moves", undefined],
                     ["do not just add replicas: set up replication, or plan an outage", undefined],
                 ],
             );

@@ -19,6 +19,12 @@ describe("workload rules on what `helm template` prints", () => {
         assert.deepEqual(rulesOf(workload(), service(), beta({ maxUnavailable: 0 })), ["budget-allows-eviction"]);
     });
 
+    it("read a CronJob in its beta version", () => {
+        const template = { spec: { containers: [{ ...app, image: "report" }] } };
+        const cronJob = object("batch/v1beta1", "CronJob", "report", { jobTemplate: { spec: { template } } });
+        assert.deepEqual(rulesOf(cronJob), ["image-tag"]);
+    });
+
     it("follow an Ingress in its beta versions", () => {
         const backend = { serviceName: "web", servicePort: 80 };
         for (const ingress of [

@@ -61,7 +61,7 @@ describe("budget-allows-eviction", () => {
         assertFindings(
             budgetAllowsEviction,
             [one, budget("web", { minAvailable: 1 })],
-            [/which has 1 replica at least; write maxUnavailable: 1, which accepts an outage/],
+            [/which has 1 replica at least; write maxUnavailable: 1 instead, which accepts an outage/],
         );
         const scaled = [web, autoscaler("web", { minReplicas: 2 }), budget("web", { minAvailable: 2 })];
         assertFindings(budgetAllowsEviction, scaled, [/has 2 replicas at least/]);
