@@ -17,7 +17,7 @@ import type { HostScript } from "../../steps/hostScript";
 import { answer, hostCommand } from "../command/hostCommand";
 import { canRender, rendered, secretIfAnyIs } from "../command/rendered";
 import { ControlPlane } from "./controlPlane";
-import { clusterDeparture, departure } from "./departure";
+import { clusterDeparture, departure, endedRemovals } from "./departure";
 import { Etcd } from "./etcd";
 import { founding } from "./founding";
 import { Host } from "./host";
@@ -59,13 +59,15 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
     const args = { ...given, config: withPresetOf(given.recorded, given.config) };
     const { config, access, first, recorded, joining, kubeconfigEdition = 0 } = args;
     const childOptions = { parent };
-    const foundingId = founding(`${name}-founding`, childOptions);
     const formed = formedCluster(recorded);
+    const foundingId = founding(`${name}-founding`, formed?.foundingId, childOptions);
     const turn = canRender(access)
         ? pendingChangeId(servingSteps(config, first, kubeconfigEdition), recorded?.turn)
         : "";
     const cluster = { name: config.name, foundingId };
-    const locked = upGuard(`${name}-turn`, { config, cluster, access, turn }, childOptions);
+    const removals = endedRemovals(`${name}-removals`, config, cluster, access, childOptions);
+    const afterRemovals = { ...childOptions, dependsOn: formed ? [removals] : [] };
+    const locked = upGuard(`${name}-turn`, { config, cluster, access, turn }, afterRemovals);
     const accepted = (host: string): pulumi.Resource | undefined => hosts.get(host)?.accepted;
     const replacing = replacement(
         `${name}-replace`,
@@ -77,7 +79,7 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
     const hosts: ReadonlyMap<string, Host> = new Map(
         config.hosts.filter(isInService).map((host) => {
             const after = isServing(host) ? [admitted] : replacing.before(host.name);
-            const hostArgs = { host, access, config, founding: foundingId, recorded, after };
+            const hostArgs = { host, access, config, founding: foundingId, recorded, after, removals };
             return [host.name, new Host(host.name, hostArgs, childOptions)];
         }),
     );

@@ -1,6 +1,6 @@
 import type { local } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
-import type { HostConfig } from "../../model/clusterConfig";
+import { type ClusterConfig, type HostConfig, hostsWithRole } from "../../model/clusterConfig";
 import { isInService, outOfServiceNames } from "../../model/hosts";
 import type { ClusterAccess } from "../command/hostCommand";
 import { type ClusterIdentity, quorateCommand, reachable } from "../command/quorateCommand";
@@ -46,4 +46,23 @@ export function clusterDeparture(
         ...(outOfService.length > 0 && { outOfService }),
     });
     return quorateCommand(name, { on: "delete", request, hosts, cluster, access }, options);
+}
+
+/**
+ * Ends the interrupted removal of a host that is back in the configuration. It runs whenever the hosts change: before a
+ * removal starts, and therefore again when that change is reverted.
+ */
+export function endedRemovals(
+    name: string,
+    config: ClusterConfig,
+    cluster: ClusterIdentity,
+    access: ClusterAccess,
+    options: pulumi.CustomResourceOptions,
+): local.Command {
+    const request = (): object => ({
+        purpose: "end-removals",
+        controlPlanes: hostsWithRole(config, "control-plane").map((host) => reachable(host, access)),
+        hosts: config.hosts.filter(isInService).map((host) => reachable(host, access)),
+    });
+    return quorateCommand(name, { on: "create", request, hosts: [], cluster, access }, options);
 }

@@ -1,10 +1,12 @@
+import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import type { StackInventory as ClusterInventory } from "../../model/inventory";
 import { findInputs, resolveInputs, withoutSecrets } from "../inputs";
 import { programError } from "../programError";
 import { type ClusterOutputs, clusterResources } from "./clusterResources";
+import { orAdopted } from "./settings/adoption";
 import { withWarningsLogged, comparedWith, type HaClusterArgs, reparseArgs, withLogin } from "./settings/clusterArgs";
-import { readClusterSettings } from "./settings/config";
+import { type ClusterSettings, readClusterSettings } from "./settings/config";
 import { type HaClusterSettings, refuseOutputsInGraph, resolveSettings } from "./settings/haClusterSettings";
 import { anyRecord, componentRecord, requireOneCluster } from "./settings/records";
 
@@ -80,15 +82,16 @@ async function checkedArgs(
     args: HaClusterSettings | HaClusterArgs | undefined,
 ): Promise<HaClusterArgs> {
     if (args !== undefined && isParsedArgs(args)) {
-        // `clusterArgs` has found no record if the program does not export `inventory`.
-        const record = args.recorded === undefined ? await componentRecord(component) : undefined;
-        return record?.inventory === undefined ? args : reparseArgs(record, args);
+        // `clusterArgs` reads the stack's outputs. They may lack `inventory`, and Pulumi saves them only after the
+        // deletions, so after a kill they still list a host that was being removed.
+        const own = await componentRecord(component);
+        const record = await orAdopted({ ...own, inventory: own.inventory ?? args.recorded }, () => args);
+        return isDeepStrictEqual(record.inventory, args.recorded) ? args : reparseArgs(record, args);
     }
-    const record = await anyRecord(component);
-    const settings =
-        args === undefined
-            ? readClusterSettings(record.inventory)
-            : await resolveSettings(name, args, record.inventory);
+    const read = (recorded?: ClusterInventory): ClusterSettings | Promise<ClusterSettings> =>
+        args === undefined ? readClusterSettings(recorded) : resolveSettings(name, args, recorded);
+    const record = await orAdopted(await anyRecord(component), read);
+    const settings = await read(record.inventory);
     try {
         return await withWarningsLogged(await withLogin(comparedWith(record, settings)));
     } catch (error) {

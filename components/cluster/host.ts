@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { type AcceptRequest, COMPARED_VARIABLE, PREFLIGHT_VARIABLE } from "../../model/acceptRequest";
@@ -6,7 +7,7 @@ import type { ClusterInventory } from "../../model/inventory";
 import { comparedNodes, recordedHost, renderAccept } from "../../steps/host/acceptScript";
 import { renderPrepare } from "../../steps/host/prepareScript";
 import { type HostScript, renderSettings } from "../../steps/hostScript";
-import { isRecordedMachine } from "../../steps/machines";
+import { formedCluster, isRecordedMachine } from "../../steps/machines";
 import { renderEtcdInstall, renderInstall } from "../../steps/release/installScript";
 import { sharedScriptsDigest } from "../../steps/shared/sharedScripts";
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";
@@ -30,6 +31,8 @@ export interface HostArgs {
     readonly founding: pulumi.Output<string>;
     /** The inventory of the last successful `pulumi up`; undefined for a new cluster. */
     readonly recorded: ClusterInventory | undefined;
+    /** The step that ends interrupted removals, which may reset a host that is not recorded. */
+    readonly removals: pulumi.Resource;
     /** Resources that must finish before the host is prepared. */
     readonly after?: readonly pulumi.Resource[];
 }
@@ -71,12 +74,19 @@ function installation(host: HostConfig, config: ClusterConfig): readonly HostScr
  * The checks' settings name other hosts, so they change whenever a host is added or removed. Such changes are ignored
  * once `pulumi up` has recorded the machine, which may be powered off at that time. If its connection or the shared
  * scripts change, the checks rerun, find the ownership marker and stop there.
+ *
+ * A host that joins a running cluster is checked in every attempt: an interrupted removal may have reset it, and left
+ * this resource in the state.
  */
-function accept(name: string, args: HostArgs, options: pulumi.CustomResourceOptions): pulumi.Resource {
+function accept(name: string, args: HostArgs, given: pulumi.CustomResourceOptions): pulumi.Resource {
     const { host, access, config, founding, recorded } = args;
     const hasRun = isRecordedMachine(recorded, host);
+    const attempt = formedCluster(recorded) && !hasRun ? randomUUID() : undefined;
+    const options = { ...given, ...(attempt !== undefined && { dependsOn: args.removals }) };
     const preflight = (): pulumi.Output<HostScript> =>
-        founding.apply((id) => renderAccept(host, config, { founding: id, recorded: recordedHost(recorded, host) }));
+        founding.apply((id) =>
+            renderAccept(host, config, { founding: id, recorded: recordedHost(recorded, host), attempt }),
+        );
     if (access.inlineScripts)
         return hostCommand(
             name,

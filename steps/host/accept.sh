@@ -68,7 +68,11 @@ whose() {
     fi
     format=$(marked format)
     [ "${format:-1}" = 1 ] || { object "$mark has format $format; this quorate reads 1: a newer quorate wrote it; use that version or a later one"; refuse; }
-    ! is_ours || taken
+    if is_ours; then
+        [ -e /var/lib/quorate/removing ] || taken
+        object "its removal from the cluster was interrupted after the point of no return: if another machine was to replace it, configure that one again; otherwise remove the host with one pulumi up, and add it with the next"
+        refuse
+    fi
     owner=$(marked cluster)
     host=$(marked host)
     if [ -z "$owner" ]; then
@@ -80,7 +84,7 @@ whose() {
     elif is_known; then
         take anew
     else
-        object "it belongs to another cluster named $cluster, or an earlier one ($mark says founding=$(marked founding)): correct the address, or remove it from that cluster; only if that cluster is abandoned, run /usr/local/lib/quorate/reset on it; if the stack has lost its state and this is its host, write founding=$founding there"
+        object "it belongs to another cluster named $cluster, or an earlier one ($mark says founding=$(marked founding)): correct the address, or remove it from that cluster; only if that cluster is abandoned, run /usr/local/lib/quorate/reset on it; if this stack has lost its state, run the same command with QUORATE_ADOPT=$cluster before it"
     fi
 }
 

@@ -21,6 +21,8 @@ export interface Acceptance {
     readonly founding: string;
     /** What the last successful `up` recorded about this host, if anything. */
     readonly recorded?: RecordedHost | undefined;
+    /** Never read. A new value reruns the checks. */
+    readonly attempt?: string | undefined;
 }
 
 /** Evidence that a host without an ownership marker belongs to the cluster, as set up by a quorate that wrote none. */
@@ -88,6 +90,7 @@ export function renderAccept(host: HostConfig, config: ClusterConfig, acceptance
             is_node: isNode(host),
             balances,
             founding: acceptance.founding,
+            ...(acceptance.attempt !== undefined && { attempt: acceptance.attempt }),
             known_ca: acceptance.recorded?.caHash ?? "",
             known_servers: acceptance.recorded?.servers ?? [],
             ports: listeningPorts(config, host).map(String),

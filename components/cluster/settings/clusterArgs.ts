@@ -65,7 +65,7 @@ export async function clusterArgs(cluster?: ClusterConfigInput): Promise<HaClust
 const sources = new WeakMap<ClusterConfig, GivenSettings>();
 
 /**
- * Parses the settings again for an existing cluster that `clusterArgs` mistook for a new one, whose defaults differ.
+ * Parses the settings again with a newer record than `clusterArgs` has found. A new cluster has other defaults.
  * @throws ConfigError like `clusterArgs`
  */
 export async function reparseArgs(record: RecordedOutputs, args: HaClusterArgs): Promise<HaClusterArgs> {

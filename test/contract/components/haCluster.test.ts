@@ -50,7 +50,7 @@ describe("the resources of a cluster", () => {
                 turn: 1,
             },
         );
-        assert.equal(program.ofType(LOCAL).length, 8 + 9 + 3 + 3);
+        assert.equal(program.ofType(LOCAL).length, 8 + 9 + 4 + 3);
         assert.equal(program.ofType(REMOTE).length, 8 + 6 * 2 + 2 + 3 * 6 + 8);
     });
 

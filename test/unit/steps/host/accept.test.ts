@@ -219,8 +219,14 @@ describe("the ownership marker of a host", () => {
     it("of another or earlier cluster of the same name is named, without first advising a reset", () => {
         makeAcceptable(host()).write(MARK, "cluster=sample\nhost=w1\nfounding=ffff\n");
         assertRefused(host(), [
-            /another cluster named sample, or an earlier one .*only if that cluster is abandoned, run \/usr\/local\/lib\/quorate\/reset/,
+            /another cluster named sample, or an earlier one .*only if that cluster is abandoned, run \/usr\/local\/lib\/quorate\/reset.*QUORATE_ADOPT=sample /,
         ]);
+    });
+
+    it("of this cluster is not enough for a host whose removal has passed its point of no return", () => {
+        makeAcceptable(host()).write(MARK, `cluster=sample\nhost=w1\nfounding=${FOUNDING}\n`);
+        host().write("/var/lib/quorate/removing", "");
+        assertRefused(host(), [/its removal from the cluster was interrupted/]);
     });
 
     it("without a name is ignored", () => {
