@@ -20,23 +20,25 @@ const DIAL_TIMEOUT = Duration.seconds(30);
  * the key, the bastion, the user and the port that the stack has now.
  * @throws ConfigError without a usable key or agent
  */
-export function openLeaveRemote(
+export async function openLeaveRemote(
     request: LeaveRequest,
     environment: NodeJS.ProcessEnv,
     warn: (line: string) => void,
-    readCurrent = readCurrentAccess,
-): Remote & Tunnels {
+): Promise<Remote & Tunnels> {
     const open = (access: LeaveRequest): Remote & Tunnels =>
         openSsh({ identity: identityOf(access, environment), proxy: access.proxy, dialTimeout: DIAL_TIMEOUT });
     const { cluster } = request;
     if (request.purpose !== "leave" || cluster === undefined) return open(request);
-    const stored = open(request);
     let remote: (Remote & Tunnels) | undefined;
     let reading: Promise<DestroyRequest | undefined> | undefined;
     const unreadable = (error: unknown): undefined =>
         void warn(`only the SSH settings of the previous update are tried: ${errorLine(error)}`);
+    const read = () => (reading ??= readCurrentAccess(cluster, process.cwd()).catch(unreadable));
+    // The stack may have moved from the agent to a key.
+    const hasIdentity = request.privateKey !== undefined || Boolean(environment.SSH_AUTH_SOCK);
+    const stored = open(hasIdentity ? request : { ...request, privateKey: (await read())?.privateKey });
     const both = withOtherLogin(stored, async (before) => {
-        const current = await (reading ??= readCurrent(cluster, process.cwd()).catch(unreadable));
+        const current = await read();
         if (current === undefined) return undefined;
         const host = withCurrentLogin(before, request, current);
         const settings = ({ privateKey, proxy }: LeaveRequest, { ssh }: RemoteHost) => [privateKey, proxy, ssh];

@@ -25,7 +25,7 @@ import { openLeaveRemote } from "../leaveRemote";
 export async function runLeave({ timeout }: { readonly timeout: Duration }, io: Io): Promise<number> {
     const request = parseLeaveRequest(await io.readStdin());
     const { line: report, warn } = lineReporter((text) => io.stderr.write(text));
-    const remote = openLeaveRemote(request, io.environment, warn);
+    const remote = await openLeaveRemote(request, io.environment, warn);
     const stop = new StopRequest();
     const stopping = "stopping: what can still be rolled back is rolled back, and the rest is finished";
     io.onInterrupt?.(

@@ -42,6 +42,12 @@ describe("a host removal that Pulumi has stored with a key that is revoked", fun
         return project().run("up", "--yes", "--skip-preview");
     }
 
+    it("logs in with the stack's key if it was stored without one, and no agent is running", async () => {
+        assert.equal((await up({}, true)).code, 0);
+        const { code, output } = await up(current, false);
+        assert.equal(code, 0, output);
+    });
+
     it("says which key to set while the stack has no other, and then logs in with the stack's new key", async () => {
         assert.equal((await up(revoked, true)).code, 0);
         const refused = await up(revoked, false);
