@@ -5,7 +5,7 @@ import { testKey } from "../../fakes/sshServer";
 import { type ClusterLab, untilPrinted } from "../clusterLab";
 import { crash } from "../killed";
 import { applied } from "../preparedCluster";
-import { API, APPLICATION, RATE, whileProbing } from "../probing";
+import { APPLICATION, whileProbing } from "../probing";
 import { BackgroundProcess } from "./backgroundProcess";
 import { assertClean } from "./changed";
 import { addHosts, removeHosts } from "./inventory";
@@ -14,7 +14,7 @@ import { kubectlOk } from "./pods";
 import { bootIds, HOSTS } from "./traces";
 import { PROCESSES } from "./upgraded";
 
-const LOAD = [...APPLICATION.slice(0, -1), String(RATE.light), ...API];
+const LOAD = [...APPLICATION.slice(0, -1), "10", "--api-rate", "5"];
 
 /** Each case starts and ends with a healthy cluster of all hosts. */
 export function accidentCases(lab: ClusterLab): void {
