@@ -17,6 +17,8 @@ export interface MemberData {
     readonly size: number;
     /** Free bytes on that disk. */
     readonly free: number;
+    /** Equal for the members of one etcd cluster; missing if it cannot be read. It is not the text that etcd prints. */
+    readonly clusterId?: string;
 }
 
 /** A position in etcd's Raft log. If any member has all committed entries, the one with the latest position does. */

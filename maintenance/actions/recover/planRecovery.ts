@@ -1,3 +1,4 @@
+import { groupBy } from "../../../model/groupBy";
 import { RefusedError } from "../../base/refusedError";
 import type { LogEntry, MemberData, MemberRemains } from "../../cluster/recovery";
 
@@ -42,6 +43,14 @@ export function planRecovery(members: readonly SurvivingData[], readLog: string)
     const alive = members.flatMap(({ host, data, last, isLearner = false, isCorrupt = false }) =>
         data === undefined || isLearner ? [] : [{ host, data, last, isCorrupt }],
     );
+    // A restored cluster starts a new log, so the log of a host that has missed the restore looks newer.
+    const identified = alive.filter(({ data }) => data.clusterId !== undefined);
+    const clusters = [...groupBy(identified, ({ data }) => data.clusterId ?? "").values()];
+    if (clusters.length > 1)
+        throw refusal(
+            `the hosts have data of different etcd clusters (${clusters.map(namesOf).join("; ")}), as when one was off during a restore`,
+            "name the hosts with the outdated data with --gone; they then join as new members",
+        );
     const quorum = Math.floor(members.length / 2) + 1;
     if (alive.length >= quorum)
         throw refusal(

@@ -23,6 +23,10 @@ const LONG = Duration.parse("3m");
 /** A database is copied, read and written several times. */
 const DATA_DEADLINE = Duration.parse("4h");
 
+const VARINT = "(?:[89a-f].)*[0-7].";
+/** The metadata record of etcd's write-ahead log, as protobuf in hex: its type, checksum, length, member ID and cluster ID. */
+const WAL_METADATA = new RegExp(`^wal 080110${VARINT}1a..08${VARINT}10(${VARINT})`, "m");
+
 /** Recovers etcd on the hosts that have its members, over SSH alone. */
 export function openRecovery(remote: Remote, inventory: ClusterInventory): Recovery {
     const { run, change, at } = openHostScripts(remote, inventory, SHORT);
@@ -31,7 +35,11 @@ export function openRecovery(remote: Remote, inventory: ClusterInventory): Recov
         async remains(host) {
             const output = await run(host, inspectDataScript(inventory, at(host)), "checking for etcd data");
             const [, size, free] = /^data (\d+) +(\d+)$/m.exec(output) ?? [];
-            const data = size === undefined ? undefined : { size: Number(size), free: Number(free) };
+            const clusterId = WAL_METADATA.exec(output)?.[1];
+            const data =
+                size === undefined
+                    ? undefined
+                    : { size: Number(size), free: Number(free), ...(clusterId && { clusterId }) };
             const [dataProblem, joinProblem] = [/^data-problem (.+)$/m, /^join-problem (.+)$/m].map(
                 (line) => line.exec(output)?.[1],
             );

@@ -92,6 +92,13 @@ for (const { kind, layout, file, content, firstStart, problems } of LAYOUTS)
             });
         });
 
+        it("has the cluster ID of its write-ahead log", async () => {
+            // As etcd 3.6 wrote it for the cluster 2c23f6409287d416.
+            const start = "BAAAAAAAAIQIBBAAAAAAAB4AAAAAAACCCAEQ5rPl8AQaFAit2eeb9Pz0/FMQlqiflInI/ZEsAAA=";
+            host().write(`${DATA}/member/wal/0-0.wal`, Buffer.from(start, "base64"));
+            assert.equal((await recovery().remains("cp1")).data.clusterId, "96a89f9489c8fd912c");
+        });
+
         it("has no data if its database is that of an empty cluster", async () => {
             assert.notEqual((await recovery().remains("cp1")).data, undefined);
             host().write(`${DATA}/member/snap/db`, "/registry/namespaces/kube-system");

@@ -31,6 +31,18 @@ describe("the plan of a recovery from quorum loss", () => {
         assert.deepEqual(planRecovery([lostHost("cp1"), survivor("cp2"), learner]).others, ["cp3"]);
     });
 
+    it("does not compare the logs of different clusters, nor count them as one quorum", () => {
+        const of = (clusterId) => ({ data: { size: 100, free: 1000, clusterId } });
+        const [restored, old] = [survivor("cp1", [2, 5], of("0a")), survivor("cp3", [2, 15], of("0b"))];
+        for (const lost of [["cp2"], ["cp2", "cp4", "cp5"]])
+            assert.throws(
+                () => planRecovery([restored, old, ...lost.map(lostHost)]),
+                /different etcd clusters \(cp1; cp3\)[^]*--gone/,
+            );
+        const plan = planRecovery([restored, lostHost("cp2"), { ...old, data: undefined }]);
+        assert.deepEqual(plan, { survivor: "cp1", others: ["cp3"], gone: ["cp2"] });
+    });
+
     it("starts from the newest log, and lets all other survivors join", () => {
         const empty = survivor("cp4", undefined, { data: undefined });
         const plan = planRecovery([
