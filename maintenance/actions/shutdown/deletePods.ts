@@ -36,10 +36,12 @@ export const deletePods = preparation(
         const ofPrimaries = await deleteWave(scope, api, "primaries", primaries);
         // A primary that still runs needs its replicas, and its storage.
         if (ofPrimaries.length > 0) return [...ofFirst, ...ofPrimaries];
+        const running = [...ofFirst, ...(await deleteWave(scope, api, "replicas", replicas))];
+        const attached = await awaitDetached(scope, api, "volumes", [...first, ...primaries, ...replicas]);
+        // Without its storage, a pod could not write what it has buffered.
+        if (running.length > 0) return [...running, ...attached];
         return [
-            ...ofFirst,
-            ...(await deleteWave(scope, api, "replicas", replicas)),
-            ...(await awaitDetached(scope, api, "volumes", [...first, ...primaries, ...replicas])),
+            ...attached,
             ...(await deleteWave(scope, api, "storage", storage)),
             ...(await awaitDetached(scope, api, "storage", storage)),
         ];

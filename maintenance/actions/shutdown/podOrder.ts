@@ -52,9 +52,12 @@ export function podOrder(
         if (withPrimary.has(ownerKey(pod))) return pod.uid in marked ? "primaries" : "replicas";
         return /-0$/.test(pod.name) ? "primaries" : "first";
     };
+    const isStorageNeeded = pods.some((pod) => pod.storage && !storage.has(pod.uid) && whyKept(pod, webhooks) !== "");
+    const forClients = (pod: EvictablePod) =>
+        isStorageNeeded && waveOf(pod) === "storage" ? "it may serve the volume of a pod that keeps running" : "";
     const all = pods
         .filter((pod) => pod.storage || isOperator(pod))
-        .map((pod) => ({ pod, why: whyKept(pod, webhooks) }));
+        .map((pod) => ({ pod, why: whyKept(pod, webhooks) || forClients(pod) }));
     const of = (wave: Wave) => all.filter(({ pod, why }) => why === "" && waveOf(pod) === wave).map(({ pod }) => pod);
     return {
         waves: { first: of("first"), primaries: of("primaries"), replicas: of("replicas"), storage: of("storage") },

@@ -42,9 +42,11 @@ const uncordon: Phase<StartScope> = {
     purpose: "pods",
     title: () => "uncordon the nodes that the shutdown has cordoned, at the same time",
     async run(scope) {
-        const { readyTimeout, excluded, state, running } = scope.settings;
+        const { readyTimeout, excluded, record, state, running } = scope.settings;
         state.problems.push(...(await uncordonAll(scope, running().api, readyTimeout, [...state.down, ...excluded])));
         state.isUncordoned = true;
+        // The record outlives a start that has problems, and hosts may be fenced from here on.
+        if (record?.outOfService !== undefined) scope.ports.record.write({ ...record, outOfService: undefined });
     },
 };
 

@@ -135,6 +135,15 @@ describe("quorate shutdown", () => {
         assert.deepEqual(cluster.did("delete"), ["operator", "db-2"]);
     });
 
+    it("leaves the storage of a pod that stops only with its host, or not in time", async () => {
+        for (const change of [{ toleratesCordon: true }, { graceSeconds: 1800, stopSeconds: 1800 }]) {
+            const cluster = new PoweredWorld();
+            Object.assign(cluster.pods[2], change);
+            await exits(cluster, 0, "shutdown --deadline 10m");
+            assert.ok(cluster.did("delete").includes("db-1") && !cluster.did("delete").includes("nfs-0"));
+        }
+    });
+
     it("makes other commands name `quorate start` on hosts that were turned on by hand", async () => {
         const cluster = await shutDown();
         ALL.forEach((host) => cluster.pressButton(host));
@@ -270,6 +279,16 @@ describe("quorate start", () => {
         assert.deepEqual(cluster.on, []);
         await exits(cluster, 0, "start --yes");
         cluster.assertStarted(["w3"]);
+    });
+
+    it("does not trust an earlier shutdown about fences once the cluster has run again", async () => {
+        const cluster = await shutDown();
+        cluster.faults.push({ node: "", key: "new", ready: 0, text: "new has 0 of 1 pods available" });
+        await exits(cluster, 4, "start");
+        cluster.fence("cp3");
+        cluster.cutPower(...ALL);
+        assert.match((await exits(cluster, 4, "start")).text, /which of these hosts are fenced/);
+        assert.deepEqual(cluster.on, []);
     });
 
     it("names the hosts that keep etcd from its quorum, and turns on no worker", async () => {
