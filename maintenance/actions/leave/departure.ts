@@ -1,5 +1,7 @@
 import { isNode } from "../../../model/hosts";
 import type { InventoryHost } from "../../../model/inventory";
+import { RemoteError } from "../../adapters/ssh/remote";
+import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
 import type { RunReporter } from "../../base/runReporter";
 import type { Action, Sequence, Steps } from "../../engine/action";
@@ -94,12 +96,20 @@ function sequenceOf(remains: Remains): Sequence | undefined {
     return change && { away: away(remains), change, back: back.map((phase) => [phase]) };
 }
 
-/** Records the point of no return on the host, because no journal tells a later `pulumi up` about it. */
+/**
+ * Records the point of no return on the host, because no journal tells a later `pulumi up` about it. A host that cannot
+ * write the record is removed anyway: its disk may be the reason for the removal.
+ */
 function markingRemoval(phase: Phase<HostScope>): Phase<HostScope> {
     return {
         ...phase,
         async run(scope) {
-            await scope.ports.hosts.markRemoval(scope.host.name);
+            await scope.ports.hosts.markRemoval(scope.host.name).catch((error: unknown) => {
+                if (!(error instanceof RemoteError) || error.exit === undefined) throw error;
+                scope.progress.warn(
+                    `if this removal is interrupted, finish it before you add the host again: ${errorLine(error)}`,
+                );
+            });
             await phase.run(scope);
         },
     };

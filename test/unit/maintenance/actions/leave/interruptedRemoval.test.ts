@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { endRemovals } from "../../../../../maintenance/actions/leave/endRemovals";
 import { leaveHost, rollBackRemoval } from "../../../../../maintenance/actions/leave/leaveHost";
+import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
 import { StopRequest } from "../../../../../maintenance/base/stopRequest";
 import { Duration } from "../../../../../model/duration";
 import { fakeIo } from "../../../../fakes/fakeIo";
@@ -167,6 +168,15 @@ describe("a host removal that is killed at any change @slow", function () {
             if (isInstalled && !isBeingRemoved) updates.assertNothingLeft();
         };
         await afterEachKill("w3", reverted, true);
+    });
+
+    it("removes a host whose disk is too full for the record of its removal", async () => {
+        const updates = new Updates(home, "w3");
+        const ports = simPorts(updates.world, random(1), () => undefined);
+        const markRemoval = () => Promise.reject(new RemoteError("w3", "failed", 1, "No space left on device"));
+        assert.equal(await updates.remove({ ...ports, hosts: { ...ports.hosts, markRemoval } }), 0);
+        assert.equal(updates.host.isInstalled, false);
+        assert.match(updates.output.printed().err, /warning: .*No space left/);
     });
 
     it("prints a refusal once", async () => {
