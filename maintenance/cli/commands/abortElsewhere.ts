@@ -39,12 +39,15 @@ interface Interrupted {
     readonly drained?: readonly string[] | undefined;
 }
 
+/** An ID from the cluster becomes the name of a directory, on this machine and on hosts. */
+const RUN_ID = /^\w[\w-]*$/;
+
 /** The run that has the Lease and has changed something, else the one that has left its status; undefined if there is none. */
 export async function unfinishedRun({ lease, mirror }: ClusterPorts): Promise<string | undefined> {
     const [record, status] = await Promise.all([lease.read(), mirror.read()]);
     const holders = [record?.lender ?? "", record?.holder ?? ""].filter((holder) => !isPlanning(holder));
     const runs = [...holders.map((holder) => parseHolder(holder)?.runId), parseRunStatus(status).runId];
-    return runs.find((runId) => runId && !isUpRun(runId));
+    return runs.find((runId) => runId && RUN_ID.test(runId) && !isUpRun(runId));
 }
 
 /** Whether any run has left its lock, its status, or a mark on a node or a Deployment. */

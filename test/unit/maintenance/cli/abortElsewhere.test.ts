@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
+import { unfinishedRun } from "../../../../maintenance/cli/commands/abortElsewhere";
 import { packJournal, unpackJournal } from "../../../../maintenance/engine/journal/journalCopy";
 import { assertNothingBroken, assertNothingLeft, changeable } from "../engine/simulation/invariants";
 import { Operator } from "../preflight/operator";
@@ -131,6 +132,20 @@ describe("quorate abort on a machine without the run's journal @slow", function 
         assert.match(await assertAborted(), /the hooks of run \S+ are known only to its machine/);
         assert.ok(!existsSync(join(directory, "ran")));
         rmSync(directory, { recursive: true });
+    });
+});
+
+describe("the run that a cluster names", () => {
+    const named = (holder, runId) =>
+        unfinishedRun({
+            lease: { read: async () => ({ holder, lender: "" }) },
+            mirror: { read: async () => JSON.stringify({ runId, hosts: {} }) },
+        } as never);
+
+    it("is ignored if its ID could name another directory", async () => {
+        assert.equal(await named("", "20261121-220000-9f3a"), "20261121-220000-9f3a");
+        for (const id of ["../../../.ssh", "..", "a/b"])
+            assert.equal(await named(`ann@laptop pid 1 run ${id}`, id), undefined);
     });
 });
 
