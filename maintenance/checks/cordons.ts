@@ -56,8 +56,8 @@ export const runLeftovers: Check<Observation> = {
     title: "no run has left a taint on a node, or a hold on a Deployment",
 
     findings({ facts }) {
-        const lease = valueOf(facts.lease);
-        if (lease !== undefined && isLive(lease, facts.observedAt)) return [];
+        const { lease } = facts;
+        if (!lease.answered || (lease.value !== undefined && isLive(lease.value, facts.observedAt))) return [];
         const { tainted = [], held = [] } = valueOf(facts.kubernetes) ?? {};
         const left = (what: string) => (subject: string) =>
             warning({
