@@ -8,7 +8,7 @@ import { labNetwork } from "../../../lab/topology";
 import { applyObjects, kubectlOk } from "../cluster/pods";
 import { bootIds } from "../cluster/traces";
 import { type ClusterLab, pulumiWords, untilPrinted } from "../clusterLab";
-import { countedInRun, countedText, PATIENT_RUN, RATE, whileProbing } from "../probing";
+import { countedInRun, countedText, PATIENT_RUN, whileProbing } from "../probing";
 import { EXAMPLE_IMAGE, ensureExampleImage } from "./image";
 
 const WORKERS = ["w1", "w2", "w3"];
@@ -17,6 +17,8 @@ const VIP = labNetwork.virtualAddress;
 const PASSWORD = 'a "password" for the lab';
 const NEXT_IMAGE = EXAMPLE_IMAGE.reference.replace(/:1$/, ":2");
 const DATA = "/var/lib/example-redis";
+/** Requests a second. Each one runs Python and Redis on the cores that also boot a host. */
+const RATE = 10;
 
 /** The lab has no StorageClass, so Redis gets a local volume on each of two workers. */
 function localVolume(host: string) {
@@ -91,7 +93,7 @@ export function exampleApplicationCases(lab: ClusterLab): void {
 
     it("fails no request while all workers reboot, and keeps its data", async () => {
         const [jobs, before] = [await assertWorks(), await bootIds(lab, WORKERS)];
-        const load = [...probeOptions(RATE.light, HOST, "https"), ...PATIENT_RUN];
+        const load = [...probeOptions(RATE, HOST, "https"), ...PATIENT_RUN];
         const { status, stdout, stderr } = await lab.quorate("reboot", ...WORKERS, ...load);
         assert.equal(status, 0, stderr + stdout);
         console.log(`      reboot: ${countedText(lab)}`);
@@ -105,7 +107,7 @@ export function exampleApplicationCases(lab: ClusterLab): void {
         const target = ["--ingress-url", `https://${VIP}/`, "--ingress-host-header", HOST, "--ca-file", labCaPath()];
         await whileProbing(lab, "rollout", async () => void (await up(NEXT_IMAGE)), [
             ...target,
-            `--rate=${RATE.light}`,
+            `--rate=${RATE}`,
         ]);
         const images = () => lab.kubectl("get", "pods", "-n", "shop", "-o", "jsonpath={..spec.containers[*].image}");
         await untilPrinted("only new pods", 60_000, images, new RegExp(`^(${NEXT_IMAGE} ?){7}$`));
