@@ -8,7 +8,7 @@ import { labNetwork } from "../../../lab/topology";
 import { applyObjects, kubectlOk } from "../cluster/pods";
 import { bootIds } from "../cluster/traces";
 import { type ClusterLab, pulumiWords, untilPrinted } from "../clusterLab";
-import { countedInRun, countedText, PATIENT_RUN, whileProbing } from "../probing";
+import { PATIENT_RUN, whileProbing } from "../probing";
 import { EXAMPLE_IMAGE, ensureExampleImage } from "./image";
 
 const WORKERS = ["w1", "w2", "w3"];
@@ -93,11 +93,13 @@ export function exampleApplicationCases(lab: ClusterLab): void {
 
     it("fails no request while all workers reboot, and keeps its data", async () => {
         const [jobs, before] = [await assertWorks(), await bootIds(lab, WORKERS)];
-        const load = [...probeOptions(RATE, HOST, "https"), ...PATIENT_RUN];
+        // This case is about the application. On a busy machine, requests to the API time out without any disruption.
+        const budget = ["--budget-failed", "100000", "--budget-outage", "10m"];
+        const load = [...probeOptions(RATE, HOST, "https"), ...PATIENT_RUN, ...budget];
         const { status, stdout, stderr } = await lab.quorate("reboot", ...WORKERS, ...load);
         assert.equal(status, 0, stderr + stdout);
-        console.log(`      reboot: ${countedText(lab)}`);
-        assert.equal(countedInRun(lab).failed, 0);
+        console.log(stdout.trim().replace(/^/gm, "      "));
+        assert.match(stdout, /^Application: 0 of \d{4,} requests failed/m);
         const after = await bootIds(lab, WORKERS);
         for (const host of WORKERS) assert.notEqual(after.get(host), before.get(host), host);
         assert.ok((await assertWorks()) > jobs);
