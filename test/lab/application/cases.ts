@@ -107,10 +107,7 @@ export function exampleApplicationCases(lab: ClusterLab): void {
 
     it("fails no request in a rollout of all its parts", async () => {
         const target = ["--ingress-url", `https://${VIP}/`, "--ingress-host-header", HOST, "--ca-file", labCaPath()];
-        await whileProbing(lab, "rollout", async () => void (await up(NEXT_IMAGE)), [
-            ...target,
-            `--rate=${RATE}`,
-        ]);
+        await whileProbing(lab, "rollout", async () => void (await up(NEXT_IMAGE)), [...target, `--rate=${RATE}`]);
         const images = () => lab.kubectl("get", "pods", "-n", "shop", "-o", "jsonpath={..spec.containers[*].image}");
         await untilPrinted("only new pods", 60_000, images, new RegExp(`^(${NEXT_IMAGE} ?){7}$`));
         await assertWorks();
