@@ -311,6 +311,15 @@ describe("quorate start", () => {
     });
 });
 
+describe("the guide to a shutdown", () => {
+    it("shows the plans that the commands print", async () => {
+        const guide = readFileSync(`${__dirname}/../../../../../docs/guide/shutdown.md`, "utf8");
+        const shutdown = await exits(new PoweredWorld(), 0, "shutdown --dry-run");
+        const start = await exits(await shutDown(), 0, "start --dry-run");
+        for (const { out } of [shutdown, start]) assert.ok(guide.includes(out), out);
+    });
+});
+
 describe("the lock of a shutdown from another machine", () => {
     function lockedWorld(): EtcdWorld {
         const world = new EtcdWorld();
