@@ -10,6 +10,11 @@ import { type Leniency, NotAManifestError, parseManifests } from "./parseManifes
 
 const MANIFEST = { source: "manifest", maxMiB: 32, remedy: "give the path of a manifest or a directory" };
 const MAX_PROBLEMS = 20;
+/** The command that renders a directory with this file. */
+const RENDERERS = new Map([
+    ["Chart.yaml", "helm template"],
+    ["kustomization.yaml", "kubectl kustomize"],
+]);
 
 type Warn = (message: string) => void;
 
@@ -41,6 +46,11 @@ export async function readObjects(
         }
     }
     if (problems.length === 0) return objects.flat();
+    const unrendered = problems.flatMap(({ path: file }) => {
+        const renderer = RENDERERS.get(path.basename(file));
+        return renderer === undefined ? [] : { path: file, message: `use the output of \`${renderer}\` instead` };
+    });
+    if (unrendered.length > 0) throw new ConfigError(source, unrendered);
     const more = problems.splice(MAX_PROBLEMS).length;
     if (more > 0) problems.push({ path: "...", message: `${more} more files are not valid manifests` });
     throw new ConfigError(source === "-" ? "standard input" : source, problems);

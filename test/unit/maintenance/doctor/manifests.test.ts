@@ -202,6 +202,19 @@ describe("quorate doctor -f", () => {
         assert.match(out, /no workload to check.*Not checked:.*Postgres/s);
     });
 
+    for (const [file, command] of [
+        ["Chart.yaml", "helm template"],
+        ["kustomization.yaml", "kubectl kustomize"],
+    ])
+        it(`says that a directory with ${file} needs ${command}`, async () => {
+            write(`shop/${file}`, "name: shop\n");
+            write("shop/templates/web.yaml", "{{- if .Values.web }}\n");
+            const { code, err } = await doctor(undefined);
+            assert.equal(code, 2);
+            assert.match(err, new RegExp(`shop/${file}: use the output of \`${command}\``));
+            assert.doesNotMatch(err, /web\.yaml/);
+        });
+
     for (const [what, content, cause] of [
         ["an empty file", "", /no objects found/],
         ["a chart's values", `auth:\n  password: ${PASSWORD}\n`, /not a Kubernetes manifest/],
