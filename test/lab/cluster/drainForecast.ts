@@ -18,7 +18,8 @@ import { applyObjects, kubectlOk } from "./pods";
 
 /**
  * Runs a command, and meanwhile requests each URL on new connections. Prints the command's output and the counts. Each
- * request takes a second to send, so that a server that exits while it is still an endpoint is certain to fail some.
+ * request takes 4 s to send, so a server that exits while it is still an endpoint has some in flight. The command
+ * starts once every URL has responded.
  */
 const MEASURE = `
 const [urls, command, ...args] = process.argv.slice(1);
@@ -27,17 +28,21 @@ function request({ hostname, port, pathname }, own) {
     let response = "";
     const socket = require("node:net").connect(port, hostname, () => {
         socket.write("GET " + pathname + " HTTP/1.0\\r\\n");
-        setTimeout(() => socket.write("\\r\\n"), 1000);
+        setTimeout(() => socket.write("\\r\\n"), 4000);
     });
     socket.setTimeout(10000, () => socket.destroy()).on("error", () => undefined).on("data", (data) => (response += data));
     socket.on("close", () => own[response.startsWith("HTTP/1.0 200") ? "ok" : "failed"]++);
 }
 const timers = Object.entries(JSON.parse(urls)).map(([app, url]) =>
     setInterval(request, 700, new URL(url), (counts[app] = { ok: 0, failed: 0 })));
-require("node:child_process").execFile(command, args, (error, stdout, stderr) => {
-    timers.forEach(clearInterval);
-    process.on("exit", () => console.log(JSON.stringify({ counts, output: stdout + stderr })));
-});`;
+const waiting = setInterval(() => {
+    if (Object.values(counts).some(({ ok, failed }) => ok + failed === 0)) return;
+    clearInterval(waiting);
+    require("node:child_process").execFile(command, args, (error, stdout, stderr) => {
+        timers.forEach(clearInterval);
+        process.on("exit", () => console.log(JSON.stringify({ counts, output: stdout + stderr })));
+    });
+}, 100);`;
 
 /** Puts a workload of each kind on w3 of a default cluster, and compares what doctor says with one `kubectl drain`. */
 export function drainForecastCases(lab: ClusterLab): void {

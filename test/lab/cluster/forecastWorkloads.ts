@@ -6,7 +6,7 @@ export const DONGLE = "example.org/dongle";
 export const HOST_PATH = "/srv/forecast";
 const HOSTNAME = "kubernetes.io/hostname";
 const PROBE = { readinessProbe: { httpGet: { path: "/tmp/file", port: 80 }, periodSeconds: 1 } };
-const HOOK = { lifecycle: { preStop: { sleep: { seconds: 8 } } } };
+const HOOK = { lifecycle: { preStop: { sleep: { seconds: 12 } } } };
 const LISTENS = { readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 1 }, ...HOOK };
 const ONE = { maxUnavailable: 1, unhealthyPodEvictionPolicy: "AlwaysAllow" };
 const apart = (app) => ({
@@ -35,7 +35,7 @@ export const APPS = {
     single: { path: "/", container: LISTENS, budgets: [] },
     crowded: { w3: 3, path: "/", container: LISTENS, budgets: [] },
     unprobed: { others: 1, path: "/tmp/file", container: HOOK },
-    "no-hook": { others: 1, path: "/", container: { readinessProbe: LISTENS.readinessProbe } },
+    "no-hook": { w3: 2, others: 1, path: "/", container: { readinessProbe: LISTENS.readinessProbe } },
     "one-per-node": { others: 2, path: "/", container: LISTENS, spec: { affinity: apart("one-per-node") } },
 };
 
