@@ -8,6 +8,11 @@ const LENIENT = { unhealthyPodEvictionPolicy: "AlwaysAllow" };
 export const PROBED = { readinessProbe: { tcpSocket: { port: 80 } }, ports: [{ containerPort: 80 }] };
 export const HOOKED = { ...PROBED, lifecycle: { preStop: { sleep: { seconds: 5 } } } };
 
+function collectionOf({ apiVersion, kind, metadata }) {
+    const resource = `${kind.toLowerCase()}${kind.endsWith("s") ? "es" : "s"}`;
+    return `/${apiVersion === "v1" ? "api" : "apis"}/${apiVersion}/namespaces/${metadata.namespace}/${resource}`;
+}
+
 /**
  * Returns functions that create objects with the status that controllers and kubelets would write, since the test API
  * server runs neither.
@@ -38,23 +43,63 @@ export function planter(api) {
         };
         const template = { metadata: { labels, annotations }, spec: podSpec };
         const replicated = { selector: { matchLabels: labels }, template, replicas: nodes.length };
-        const make = (resource, metadata, spec) =>
-            create(`/apis/${resource === "jobs" ? "batch" : "apps"}/v1/namespaces/${namespace}/${resource}`, {
-                metadata,
-                spec,
-            });
-        let owner = await make(`${kind.toLowerCase()}s`, { name }, kind === "Job" ? { template } : replicated);
-        if (kind === "Deployment")
-            owner = await make("replicasets", { name: `${name}-1`, ownerReferences: ownedBy(owner) }, replicated);
+        const apiVersion = kind === "Job" ? "batch/v1" : "apps/v1";
+        const object = {
+            apiVersion,
+            kind,
+            metadata: { namespace, name },
+            spec: kind === "Job" ? { template } : replicated,
+        };
+        return manifest(object, nodes, statuses);
+    }
+
+    /** Creates any namespaced object. One with a pod template gets a pod on each of the nodes, which it returns. */
+    async function manifest(object, nodes = [], statuses = []) {
+        const { kind, metadata, spec } = object;
+        if (kind === "Pod") return [await pod({ metadata, spec }, nodes[0], statuses[0])];
+        let owner = await create(collectionOf(object), object);
+        if (spec.template === undefined) return [];
+        const { name, namespace } = metadata;
+        if (kind === "Deployment") {
+            const own = { namespace, name: `${name}-1`, ownerReferences: ownedBy(owner) };
+            const set = { ...object, kind: "ReplicaSet", metadata: own, spec: { ...spec, strategy: undefined } };
+            owner = await create(collectionOf(set), set);
+        }
         const pods = [];
-        for (const [index, nodeName] of nodes.entries()) {
-            const metadata = { name: `${name}-${index}`, labels, annotations, ownerReferences: ownedBy(owner) };
-            const path = `/api/v1/namespaces/${namespace}/pods`;
-            pods.push(await create(path, { metadata, spec: { ...podSpec, nodeName } }));
-            const status = { phase: "Running", startTime: "2026-01-01T00:00:00Z", ...READY, ...statuses[index] };
-            await patch(`${path}/${metadata.name}/status`, { status });
+        for (const [index, node] of nodes.entries()) {
+            const own = {
+                ...spec.template.metadata,
+                namespace,
+                name: `${name}-${index}`,
+                ownerReferences: ownedBy(owner),
+            };
+            pods.push(await pod({ metadata: own, spec: spec.template.spec }, node, statuses[index]));
         }
         return pods;
+    }
+
+    async function pod({ metadata, spec }, nodeName, status) {
+        const path = `/api/v1/namespaces/${metadata.namespace}/pods`;
+        const created = await create(path, { metadata, spec: { ...spec, nodeName } });
+        await patch(`${path}/${metadata.name}/status`, {
+            status: { phase: "Running", startTime: "2026-01-01T00:00:00Z", ...READY, ...status },
+        });
+        return created;
+    }
+
+    /** Installs a custom kind that accepts any content. */
+    function definition(group, kind) {
+        const plural = `${kind.toLowerCase()}s`;
+        const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
+        return create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
+            metadata: { name: `${plural}.${group}`, annotations: { "api-approved.kubernetes.io": "unapproved" } },
+            spec: {
+                group,
+                scope: "Namespaced",
+                names: { kind, plural },
+                versions: [{ name: "v1", served: true, storage: true, schema }],
+            },
+        });
     }
 
     async function budget(key, spec, currentHealthy) {
@@ -119,7 +164,7 @@ export function planter(api) {
     }
 
     const namespace = (name) => create("/api/v1/namespaces", { metadata: { name } });
-    return { create, patch, node, namespace, workload, budget, endpoints, claim, reader };
+    return { create, patch, node, namespace, workload, manifest, definition, budget, endpoints, claim, reader };
 }
 
 /** Creates three nodes, a workload with each kind of risk in the namespace `shop`, and a safe workload in `fine`. */
