@@ -1,6 +1,6 @@
 import type { Duration } from "../../model/duration";
 import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
-import { openMachines } from "../adapters/host/machineControl";
+import { openMachines } from "../adapters/power/machineControl";
 import { readAdminAccess } from "../adapters/kubernetes/accessOverSsh";
 import { openApiCaller } from "../adapters/kubernetes/apiCaller";
 import { apiServers } from "../adapters/kubernetes/apiUrls";

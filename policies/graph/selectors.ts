@@ -122,7 +122,7 @@ function labelRequirements(selector: Value): readonly Requirement[] {
 function byOwner(requirement: Requirement): readonly Requirement[] {
     const { key, operator, values } = requirement;
     if (operator !== "In") return [requirement];
-    switch (key) {
+    switch (text(key) ?? "") {
         case "statefulset.kubernetes.io/pod-name": {
             const names = items(values).map((value) => text(value)?.replace(/-\d+$/, "") ?? value);
             return [equals(KIND, "StatefulSet"), { key: NAME, operator, values: values === UNKNOWN ? values : names }];

@@ -10,6 +10,7 @@ cgroup_driver_of() {
     printf '\n%s\n  SystemdCgroup = %s\n' "[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.$1.options]" $cgroup_v2
 }
 # For the main file, from which NVIDIA's toolkit copies runc's options to its own runtimes.
+# shellcheck disable=SC2034 # the step appends it to that file
 runc_options=$(echo; cgroup_driver_of runc)
 
 present_drop_ins=()

@@ -1,3 +1,3 @@
 # A host with this file is neither rolled back nor set up again before it has been reset.
 : >/var/lib/quorate/removing
-sync /var/lib/quorate/removing /var/lib/quorate
+sync -d /var/lib/quorate/removing /var/lib/quorate

@@ -50,16 +50,20 @@ const MANAGED_ONLY = [
 
 /** Single lines that may be skipped too: each needs a stack's output, lock, load balancer or pod network. */
 const MANAGED_LINES =
-    /isUpRun\(|"pulumi up"|is in progress there|Pulumi's placeholder|has injected a fault|if they change nothing|\/`\(/;
+    /isUpRun\(|quorate:sshPrivateKey|"pulumi up"|is in progress there|Pulumi's placeholder|has injected a fault|if they change nothing|\/`\(/;
 
 describe("advice on an existing cluster", () => {
     const refused = LIMITS.flatMap(({ commands }) => commands).filter((name) => name !== "upgrade");
     const wrong = new RegExp(`pulumi (up|destroy)\\b|\`quorate (${refused.join("|")})\\b`);
 
+    const host = (name: string) => ({ name, address: "192.0.2.1" });
+    const recovered = { survivor: host("cp1"), lost: [host("cp2")], drained: ["cp2"], knowsBalancers: true };
+    const argumentOf = (remedy: string) => (/^replaceLost(ControlPlanes|Members)$/.test(remedy) ? recovered : "cp1");
+
     it("names neither `pulumi up` nor a refused command", () => {
         for (const installer of ["kubeadm", "kubespray"] as const)
-            for (const remedy of Object.values(remediesFor({ installer })))
-                assert.doesNotMatch(typeof remedy === "string" ? remedy : remedy("cp1", "a"), wrong);
+            for (const [name, remedy] of Object.entries(remediesFor({ installer })))
+                assert.doesNotMatch(typeof remedy === "string" ? remedy : remedy(argumentOf(name), "a"), wrong);
     });
 
     it("is the only way in which shared code advises such a command", () => {

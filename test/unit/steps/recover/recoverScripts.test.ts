@@ -70,7 +70,7 @@ describe("the host of the surviving member", function () {
         const inspect = () => host().run(inspectDataScript(sampleInventory())).stdout;
         assert.equal(inspect(), "");
         host().write("/etc/kubernetes/manifests/etcd.yaml", "");
-        assert.match(inspect(), /^member\ndata \d+ +\d+\n$/);
+        assert.match(inspect(), /^member\ndata \d+ +\d+\nwal \n$/);
         rmSync(host().at(`${DATA}/member`), { recursive: true });
         assert.equal(inspect(), "member\n");
     });

@@ -53,6 +53,7 @@ const ANSWERS: Responses = {
             ],
         },
     },
+    "/apis/apps/v1/deployments": { body: { items: [] } },
     "/apis/apps/v1/namespaces/kube-system/deployments": {
         body: {
             items: [{ metadata: { namespace: "kube-system", name: "coredns" }, spec: { replicas: 2 }, status: {} }],

@@ -9,10 +9,10 @@ import { FORCE_POWER_OFF, resumeScript } from "../../../steps/power/shutdownScri
 import { bootIdScript, rebootScript } from "../../../steps/reboot/rebootScripts";
 import { RebootInhibitedError } from "../../cluster/hosts";
 import type { Machines } from "../../cluster/wholeCluster";
-import { fenceAgents } from "../power/powerControl";
+import { unreadyApiServer } from "../host/apiServerOnHost";
+import { openHostScripts } from "../host/hostScripts";
 import type { Remote } from "../ssh/remote";
-import { unreadyApiServer } from "./apiServerOnHost";
-import { openHostScripts } from "./hostScripts";
+import { fenceAgents } from "./powerControl";
 
 const SHORT = Duration.seconds(10);
 const STOP = { unit: STOP_API_SERVER_UNIT, what: "stopping the API server", deadline: API_SERVER_STOP_DEADLINE };
