@@ -49,12 +49,13 @@ async function powerOff(scope: ShutdownScope, group: "workers" | "servers"): Pro
     const { limit, record, state } = settings;
     const forcedAt = clock.monotonic() + (limit.total === undefined ? INHIBITOR_TIMEOUT.milliseconds : 0);
     const requested = new Set<string>();
+    const missed = new Set<string>();
     const agents = pLimit(PARALLEL);
     const request = async (host: string): Promise<void> => {
         await machines.powerOff(host, clock.monotonic() >= forcedAt).catch((error: unknown) => {
             if (!(error instanceof UnreachableError)) throw error;
             // Its power may have failed, or only its network.
-            if (!requested.has(host)) progress.warn(`${host} has become unreachable, and may not have been shut down`);
+            if (!requested.has(host)) missed.add(host);
         });
         requested.add(host);
     };
@@ -67,9 +68,12 @@ async function powerOff(scope: ShutdownScope, group: "workers" | "servers"): Pro
         if (!hasAgent(inventory, host, record)) return "";
         const status = await limit.within(group, () => agents(() => machines.status(host))).catch(unlessLockLost);
         if (status === "on") return "its fence agent reports that it is on";
-        if (status !== "off")
-            progress.warn(`${host} has stopped responding, but is not confirmed to be off: ${status}`);
+        if (status === "off") missed.delete(host);
+        else progress.warn(`${host} has stopped responding, but is not confirmed to be off: ${status}`);
         return "";
     });
-    state.problems.push(...[...lacking].map(([host, why]) => `${host} may still be on: ${why}`));
+    const unasked = [...missed].map((host) => [host, "it became unreachable before it was shut down"] as const);
+    state.problems.push(
+        ...[...new Map([...unasked, ...lacking])].map(([host, why]) => `${host} may still be on: ${why}`),
+    );
 }

@@ -9,7 +9,7 @@ import { assertNoLeftovers } from "./traces";
 const CACHED = "/api/v1/namespaces/default/configmaps?resourceVersion=0";
 const OWN_SERVER =
     "kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://127.0.0.1:6443 --tls-server-name kubernetes --request-timeout 2s";
-/** What an API server logs once it has tried its etcd member in vain. */
+/** What an API server logs after a failed request to its etcd member. */
 const HAS_GIVEN_UP =
     'find /var/log/pods/kube-system_kube-apiserver-*/ -name "*.log" -newermt "@$SINCE" -exec grep -h "^[^ ]* stderr F F" {} + | grep -c "deadline exceeded"';
 

@@ -104,6 +104,13 @@ describe("quorate shutdown", () => {
         assert.deepEqual(cluster.on, ["w2", "w3"]);
     });
 
+    it("names a host without a BMC that became unreachable before it was asked to shut down", async () => {
+        const cluster = new PoweredWorld(undefined, { hasBmcs: false });
+        cluster.before = (change) =>
+            change === "stop cp1" && Object.assign(cluster.host("w2"), { upAt: Infinity, readyAt: Infinity });
+        assert.match((await exits(cluster, 4, "shutdown --yes")).text, /w2 may still be on: it became unreachable/);
+    });
+
     it("waits for a live run, unless it has a deadline", async () => {
         const cluster = new PoweredWorld();
         const now = new Date();
