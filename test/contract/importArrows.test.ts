@@ -52,8 +52,12 @@ describe("an import", () => {
         ["components/cluster/host.ts", "../../test/fakes/fakeClock", /components may import itself, model, steps\./],
         ["stacks/cluster.ts", "../maintenance/cli/main", /stacks may import itself, model, steps, components\./],
         ["stacks/cluster.ts", "../lab/topology", /stacks may import itself, model, steps, components\./],
-        ["maintenance/cli/main.ts", "../../components/cluster/host", /maintenance may import itself, model, steps\./],
-        ["maintenance/cli/main.ts", "../../stacks/cluster", /maintenance may import itself, model, steps\./],
+        [
+            "maintenance/cli/main.ts",
+            "../../components/cluster/host",
+            /maintenance may import itself, model, steps, policies\./,
+        ],
+        ["maintenance/cli/main.ts", "../../stacks/cluster", /maintenance may import itself, model, steps, policies\./],
         [
             "maintenance/cli/main.ts",
             "@pulumi/pulumi",
