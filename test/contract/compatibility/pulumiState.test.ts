@@ -74,6 +74,8 @@ async function up({ config, resources }: Stack, cluster: Stack) {
             respond(error, response);
         });
     const outputs = await program();
+    // HaCluster registers its resources once it has read its own record.
+    await settled(pulumi.output(outputs));
     await pulumi.runtime.waitForRPCs();
     return { registered, outputs };
 }
@@ -138,7 +140,8 @@ describe("the Pulumi state of the released version", function () {
             network: { ...cluster.network, domain: "Shop.local" },
         });
         await assert.rejects(up(stack, stack), /network\.domain: "Shop\.local" is not a domain/);
-        stack.outputs.inventory.network.domain = "Shop.local";
+        const component = stack.resources.find(({ type }) => type === "quorate:index:HaCluster");
+        for (const { outputs } of [stack, component]) outputs.inventory.network.domain = "Shop.local";
         const { outputs } = await up(stack, stack);
         assert.equal((await settled(outputs.inventory!)).network.domain, "Shop.local");
     });
