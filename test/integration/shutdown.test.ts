@@ -92,10 +92,10 @@ describe("what a shutdown and a start ask of a real API server", function () {
         const ports = { pods: openPodControl(server.api), infrastructurePods: () => infrastructurePods(server.api) };
         const { waves, kept } = await readPodOrder(ports, ["w1"]);
         const names = Object.values(waves).map((wave) => wave.map(({ name }) => name));
-        assert.deepEqual(names, [["operator"], ["db-2"], ["db-1"], ["mon", "nfs"]]);
+        assert.deepEqual(names, [["operator"], ["db-2"], ["db-1"], []]);
         assert.deepEqual(
-            kept.map(({ pod }) => pod.name),
-            ["policy"],
+            kept.map(({ pod, why }) => `${pod.name}: ${/volume|webhook/.exec(why)}`),
+            ["mon: volume", "nfs: volume", "policy: webhook"],
         );
     });
 
