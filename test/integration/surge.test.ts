@@ -76,8 +76,7 @@ describe("a surge, with the real controllers and scheduler", function () {
                 if (metadata.deletionTimestamp) {
                     if (isOld) state.deletedInPause ??= state.isPaused;
                     const query = { gracePeriodSeconds: "0" };
-                    if (!(isOld && state.isPaused))
-                        await orUndefined(writeJson(server.api, "DELETE", { path, query }));
+                    if (!(isOld && state.isPaused)) await orUndefined(writeJson(server.api, "DELETE", { path, query }));
                 } else if (spec.nodeName && status.phase !== "Running") {
                     const containerStatuses = [
                         { name: "c", imageID: "web@1", restartCount: 0, ...(!isOld && container) },
