@@ -167,7 +167,7 @@ describe("quorate snapshot", function () {
         host().fake("df", 'echo "Avail 1B-blocks"; echo "100000 1000000"');
         await assert.rejects(
             runCommand((io) => createSnapshot(cluster, OPTIONS, io)),
-            /^[^\n]*cp1: snapshot create failed with exit status 1:\n.*free up disk space/,
+            /cp1: snapshot create failed with exit status 1: .*free up disk space; cp2: no SSH/,
         );
     });
 });
