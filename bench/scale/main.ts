@@ -8,6 +8,7 @@ import { addDoctorCommand, DOCTOR_TARGET, doctorCost } from "./doctor";
 import { firstPlanCost } from "./firstPlan";
 import { drainCost, labKubectl } from "./kubectlDrain";
 import { costOf, type Cost } from "./measure";
+import { addPackCommand } from "./pack";
 import { recordedCaller, recordedInventory, recordedPorts } from "./recordedPorts";
 import { renderReport, type ReportRow } from "./report";
 import { SIZE } from "./size";
@@ -76,6 +77,7 @@ function main(): Promise<number> {
         .exitOverride();
     addUpCommand(program);
     addDoctorCommand(program);
+    addPackCommand(program);
     program
         .option("--rounds <number>", "how often each is measured", roundCount, 5)
         .option("--kubectl <file>", "the kubectl to measure beside it; the lab's when left out")

@@ -1,4 +1,7 @@
+import { groupBy } from "../../model/groupBy";
+import { allowanceOf, evictable } from "../graph/budgets";
 import { type Counted, countedOf, mayScale } from "../graph/replicas";
+import type { GraphResource } from "../graph/resource";
 import { isBudget, selectionsOf, selectsLabels } from "../graph/selectors";
 import { type Value, at, count, hasUnknown, mayBe, possibleItems } from "../graph/value";
 import { replacesPods } from "../graph/workloads";
@@ -16,7 +19,7 @@ export const spreadAllowsDrain = stackRule({
     wants: "A strict spread over nodes leaves out cordoned nodes.",
     why:
         "With DoNotSchedule, the drained node counts as a node without pods. Once every other node has maxSkew " +
-        "pods, the replacements stay Pending, and a PodDisruptionBudget blocks the drain.",
+        "pods, the replacements stay Pending, and a PodDisruptionBudget can block the drain.",
     source: {
         title: "Kubernetes: topology spread constraints",
         url: "https://kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints/",
@@ -35,9 +38,7 @@ export const spreadAllowsDrain = stackRule({
         const budgets = selectionsOf(resources.filter(isBudget), workloads);
         return workloads.flatMap((workload) => {
             const [budget] = budgets.selectorsOf(workload).sure;
-            return constraintsOf(workload).flatMap((constraint) =>
-                verdictOn(workload, constraint, nodes, budget !== undefined),
-            );
+            return constraintsOf(workload).flatMap((constraint) => verdictOn(workload, constraint, nodes, budget));
         });
     },
 });
@@ -46,7 +47,7 @@ function verdictOn(
     { resource, labels, most }: Counted,
     constraint: Value,
     nodes: number,
-    hasBudget: boolean,
+    budget: GraphResource | undefined,
 ): readonly Verdict[] {
     const [key, when, taints] = ["topologyKey", "whenUnsatisfiable", "nodeTaintsPolicy"].map((k) => at(constraint, k));
     const match = selectsLabels(at(constraint, "labelSelector"), labels);
@@ -61,7 +62,11 @@ function verdictOn(
         `drain unless it can run on ${Math.ceil(most / skew) + 1} nodes or more`;
     const stuck = resource.live?.pods.filter(({ obstacles }) => obstacles?.some((one) => one.detail.includes(POLICY)));
     const isHarmless = stuck?.length === 0;
-    const consequence = isHarmless ? ON_FEWER_NODES : stuck === undefined && !hasBudget ? PENDING : undefined;
+    const pending = stuck
+        ? Math.max(...[...groupBy(stuck, ({ node }) => node).values()].map(({ length }) => length))
+        : most - skew * (nodes - 1);
+    const blocks = budget !== undefined && pending > (evictable(allowanceOf(budget), most) ?? 0);
+    const consequence = isHarmless ? ON_FEWER_NODES : blocks ? undefined : PENDING;
     const explains = isHarmless ? [] : undefined;
     return [violation(resource, detail, `write ${POLICY} in the constraint`, { consequence, explains })];
 }

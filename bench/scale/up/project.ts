@@ -45,6 +45,16 @@ export class Project {
         await writeFile(join(this.directory, `${name}.log`), await this.pulumi(["up", "--yes"]));
     }
 
+    /** Writes a file of the project. */
+    write(name: string, text: string): Promise<void> {
+        return writeFile(join(this.directory, name), text);
+    }
+
+    /** Runs `pulumi preview`. @throws LabError if it fails */
+    async preview(options: readonly string[]): Promise<void> {
+        await this.pulumi(["preview", ...options]);
+    }
+
     /** The text of the stack's checkpoint file. */
     checkpoint(): Promise<string> {
         return readFile(join(this.directory, "state/.pulumi/stacks/quorate", `${STACK}.json`), "utf8");

@@ -4,6 +4,7 @@ import { until } from "../../../lab/wait";
 import type { ClusterLab } from "../clusterLab";
 import {
     APPS,
+    DAEMON,
     DONGLE,
     EXPECTED,
     HOST_PATH,
@@ -43,6 +44,9 @@ const waiting = setInterval(() => {
         process.on("exit", () => console.log(JSON.stringify({ counts, output: stdout + stderr })));
     });
 }, 100);`;
+
+/** The bare pod, the Job's and the DaemonSet's. */
+const UNSCALED_PODS = 5;
 
 /** Puts a workload of each kind on w3 of a default cluster, and compares what doctor says with one `kubectl drain`. */
 export function drainForecastCases(lab: ClusterLab): void {
@@ -90,8 +94,8 @@ export function drainForecastCases(lab: ClusterLab): void {
         }
         await setDongle("1");
         await kubectl("cordon", "w1", "w2");
-        await applyObjects(lab, [...OTHERS, ...Object.entries(APPS).flatMap(objectsOf)]);
-        await running(total("w3", 1) + 2);
+        await applyObjects(lab, [...OTHERS, ...DAEMON, ...Object.entries(APPS).flatMap(objectsOf)]);
+        await running(total("w3", 1) + UNSCALED_PODS);
         await kubectl("uncordon", "w1", "w2");
         await kubectl("cordon", "w3");
         const grown = Object.entries(APPS).map(([app, settings]) => [
@@ -102,7 +106,7 @@ export function drainForecastCases(lab: ClusterLab): void {
             lab,
             grown.map((entry) => objectsOf(entry)[0]),
         );
-        planted = await running(total("w3", 1) + total("others", 0) + 2);
+        planted = await running(total("w3", 1) + total("others", 0) + UNSCALED_PODS);
         await kubectl("uncordon", "w3");
         for (const node of ["w1", "w2", "w3"]) {
             const files = planted.filter(({ spec }) => spec.nodeName === node).map((pod) => `${directoryOf(pod)}/file`);
@@ -126,8 +130,20 @@ export function drainForecastCases(lab: ClusterLab): void {
         watch?.kill();
         await kubectl("uncordon", "w1", "w2", "w3");
         await setDongle(null);
+        await kubectl("delete", "-n", NAMESPACE, "deployment/finalizer", "--ignore-not-found");
+        for (const { metadata } of (await list("pods")).filter((pod) => pod.metadata.labels.app === "finalizer"))
+            await kubectl(
+                "patch",
+                "-n",
+                NAMESPACE,
+                "pod",
+                metadata.name,
+                "--type=merge",
+                "-p",
+                '{"metadata":{"finalizers":null}}',
+            );
         await kubectl("delete", "namespace", NAMESPACE, QUOTA_NAMESPACE, "--ignore-not-found", "--timeout=150s");
-        await kubectl("delete", "pv", "forecast", "--ignore-not-found");
+        await kubectl("delete", "pv", "-l", LABEL);
         for (const node of ["w1", "w2", "w3"]) await lab.on(node, `rm -rf ${HOST_PATH}`);
     });
 
@@ -142,19 +158,17 @@ export function drainForecastCases(lab: ClusterLab): void {
             (app === "no-room" && workload === "Node/w3");
         const worst = (app) => report.impact.find((finding) => isAbout(app, finding))?.effect ?? "none";
         assert.deepEqual(Object.fromEntries(Object.keys(EXPECTED).map((app) => [app, worst(app)])), EXPECTED, stdout);
+        assert.equal(report.impact.find((finding) => isAbout("daemon", finding))?.rule, "node-pods", stdout);
     });
 
     it("is what kubectl drain does", async () => {
-        const urls = (await list("services")).map(({ metadata: { name }, spec }) => [
-            name,
-            `http://${findHost("w1").address}:${spec.ports[0].nodePort}${APPS[name].path}`,
-        ]);
         const drain = [
             "kubectl",
             "drain",
             "w3",
             `--pod-selector=${LABEL}`,
             "--force",
+            "--ignore-daemonsets",
             "--delete-emptydir-data",
             "--timeout=60s",
         ];
@@ -168,23 +182,50 @@ export function drainForecastCases(lab: ClusterLab): void {
             satisfied: Boolean,
             describe: String,
         });
-        measured = JSON.parse(
-            (await lab.program("node", "-e", MEASURE, JSON.stringify(Object.fromEntries(urls)), ...drain)).stdout,
-        );
-        console.log(`    requests: ${JSON.stringify(measured.counts)}`);
+        measured = await measure(...drain);
         drained = await list("pods");
         const [job] = await list("jobs");
         const effects = {};
         for (const app of Object.keys(EXPECTED)) effects[app] = await observedEffect(app, job);
         assert.deepEqual(effects, EXPECTED, measured.output);
         assert.ok(measured.counts.safe.ok > 50);
+        assert.equal(measured.counts.daemon.failed, 0);
     });
+
+    it("is what the drained host's reboot does to a DaemonSet behind a Service", async () => {
+        const bootId = "kubectl get node w3 -o jsonpath={.status.nodeInfo.bootID}";
+        const { counts } = await measure(
+            ...["timeout", "120", "sh", "-c"],
+            `old=$(${bootId}); npm run --silent lab -- ssh w3 systemctl reboot
+            while [ "$(${bootId})" = "$old" ]; do sleep 1; done`,
+        );
+        assert.ok(counts.daemon.failed > 0);
+        assert.equal(counts.safe.failed, 0);
+    });
+
+    async function measure(...command) {
+        const urls = (await list("services")).map(({ metadata: { name }, spec }) => [
+            name,
+            `http://${findHost("w1").address}:${spec.ports[0].nodePort}${APPS[name]?.path ?? "/"}`,
+        ]);
+        const { stdout } = await lab.program(
+            "node",
+            "-e",
+            MEASURE,
+            JSON.stringify(Object.fromEntries(urls)),
+            ...command,
+        );
+        const result = JSON.parse(stdout);
+        console.log(`    requests: ${JSON.stringify(result.counts)}`);
+        return result;
+    }
 
     async function observedEffect(app, job) {
         const [before, after] = [planted, drained].map((pods) =>
             pods.filter(({ metadata }) => metadata.labels.app === app),
         );
-        if (after.some((pod) => pod.spec.nodeName === "w3" && isReady(pod))) return "blocks-drain";
+        if (after.some((pod) => pod.spec.nodeName === "w3" && (isReady(pod) || pod.metadata.finalizers)))
+            return "blocks-drain";
         if (app === "bare") return after.length === 0 ? "loses-work" : "none";
         if (app === "job") return job.status.conditions?.some(({ type }) => type === "Failed") ? "loses-work" : "none";
         const { failed = 0, ok } = measured.counts[app] ?? {};
@@ -196,7 +237,7 @@ export function drainForecastCases(lab: ClusterLab): void {
             );
             if ((await lab.on(replacement.spec.nodeName, `ls ${directoryOf(replacement)}`)) === "") return "loses-data";
         }
-        if (watched.split("\n").includes(`${app}=`)) return "down";
+        if (started.length === 0 || watched.split("\n").includes(`${app}=`)) return "down";
         if (failed > 0) return "fails-requests";
         return started.length < before.length ? "degraded" : "none";
     }

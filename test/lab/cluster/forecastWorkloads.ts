@@ -16,6 +16,12 @@ const apart = (app) => ({
         ],
     },
 });
+const spread = (app, maxSkew) => ({
+    topologySpreadConstraints: [
+        { maxSkew, topologyKey: HOSTNAME, whenUnsatisfiable: "DoNotSchedule", labelSelector: { matchLabels: { app } } },
+    ],
+});
+const SERVED = { path: "/", container: LISTENS };
 
 /**
  * Web servers that serve a volume. `w3` pods run on w3, and `others` elsewhere. `path` is requested during the drain.
@@ -37,6 +43,11 @@ export const APPS = {
     unprobed: { others: 1, path: "/tmp/file", container: HOOK },
     "no-hook": { w3: 2, others: 1, path: "/", container: { readinessProbe: LISTENS.readinessProbe } },
     "one-per-node": { others: 2, path: "/", container: LISTENS, spec: { affinity: apart("one-per-node") } },
+    "spread-three": { ...SERVED, others: 2, spec: spread("spread-three", 1) },
+    "spread-six": { w3: 2, others: 4, spec: spread("spread-six", 2) },
+    finalizer: { others: 1, finalizers: ["quorate.test/hold"] },
+    "local-claim": { ...SERVED, claims: ["w3"], budgets: [] },
+    "local-claims": { ...SERVED, others: 1, claims: ["w3", "w1"] },
 };
 
 /** What the drain does to each workload, as the worst `effect` of its findings. */
@@ -50,7 +61,8 @@ export const EXPECTED = {
     },
     ...{ "empty-dir": "loses-data", "host-claim": "loses-data", bare: "loses-work", job: "loses-work" },
     ...{ pinned: "down", single: "down", crowded: "down", unprobed: "fails-requests", "no-hook": "fails-requests" },
-    "one-per-node": "degraded",
+    ...{ "one-per-node": "degraded", "spread-three": "degraded", "spread-six": "blocks-drain" },
+    ...{ finalizer: "blocks-drain", "local-claim": "down", "local-claims": "degraded" },
 };
 
 export const metadataOf = (app, name = app) => ({
@@ -59,29 +71,54 @@ export const metadataOf = (app, name = app) => ({
     labels: { app, [LABEL]: "true" },
 });
 
-function podOf(app, { container = {}, spec = {}, mountPath = "/tmp", volume = { emptyDir: {} } } = {}) {
+function podOf(app, settings = {}) {
+    const { container = {}, spec = {}, mountPath = "/tmp", volume = { emptyDir: {} }, finalizers, claims } = settings;
+    const volumeMounts = [{ name: "files", mountPath }, ...(claims ? [{ name: "claim", mountPath: "/claim" }] : [])];
     const server = { name: "app", image: imageReference("agnhost"), args: ["test-webserver"] };
     return {
-        metadata: { labels: metadataOf(app).labels },
+        metadata: { labels: metadataOf(app).labels, finalizers },
         spec: {
-            containers: [{ ...server, volumeMounts: [{ name: "files", mountPath }], ...container }],
+            containers: [{ ...server, volumeMounts, ...container }],
             volumes: [{ name: "files", ...volume }],
             ...spec,
         },
     };
 }
 
+const VOLUME = { accessModes: ["ReadWriteOnce"], storageClassName: "forecast" };
+const CLAIM = { ...VOLUME, resources: { requests: { storage: "1Mi" } } };
+
+/** The volume of a StatefulSet's pod, on that node. */
+const localVolume = (app, node, index) => ({
+    apiVersion: "v1",
+    kind: "PersistentVolume",
+    metadata: { name: `forecast-${app}-${index}`, labels: metadataOf(app).labels },
+    spec: {
+        ...VOLUME,
+        capacity: { storage: "1Mi" },
+        local: { path: "/srv" },
+        claimRef: { namespace: NAMESPACE, name: `claim-${app}-${index}` },
+        nodeAffinity: {
+            required: {
+                nodeSelectorTerms: [{ matchExpressions: [{ key: HOSTNAME, operator: "In", values: [node] }] }],
+            },
+        },
+    },
+});
+
 export function objectsOf([app, settings]) {
-    const { w3 = 1, path, budgets = [ONE] } = settings;
+    const { w3 = 1, path, budgets = [ONE], claims } = settings;
+    const volumeClaimTemplates = claims && [{ metadata: { name: "claim" }, spec: CLAIM }];
     const [metadata, selector] = [metadataOf(app), { matchLabels: { app } }];
     const service = { type: "NodePort", selector: { app }, ports: [{ name: "http", port: 80 }] };
     return [
         {
             apiVersion: "apps/v1",
-            kind: "Deployment",
+            kind: claims ? "StatefulSet" : "Deployment",
             metadata,
-            spec: { replicas: w3, selector, template: podOf(app, settings) },
+            spec: { replicas: w3, selector, template: podOf(app, settings), volumeClaimTemplates },
         },
+        ...(claims ?? []).map((node, index) => localVolume(app, node, index)),
         ...(path ? [{ apiVersion: "v1", kind: "Service", metadata, spec: service }] : []),
         ...budgets.map((spec, index) => ({
             apiVersion: "policy/v1",
@@ -92,21 +129,30 @@ export function objectsOf([app, settings]) {
     ];
 }
 
-const VOLUME = { accessModes: ["ReadWriteOnce"], storageClassName: "forecast" };
+/** No drain evicts its pods. */
+export const DAEMON = objectsOf([
+    "daemon",
+    { ...SERVED, container: { readinessProbe: LISTENS.readinessProbe }, budgets: [] },
+]).map((object) =>
+    object.kind === "Deployment"
+        ? { ...object, kind: "DaemonSet", spec: { ...object.spec, replicas: undefined } }
+        : object,
+);
+
 export const OTHERS = [
     { apiVersion: "v1", kind: "Secret", metadata: metadataOf("gone") },
     { apiVersion: "v1", kind: "ServiceAccount", metadata: metadataOf("gone") },
     {
         apiVersion: "v1",
         kind: "PersistentVolume",
-        metadata: { name: "forecast" },
+        metadata: { name: "forecast", labels: { [LABEL]: "true" } },
         spec: { ...VOLUME, capacity: { storage: "1Mi" }, hostPath: { path: HOST_PATH, type: "DirectoryOrCreate" } },
     },
     {
         apiVersion: "v1",
         kind: "PersistentVolumeClaim",
         metadata: metadataOf("host"),
-        spec: { ...VOLUME, resources: { requests: { storage: "1Mi" } } },
+        spec: CLAIM,
     },
     { apiVersion: "v1", kind: "Pod", ...podOf("bare"), metadata: metadataOf("bare") },
     {

@@ -147,8 +147,9 @@ describe("workload rules on placement", () => {
             assert.deepEqual(rulesOf(fine), []);
     });
 
-    it("do not claim that it blocks a drain without a PDB", () => {
-        assert.equal(findingOf("spread-allows-drain", spread({}).slice(0, 2)).effect, "degraded");
+    it("do not claim that it blocks a drain without a PDB, or with one that lets the node's pods go", () => {
+        for (const objects of [spread({}).slice(0, 2), spread({}, 3)])
+            assert.equal(findingOf("spread-allows-drain", objects).effect, "degraded");
     });
 
     it("name the same one of two overlapping PDBs in any order", () => {
