@@ -2,9 +2,11 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parseDocument } from "yaml";
+import { isHealthy } from "../../../lab/cluster/health";
 import { bmcPrograms, ensurePrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
 import { findHost } from "../../../lab/topology";
+import { until } from "../../../lab/wait";
 import { type ClusterLab, untilPrinted } from "../clusterLab";
 import type { Operator } from "../existing/operator";
 import { Hardware } from "./deadHosts";
@@ -57,7 +59,11 @@ export function shutdownCases({ lab, machines, operator, around = (cycle) => cyc
     const running = () => machines.filter((machine) => hardware.processes(machine).length > 0);
     const cordoned = () =>
         kubectlOk(lab, "get", "nodes", "-o", "jsonpath={.items[?(@.spec.unschedulable)].metadata.name}");
-    const healthy = () => untilPrinted("a healthy cluster", 300_000, () => quorate("status"), /./);
+    const healthy = () =>
+        until({
+            ...{ what: "a healthy cluster", deadlineMs: 300_000, intervalMs: 500, satisfied: isHealthy },
+            ...{ observe: () => quorate("status"), describe: ({ stdout, stderr }) => stdout + stderr },
+        });
 
     async function exits(wanted: number, ...args: string[]): Promise<string> {
         const started = Date.now();
