@@ -59,7 +59,8 @@ export function recoveryCases(current: () => Operator): void {
             await closeGaps(operator, ["shutdown-delay"]);
             const before = identityOf(operator);
             const hasWrite = await acknowledgedWrite(operator);
-            await Promise.all(LOST.map((host) => lose(operator, host)));
+            await Promise.all(LOST.map((host) => erase(operator, host)));
+            await power(operator, LOST.join(), "off");
             const discover = "quorate discover --control-plane cp1 --control-plane cp2 --balancer lb1 --balancer lb2";
             const { status, stderr } = await operator.shell(`
                 ${hasFile ? "" : `rm cluster.yaml; ${discover} --save cluster.yaml`}
@@ -93,11 +94,10 @@ function identityOf({ clusterFile }: Operator) {
     return { name, balancers, hosts: hosts.map((host) => host.name).sort() };
 }
 
-/** Turns a host off. What remains on its disk is a host that is prepared for a join. */
-async function lose(operator: Operator, host: string): Promise<void> {
+/** Leaves a host that is prepared for a join. */
+async function erase(operator: Operator, host: string): Promise<void> {
     const files = "/etc/kubernetes/{manifests/*,*.conf,pki} /var/lib/kubelet/pki /etc/cni/net.d/*";
     await operator.lab.on(host, `${STOP_ETCD}\nrm -rf ${dataDirectory(operator, host)}/* ${files}; sync`);
-    await power(operator, host, "off");
 }
 
 /** Follows the steps that join the new hosts. The lab's kernel and CNI plugin need a little more than a real host's. */
