@@ -29,6 +29,8 @@ export const SHUTDOWN_LOCK_ADVICE = `the cluster has not been fully started sinc
 export const shutdownRecordSchema = z.object({
     /** The hosts that were drained or fenced; missing if that could not be read. */
     outOfService: z.array(z.string()).optional(),
+    /** By host, the ID of the lock that it has until the cluster is started again, from whichever machine. */
+    locks: z.record(z.string(), z.string()).optional(),
     /** The hosts whose fence agent reported "off" while they responded, so that it controls another machine. */
     wrongPower: z.array(z.string()),
     baseline: runBaselineSchema.optional(),

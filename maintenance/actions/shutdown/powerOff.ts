@@ -13,6 +13,8 @@ import type { ShutdownScope } from "./shutdownContext";
 const OFF_TIMEOUT = Duration.parse("5m");
 /** How long an inhibitor or a package installation may delay a host, unless there is a deadline. */
 const INHIBITOR_TIMEOUT = Duration.seconds(60);
+/** How long a fence agent may keep failing. */
+const AGENT_TIMEOUT = Duration.seconds(30);
 
 /** Shuts down the workers. */
 export const powerOffWorkers: Phase<ShutdownScope> = {
@@ -44,18 +46,19 @@ export const powerOffServers: Phase<ShutdownScope> = {
 };
 
 async function powerOff(scope: ShutdownScope, group: "workers" | "servers"): Promise<void> {
-    const { inventory, ports, settings, progress } = scope;
+    const { inventory, ports, settings } = scope;
     const { machines, clock } = ports;
     const { limit, record, state } = settings;
     const forcedAt = clock.monotonic() + (limit.total === undefined ? INHIBITOR_TIMEOUT.milliseconds : 0);
     const requested = new Set<string>();
-    const missed = new Set<string>();
+    const doubts = new Map<string, string>();
+    const failingSince = new Map<string, number>();
     const agents = pLimit(PARALLEL);
     const request = async (host: string): Promise<void> => {
         await machines.powerOff(host, clock.monotonic() >= forcedAt).catch((error: unknown) => {
             if (!(error instanceof UnreachableError)) throw error;
             // Its power may have failed, or only its network.
-            if (!requested.has(host)) missed.add(host);
+            if (!requested.has(host)) doubts.set(host, "it became unreachable before it was shut down");
         });
         requested.add(host);
     };
@@ -68,12 +71,18 @@ async function powerOff(scope: ShutdownScope, group: "workers" | "servers"): Pro
         if (!hasAgent(inventory, host, record)) return "";
         const status = await limit.within(group, () => agents(() => machines.status(host))).catch(unlessLockLost);
         if (status === "on") return "its fence agent reports that it is on";
-        if (status === "off") missed.delete(host);
-        else progress.warn(`${host} has stopped responding, but is not confirmed to be off: ${status}`);
-        return "";
+        if (status === "off") {
+            state.confirmed.add(host);
+            doubts.delete(host);
+            return "";
+        }
+        const why = `it has stopped responding, but its fence agent fails: ${status}`;
+        const since = failingSince.get(host) ?? clock.monotonic();
+        failingSince.set(host, since);
+        doubts.set(host, why);
+        return clock.monotonic() - since < AGENT_TIMEOUT.milliseconds ? why : "";
     });
-    const unasked = [...missed].map((host) => [host, "it became unreachable before it was shut down"] as const);
     state.problems.push(
-        ...[...new Map([...unasked, ...lacking])].map(([host, why]) => `${host} may still be on: ${why}`),
+        ...[...new Map([...doubts, ...lacking])].map(([host, why]) => `${host} may still be on: ${why}`),
     );
 }

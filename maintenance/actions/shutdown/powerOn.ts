@@ -3,11 +3,14 @@ import { Duration } from "../../../model/duration";
 import { hasApiServer } from "../../../model/inventory";
 import { unlessLockLost } from "../../base/lockErrors";
 import type { Phase } from "../../base/phase";
+import { RefusedError } from "../../base/refusedError";
 import { servingHosts } from "../../cluster/recoveryPorts";
 import { remediesFor } from "../../distributions/distribution";
+import { firstLock, heldBy, isUnfinished } from "../../engine/lock/hostLock";
+import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
 import { summary } from "../../phases/awaitNonePending";
 import { noQuorumAdvice } from "../../phases/etcd/preflight";
-import { hasAgent, lackingAfter, PARALLEL, startCommand } from "./shared";
+import { hasAgent, lackingAfter, NAME_FENCED, PARALLEL, startCommand } from "./shared";
 import type { StartScope } from "./startContext";
 
 /** A fence agent is called again after this time: its BMC may have been booting, or its host still shutting down. */
@@ -36,6 +39,44 @@ function booting({
         return why;
     };
 }
+
+/**
+ * Another machine may have started the cluster since this one shut it down, and only the hosts' locks show that. So one
+ * host boots first. Its etcd member has no quorum alone, so nothing runs on it in case it has been fenced meanwhile.
+ */
+export const checkRecord: Phase<StartScope> = {
+    name: "check-record",
+    purpose: "change",
+    title: () => "turn on one host, and check that the cluster has not run since the shutdown",
+    shouldRun: ({ settings }) => settings.expectedLocks !== undefined,
+    async run(scope) {
+        const { inventory, ports, settings, batch } = scope;
+        const { expectedLocks: expected = {}, record, bootTimeout } = settings;
+        const hosts = batch.filter((host) => host in expected);
+        const readLocks = async () =>
+            [...(await ports.recovery.survey()).storedState].filter(([host]) => host in expected);
+        const withAgent = hosts.filter((host) => hasAgent(inventory, host, record));
+        const { answers: power } = await queryEach(withAgent, (host) => ports.machines.status(host));
+        const inState = (state: string) => hosts.filter((host) => power[host] === state);
+        const tried: string[] = [];
+        let found = await readLocks();
+        for (const host of new Set([...inState("on"), ...inState("off"), ...hosts])) {
+            if (found.length > 0) break;
+            tried.push(host);
+            await lackingAfter(scope, bootTimeout, [host], booting(scope));
+            found = await readLocks();
+        }
+        if (found.length === 0) throw new Error(`none of ${hosts.join(", ")} has come up; see \`quorate status\``);
+        if (found.every(([host, { claim }]) => claim?.id === expected[host])) return;
+        const seen = ["the cluster has run since this machine shut it down, so hosts may have been fenced"];
+        for (const host of tried.filter((each) => power[each] === "off"))
+            seen.push(
+                await ports.machines.powerOff(host, true).then(() => `${host} is shut down again`, unlessLockLost),
+            );
+        if (record) ports.record.write({ ...record, outOfService: undefined });
+        throw new RefusedError("start", seen, NAME_FENCED);
+    },
+};
 
 /** Ends with the first API server that is ready. The second job waits for the other hosts. */
 export const startServers: Phase<StartScope> = {
@@ -71,6 +112,8 @@ export const requireApi: Phase<StartScope> = {
     async run({ inventory, ports, settings, batch }) {
         const started = { ...inventory, hosts: inventory.hosts.filter(({ name }) => batch.includes(name)) };
         if ((await servingHosts(started, ports.machines)).length > 0) return;
+        const lock = firstLock(await ports.recovery.survey());
+        if (lock && isUnfinished(lock)) throw heldBy(lock);
         const next = `${noQuorumAdvice(remediesFor(inventory))}; then run ${startCommand(settings.excluded)} again`;
         throw new Error(
             `no API server is ready (${summary(settings.state.problems)}); see \`quorate status\`; ${next}`,

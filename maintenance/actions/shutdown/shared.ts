@@ -20,6 +20,8 @@ export interface PowerResult {
     readonly hosts: readonly string[];
     /** The hosts that a start does not turn on. */
     readonly outOfService: readonly string[];
+    /** After a shutdown, the hosts that no fence agent has reported as off. */
+    readonly unconfirmed?: readonly string[];
 }
 
 interface Waiting {
@@ -162,6 +164,12 @@ export function outOfServiceHosts(
 export function startCommand(without: readonly string[] = []): string {
     return `\`${START_COMMAND}${without.length === 0 ? "" : ` --out-of-service ${without.join()}`}\``;
 }
+
+/** The value of `--out-of-service` that names no host. */
+export const NO_HOST = "none";
+
+/** The way forward for a start that cannot know which servers are fenced. */
+export const NAME_FENCED = `name the fenced or drained hosts with ${startCommand(["HOST"])}, or run ${startCommand([NO_HOST])} if there are none`;
 
 /** The lines of a plan: its numbered steps, and then its warnings. */
 export function planLines(heading: string, steps: readonly (string | false)[], warnings: readonly string[]): string {

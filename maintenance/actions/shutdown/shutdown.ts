@@ -4,10 +4,11 @@ import { errorLine } from "../../base/errorLine";
 import { shortList } from "../../base/shortList";
 import { podNames } from "../../cluster/pods";
 import { lockableHosts, type RecoveryPorts } from "../../cluster/recoveryPorts";
+import { lockedCommand } from "../../cluster/restore";
 import { restoreId } from "../../cluster/restoreRevision";
 import { isShutdownLock, type ShutdownRecord, type WholeCluster } from "../../cluster/wholeCluster";
 import type { Action } from "../../engine/action";
-import type { LockState } from "../../engine/lock/hostLock";
+import { isUnfinished, type LockState } from "../../engine/lock/hostLock";
 import type { Job, Proposal } from "../../engine/run";
 import { summary } from "../../phases/awaitNonePending";
 import {
@@ -36,7 +37,8 @@ export interface ShutdownRequest {
 
 /**
  * Shuts down every host that responds. It takes only the host lock: the Lease could not be released once the API is down.
- * With a deadline, no other run and no failure of the lock stops it, because the power will fail anyway.
+ * With a deadline, no other run and no failure of the lock stops it, because the power will fail anyway. An interrupted
+ * restore then keeps its lock.
  */
 export function shutdownJob(cluster: WholeCluster, { deadline, startedAt }: ShutdownRequest): Job<ShutdownContext> {
     const { inventory, recovery } = cluster;
@@ -48,7 +50,7 @@ export function shutdownJob(cluster: WholeCluster, { deadline, startedAt }: Shut
     return {
         clusterName: inventory.clusterName,
         clock: recovery.clock,
-        lock: { kind: "hosts", ports, operation: { command: SHUTDOWN.command } },
+        lock: { kind: "hosts", ports, operation: { command: SHUTDOWN.command, ...(deadline && { unblocks: /^/ }) } },
         needsConsent: deadline === undefined,
         plan: (found) => planShutdown(cluster, limit, found),
     };
@@ -88,33 +90,54 @@ async function planShutdown(
     const isResumed = found.replaced.some(isShutdownLock);
     // What an interrupted shutdown has stopped was not broken before.
     const saved = isResumed || seen?.outOfService === undefined ? readSaved(cluster, warnings) : undefined;
+    const others = [...found.storedState].filter(([host]) => !saved?.outOfService?.includes(host));
+    const isCurrent = others.every(([host, { claim }]) => claim !== undefined && claim.id === saved?.locks?.[host]);
+    const outOfService = seen?.outOfService ?? (isCurrent ? saved?.outOfService : undefined);
+    const locked = lockableHosts(inventory).filter(
+        (host) => found.storedState.has(host) && !outOfService?.includes(host),
+    );
+    const id = restoreId(recovery.clock.now());
+    const keptLock = (host: string) => {
+        const claim = found.storedState.get(host)?.claim;
+        return claim && isUnfinished(claim) ? claim : undefined;
+    };
+    const [kept] = locked.flatMap((host) => keptLock(host) ?? []);
+    if (kept) warnings.push(`\`${lockedCommand(kept)}\` is not finished, and needs \`quorate resume\` afterwards`);
     const record: ShutdownRecord = {
-        outOfService: seen?.outOfService ?? saved?.outOfService,
+        outOfService,
+        locks: {
+            ...(isCurrent && saved?.locks),
+            ...Object.fromEntries(locked.map((host) => [host, keptLock(host)?.id ?? id])),
+        },
         wrongPower: [...new Set([...wrongPower, ...(saved?.wrongPower ?? [])])],
         baseline: isResumed ? saved?.baseline : (seen?.baseline ?? saved?.baseline),
     };
     const takesSnapshot = api !== undefined && canTakeSnapshot(inventory, warnings);
-    const state: ShutdownSettings["state"] = { isCommitted: isResumed, isCordoned: false, problems };
+    const confirmed = new Set(unreachable.filter((host) => power[host] === "off"));
+    const state: ShutdownSettings["state"] = { isCommitted: isResumed, isCordoned: false, problems, confirmed };
     const settings: ShutdownSettings = { api, limit, record, takesSnapshot, hosts, state };
-    const locked = lockableHosts(inventory).filter(
-        (host) => found.storedState.has(host) && !record.outOfService?.includes(host),
-    );
-    const data: PowerResult = { hosts: responding, outOfService: record.outOfService ?? [] };
     return {
         action: actionFor(inventory, settings),
         context: { inventory, settings, ports: { clock: recovery.clock, machines, record: cluster.record, recovery } },
         plan: { steps: [{ sequence: "cluster", hosts: responding, mode: isResumed ? "finish" : undefined }] },
-        hostLock: {
-            hosts: locked,
-            command: SHUTDOWN.command,
-            id: restoreId(recovery.clock.now()),
-            isKept: () => state.isCommitted,
-        },
+        hostLock: { hosts: locked, command: SHUTDOWN.command, id, isKept: () => state.isCommitted },
         text: planText(inventory, settings, seen?.order, [...warnings, ...problems, ...(seen?.warnings ?? [])]),
-        result: () => ({
-            text: `${inventory.clusterName} is shut down${state.snapshot ? `, after the snapshot ${state.snapshot}` : ""}; ${startCommand(record.outOfService)} starts it`,
-            data,
-        }),
+        result: () => resultOf(inventory, settings),
+    };
+}
+
+/** A host stops responding before it has unmounted its disks, so only a fence agent shows that it is off. */
+function resultOf(
+    { clusterName, hosts: all }: ClusterInventory,
+    { hosts, record: { outOfService = [] }, state }: ShutdownSettings,
+): { text: string; data: PowerResult } {
+    const unconfirmed = all.map(({ name }) => name).filter((name) => !state.confirmed.has(name));
+    const after = state.snapshot ? `, after the snapshot ${state.snapshot}` : "";
+    const doubt = `no fence agent confirms that ${shortList(unconfirmed)} ${unconfirmed.length > 1 ? "are" : "is"} off: check that before you cut the power`;
+    const known = unconfirmed.length > 0 ? `is shutting down${after}; ${doubt}` : `is shut down${after}`;
+    return {
+        text: `${clusterName} ${known}; ${startCommand(outOfService)} starts it`,
+        data: { hosts: Object.values(hosts).flat(), outOfService, unconfirmed },
     };
 }
 

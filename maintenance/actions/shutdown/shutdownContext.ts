@@ -25,6 +25,8 @@ export interface ShutdownSettings {
         snapshot?: string;
         /** Why hosts may still be on. */
         readonly problems: string[];
+        /** The hosts that their fence agents report as off. */
+        readonly confirmed: Set<string>;
     };
 }
 

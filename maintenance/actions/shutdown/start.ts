@@ -1,5 +1,5 @@
 import type { Duration } from "../../../model/duration";
-import { type ClusterInventory, inService } from "../../../model/inventory";
+import { type ClusterInventory, hasApiServer, hasMember, inService } from "../../../model/inventory";
 import { RefusedError } from "../../base/refusedError";
 import { shortList } from "../../base/shortList";
 import { markDrained } from "../../cluster/drains";
@@ -7,11 +7,20 @@ import { lockableHosts } from "../../cluster/recoveryPorts";
 import { restoreId } from "../../cluster/restoreRevision";
 import { SHUTDOWN_RUN, type ShutdownRecord, type WholeCluster } from "../../cluster/wholeCluster";
 import type { Action } from "../../engine/action";
-import type { LockState } from "../../engine/lock/hostLock";
+import type { LockState, Operation } from "../../engine/lock/hostLock";
 import type { Job, Proposal } from "../../engine/run";
 import { summary } from "../../phases/awaitNonePending";
 import { refuseUnknownHosts } from "../../rolling/rolling";
-import { hasAgent, isServer, outOfServiceHosts, planLines, type PowerResult, startCommand } from "./shared";
+import {
+    hasAgent,
+    isServer,
+    NAME_FENCED,
+    NO_HOST,
+    outOfServiceHosts,
+    planLines,
+    type PowerResult,
+    startCommand,
+} from "./shared";
 import type { StartContext, StartSettings } from "./startContext";
 import { START } from "./startPhases";
 
@@ -29,8 +38,12 @@ export interface StartRequest {
 const BY_OPERATOR = "named in --out-of-service";
 const VERIFY = "verify the pod network, ingress and the workloads";
 
-/** For a cluster whose API is down: turns on what the API needs, and the load balancers. @throws ConfigError */
-export function startServersJob(cluster: WholeCluster, request: StartRequest): Job<StartContext> {
+/**
+ * For a cluster whose API is down: turns on what the API needs, and the load balancers.
+ * @param isReviewed whether the plan is only printed, or has to be confirmed at a prompt
+ * @throws ConfigError
+ */
+export function startServersJob(cluster: WholeCluster, request: StartRequest, isReviewed: boolean): Job<StartContext> {
     const { inventory, recovery } = cluster;
     const record = cluster.record.read();
     const stayOff = new Map([
@@ -38,17 +51,32 @@ export function startServersJob(cluster: WholeCluster, request: StartRequest): J
         ...(record?.outOfService ?? []).map((host) => [host, "drained or fenced, according to the shutdown"] as const),
         ...outOfServiceHosts(inventory),
     ]);
-    const hosts = inventory.hosts
+    const servers = inventory.hosts
         .filter((host) => isServer(inventory, host) && !stayOff.has(host.name))
         .map(({ name }) => name);
-    const isBlind = record?.outOfService === undefined && request.outOfService.length === 0;
-    const unknown = `which of these hosts are fenced or drained cannot be read while the API is down; to leave one off, run ${startCommand(["HOST"])}`;
+    const locks = record?.outOfService && servers.some((host) => record.locks?.[host]) ? record.locks : undefined;
     return {
-        ...jobOf(cluster, { ...recovery, lease: () => Promise.resolve(undefined) }),
-        needsConsent: isBlind,
+        // An interrupted restore can only be resumed on hosts that are on.
+        ...jobOf(cluster, { ...recovery, lease: () => Promise.resolve(undefined) }, { unblocks: /^/ }),
         async plan() {
+            const silent = await silentHosts(cluster, servers);
+            const up = servers.filter((host) => !silent.includes(host));
+            const unvouched =
+                request.outOfService.length > 0 ? [] : silent.filter((host) => hasAgent(inventory, host, record));
+            const isUnknown = unvouched.length > 0 && locks === undefined;
+            const hosts = isUnknown && canServe(inventory, up) ? up : servers;
+            const unknown = `which of these hosts are fenced or drained cannot be read while the API is down: ${shortList(unvouched)}`;
+            const isBlind = isUnknown && hosts === servers;
+            if (isBlind && !isReviewed)
+                throw new RefusedError(START.noun, [unknown], `nothing was changed; ${NAME_FENCED}`);
+            const expectedLocks = unvouched.length > 0 ? locks : undefined;
             const steps = [
-                ...turnOnSteps(inventory, await silentHosts(cluster, hosts), record),
+                expectedLocks !== undefined && "check on one host that the cluster has not run since the shutdown",
+                ...turnOnSteps(
+                    inventory,
+                    silent.filter((host) => hosts.includes(host)),
+                    record,
+                ),
                 "wait for etcd's quorum and an API server",
                 "turn on the workers that are neither fenced nor drained, and wait for their nodes",
                 "uncordon the nodes that the shutdown has cordoned, at the same time",
@@ -60,14 +88,30 @@ export function startServersJob(cluster: WholeCluster, request: StartRequest): J
             return {
                 action: {
                     ...START,
-                    summary: (outcome) => (outcome.kind === "finished" ? "" : stopped(outcome.why, request)),
+                    summary: (outcome) =>
+                        outcome.kind === "finished"
+                            ? ""
+                            : outcome.kind === "refused"
+                              ? outcome.why
+                              : stopped(outcome.why, request),
                 },
-                context: contextOf(cluster, request, { record, running }),
+                context: contextOf(cluster, request, { record, running, expectedLocks }),
                 plan: { steps: [{ sequence: "servers", hosts }] },
-                text: planText(inventory, steps, stayOff, isBlind ? [unknown] : []),
+                text: planText(
+                    inventory,
+                    steps,
+                    stayOff,
+                    isBlind ? [`${unknown}; to leave one off, run ${startCommand(["HOST"])}`] : [],
+                ),
             };
         },
     };
+}
+
+/** Whether these hosts are enough for etcd's quorum and an API server. */
+function canServe(inventory: ClusterInventory, hosts: readonly string[]): boolean {
+    const members = hosts.filter((host) => hasMember(inventory, host));
+    return members.length * 2 > inventory.etcd.members.length && hosts.some((host) => hasApiServer(inventory, host));
 }
 
 /** For a cluster whose API is up: turns on the other hosts, uncordons, and verifies. @throws ConfigError */
@@ -172,15 +216,19 @@ function stopped(why: string, { outOfService }: StartRequest): string {
     return `${why}; the start is not finished: run ${startCommand(outOfService)} again`;
 }
 
-function jobOf({ inventory }: WholeCluster, ports: WholeCluster["recovery"]): Omit<Job<StartContext>, "plan"> {
-    const lock = { kind: "hosts", ports, operation: { command: START.command } } as const;
+function jobOf(
+    { inventory }: WholeCluster,
+    ports: WholeCluster["recovery"],
+    rules: Pick<Operation, "unblocks"> = {},
+): Omit<Job<StartContext>, "plan"> {
+    const lock = { kind: "hosts", ports, operation: { command: START.command, ...rules } } as const;
     return { clusterName: inventory.clusterName, clock: ports.clock, lock };
 }
 
 function contextOf(
     { inventory, machines, record, recovery }: WholeCluster,
     { bootTimeout, readyTimeout, outOfService: excluded }: StartRequest,
-    found: Pick<StartSettings, "record" | "running">,
+    found: Pick<StartSettings, "record" | "running" | "expectedLocks">,
 ): StartContext {
     const state = { down: [], isUncordoned: false, problems: [] };
     return {
@@ -191,8 +239,9 @@ function contextOf(
 }
 
 function excludedHosts(inventory: ClusterInventory, { outOfService }: StartRequest): Map<string, string> {
-    refuseUnknownHosts(outOfService, inventory);
-    return new Map(outOfService.map((host) => [host, BY_OPERATOR]));
+    const named = outOfService.filter((host) => host !== NO_HOST || inventory.hosts.some(({ name }) => name === host));
+    refuseUnknownHosts(named, inventory);
+    return new Map(named.map((host) => [host, BY_OPERATOR]));
 }
 
 async function silentHosts({ machines }: WholeCluster, hosts: readonly string[]): Promise<string[]> {

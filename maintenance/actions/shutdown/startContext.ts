@@ -9,6 +9,8 @@ export interface StartSettings {
     readonly bootTimeout: Duration;
     readonly readyTimeout: Duration;
     readonly record: ShutdownRecord | undefined;
+    /** The record's locks, if nothing else says which servers are fenced. */
+    readonly expectedLocks?: ShutdownRecord["locks"];
     /** The hosts that the operator wants to stay off, and cordoned. */
     readonly excluded: readonly string[];
     /** The cluster without the hosts that stay off. @throws until an API server is ready */

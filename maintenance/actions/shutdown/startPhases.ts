@@ -5,7 +5,7 @@ import { parseHolder } from "../../cluster/lockHolder";
 import { isShutdownLock, START_COMMAND } from "../../cluster/wholeCluster";
 import type { Action } from "../../engine/action";
 import { summary } from "../../phases/awaitNonePending";
-import { requireApi, startHosts, startServers } from "./powerOn";
+import { checkRecord, requireApi, startHosts, startServers } from "./powerOn";
 import { missingAfter, unblockNode, uncordonAll } from "./shared";
 import type { StartContext, StartScope } from "./startContext";
 import { verifyHealth, verifyIngress, verifyNetwork } from "./verification";
@@ -95,7 +95,7 @@ export const START: Action<StartContext> = {
     command: START_COMMAND,
     resumeCommand: START_COMMAND,
     sequences: {
-        servers: { lockstep: true, away: [[startServers]], change: requireApi, back: [] },
+        servers: { lockstep: true, away: [[checkRecord], [startServers]], change: requireApi, back: [] },
         cluster: {
             lockstep: true,
             away: [

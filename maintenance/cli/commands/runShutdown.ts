@@ -47,7 +47,8 @@ export function shutDownCluster(
 export async function startCluster(cluster: WholeCluster, options: StartOptions, io: Io): Promise<number> {
     const session = sessionOf(options, io);
     if (await cluster.connect()) return run(startJob(cluster, options), session);
-    const code = await run(startServersJob(cluster, options), session);
+    const isReviewed = session.dryRun || (!session.yes && io.ask !== undefined);
+    const code = await run(startServersJob(cluster, options, isReviewed), session);
     if (code !== EXIT.ok || options.dryRun) return code;
     return run(startJob(cluster, options), { ...session, yes: true });
 }

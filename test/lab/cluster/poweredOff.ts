@@ -145,8 +145,9 @@ export function shutdownCases({ lab, machines, operator, around = (cycle) => cyc
         await exits(0, "start");
         assert.deepEqual(running(), others);
         await power("off", others);
-        await exits(4, "start");
-        await exits(0, "start", "--yes");
+        assert.match(await exits(4, "start", "--yes"), /--out-of-service none/);
+        assert.deepEqual(running(), []);
+        await exits(0, "start", "--out-of-service", "none");
         assert.deepEqual(running(), others);
         await power("on", [worker]);
         await exits(0, "undrain", name, "--no-probe");

@@ -111,6 +111,44 @@ describe("quorate shutdown", () => {
         assert.match((await exits(cluster, 4, "shutdown --yes")).text, /w2 may still be on: it became unreachable/);
     });
 
+    it("fails for a host whose fence agent does not confirm that it is off", async () => {
+        const cluster = new PoweredWorld();
+        cluster.host("w2").hasDeadBmc = true;
+        const { text, seconds } = await exits(cluster, 4, "shutdown --yes");
+        assert.match(text, /w2 may still be on: it has stopped responding, but its fence agent fails: .*fence_ipmilan/);
+        assert.ok(seconds < 120, `${seconds} s`);
+        assert.deepEqual(cluster.on, []);
+    });
+
+    it("asks a fence agent again that fails for a moment", async () => {
+        const cluster = new PoweredWorld();
+        cluster.before = (change) => {
+            if (change !== "poweroff w2") return;
+            cluster.host("w2").hasDeadBmc = true;
+            void cluster.world.pause(20_000).then(() => (cluster.host("w2").hasDeadBmc = false));
+        };
+        await shutDown(cluster);
+    });
+
+    it("does not claim that a host without a BMC is off", async () => {
+        const create = () => new PoweredWorld("lb1 cp1* w1+ w2+", { hasBmcs: false });
+        const { out } = await exits(create(), 0, "shutdown --yes");
+        assert.doesNotMatch(out, /is shut down/);
+        assert.match(out, /no fence agent confirms that lb1, cp1, w1, w2 are off: check that before you cut the power/);
+        assert.equal(JSON.parse((await exits(create(), 0, "shutdown --yes --json")).out).unconfirmed.length, 4);
+    });
+
+    it("keeps the lock of an interrupted restore, which stops it only without a deadline", async () => {
+        const cluster = new PoweredWorld();
+        const lock = { id: "0a", snapshot: "sample-1", holder: OTHER_MACHINE, since: "2026-01-01T00:00:00Z" };
+        for (const host of ["cp1", "cp2", "cp3"]) cluster.locks.set(host, lock);
+        assert.match((await exits(cluster, 4, "shutdown --yes --take-over")).text, /restore sample-1` was interrupted/);
+        await exits(cluster, 0, "shutdown --deadline 5m");
+        assert.deepEqual([cluster.on, [...cluster.locks.values()]], [[], [lock, lock, lock]]);
+        assert.match((await exits(cluster, 75, "start")).text, /`quorate resume --take-over`/);
+        assert.deepEqual(cluster.on, ALL.slice(0, 5));
+    });
+
     it("waits for a live run, unless it has a deadline", async () => {
         const cluster = new PoweredWorld();
         const now = new Date();
@@ -170,7 +208,7 @@ describe("quorate start", () => {
             .pause(200_000)
             .then(() => (Object.assign(cluster.host("w3"), { trouble: "none" }), cluster.pressButton("w3")));
         const { out } = await exits(cluster, 0, "start --json");
-        assert.deepEqual(cluster.did("on"), ALL);
+        assert.deepEqual(cluster.did("on"), ["cp1", ...ALL.filter((host) => host !== "cp1")]);
         const times = (verb) => cluster.changes.filter(({ what }) => what.startsWith(verb)).map(({ at }) => at);
         assert.ok(Math.min(...times("on w")) > cluster.host("cp1").readyAt);
         assert.equal(new Set(times("uncordon")).size, 1);
@@ -192,7 +230,7 @@ describe("quorate start", () => {
         const cluster = await shutDown();
         cluster.locks.forEach((lock, host) => cluster.locks.set(host, { ...lock, holder: OTHER_MACHINE }));
         cluster.record = undefined;
-        await exits(cluster, 0, "start --yes");
+        await exits(cluster, 0, "start --out-of-service none");
         cluster.assertStarted();
     });
 
@@ -209,8 +247,8 @@ describe("quorate start", () => {
         cluster.fence("w3");
         cluster.pods.length = 2;
         cluster.host("w1").host.power.options.ip = "w3";
-        cluster.host("w2").hasDeadBmc = true;
         await shutDown(cluster);
+        cluster.host("w2").hasDeadBmc = true;
         for (const host of ["w1", "w2"]) cluster.pressButton(host, 120);
         const { text } = await exits(cluster, 0, "start");
         assert.match(text, /turned on w1 by hand[^]*turn w2 on by hand: fence_ipmilan/);
@@ -278,14 +316,61 @@ describe("quorate start", () => {
         assert.match((await exits(cluster, 4, "start")).text, /sample is up, but new has 0 of 1 pods available; check/);
     });
 
-    it("asks before it turns on servers after an unplanned outage, and leaves a fenced worker off", async () => {
+    for (const [host, line, how] of [
+        ["w3", "start --out-of-service none"],
+        ["w3", "start", { ask: async () => "yes" }],
+        ["cp2", "start --out-of-service cp2"],
+    ])
+        it(`turns on no server after an outage, also with --yes, until the operator answers: ${line}`, async () => {
+            const cluster = new PoweredWorld();
+            cluster.fence(host);
+            cluster.cutPower(...ALL);
+            for (const [unanswered, terminal] of [["start"], ["start --yes"], ["start --yes", how]])
+                assert.match((await exits(cluster, 4, unanswered, terminal)).text, /--out-of-service none/);
+            assert.deepEqual(cluster.on, []);
+            await exits(cluster, 0, line, how);
+            cluster.assertStarted([host]);
+        });
+
+    it("needs no answer after an outage if the hosts that are on will have quorum", async () => {
         const cluster = new PoweredWorld();
-        cluster.fence("w3");
+        cluster.fence("cp2");
         cluster.cutPower(...ALL);
-        assert.match((await exits(cluster, 4, "start")).text, /which of these hosts are fenced[^]*with --yes/);
-        assert.deepEqual(cluster.on, []);
+        for (const host of ["cp1", "cp3"]) cluster.pressButton(host);
+        await cluster.world.pause(1);
+        await cluster.world.pause(cluster.host("cp3").upAt - cluster.world.now);
+        for (const host of ["cp1", "cp3"]) cluster.host(host).readyAt += 60_000;
         await exits(cluster, 0, "start --yes");
-        cluster.assertStarted(["w3"]);
+        cluster.assertStarted(["cp2"]);
+    });
+
+    for (const host of ["cp1", "cp2", "lb1"])
+        for (const ending of ["shutdown", "outage", "shutdown here without quorum"])
+            it(`does not trust its record after a start elsewhere, a fence of ${host} and this: ${ending}`, async () => {
+                const cluster = await shutDown();
+                const { record } = cluster;
+                await exits(cluster, 0, "start");
+                cluster.fence(host);
+                if (ending === "shutdown") await shutDown(cluster);
+                else cluster.cutPower(...(ending === "outage" ? ALL : ["cp1", "cp2"]));
+                cluster.record = record;
+                if (ending.endsWith("quorum")) await shutDown(cluster);
+                cluster.changes.length = 0;
+                assert.match((await exits(cluster, 4, "start --yes")).text, /--out-of-service none/);
+                await cluster.world.pause(60_000);
+                await exits(cluster, 4, "start --yes");
+                assert.deepEqual([cluster.on, cluster.did("on")], [[], ending.endsWith("quorum") ? [] : ["cp1"]]);
+                cluster.world.violations.length = 0;
+                await exits(cluster, 0, `start --out-of-service ${host}`);
+                cluster.assertStarted([host]);
+            });
+
+    it("checks its record on a host whose BMC works", async () => {
+        const cluster = await shutDown();
+        cluster.host("cp1").hasDeadBmc = true;
+        cluster.pressButton("cp1", 200);
+        await exits(cluster, 0, "start");
+        assert.ok(cluster.changes.find(({ what }) => what === "on w1").at < cluster.host("cp1").upAt);
     });
 
     it("does not trust an earlier shutdown about fences once the cluster has run again", async () => {
@@ -303,7 +388,7 @@ describe("quorate start", () => {
         for (const host of ["cp1", "cp2"]) cluster.host(host).trouble = "never-back";
         const { text } = await exits(cluster, 1, "start --boot-timeout 1m --ready-timeout 1m");
         assert.match(text, /no API server is ready \(cp1: no SSH; cp2: no SSH; cp3: .*quorate recover/);
-        assert.deepEqual(cluster.did("on"), ALL.slice(0, 5));
+        assert.deepEqual(cluster.did("on"), ["cp1", "cp2", "cp3", "lb1", "lb2"]);
     });
 
     it("keeps the lock if a signal comes before the uncordon", async () => {

@@ -24,7 +24,9 @@ async function assertShutsDown(cluster: PoweredWorld): Promise<void> {
 }
 
 async function assertStarts(cluster: PoweredWorld): Promise<void> {
-    await succeeds(cluster, "start");
+    const { code, text } = await cluster.quorate("start --yes");
+    if (code !== 0)
+        await succeeds(cluster, /`quorate (start --out-of-service none)`/.exec(text)?.[1] ?? assert.fail(text));
     cluster.assertStarted();
 }
 
