@@ -95,8 +95,8 @@ export function shutdownCases({ lab, machines, operator, around = (cycle) => cyc
 
     it("webhook: start alone undoes a shutdown, past a webhook that fails closed, and keeps an operator's cordon", async () => {
         await lab.on("w1", `rm -f ${STORE_LOG}`);
-        await installPolicy(lab, names.get("w1")!);
         await kubectlOk(lab, "cordon", names.get("cp1")!);
+        await installPolicy(lab, names.get("w1")!);
         await around(async () => {
             await shutDown("--yes");
             let text = "";
