@@ -24,6 +24,7 @@ export const STORED_FORMATS = {
         next: `${USE_NEWER}. To return to this version, finish or abort that run with the newer one, then delete the Lease`,
     },
     runStatus: { field: ANNOTATION, version: 1 },
+    abortedRuns: { field: ANNOTATION, version: 1 },
     faultRecord: { field: ANNOTATION, version: 1 },
     unattended: { field: ANNOTATION, version: 1 },
     /**

@@ -34,4 +34,9 @@ export interface RunMirror {
     write(text: string): Promise<void>;
     /** Succeeds if it is already gone. */
     remove(): Promise<void>;
+    /** Signs a text with a key that only root on a control plane can derive. @throws Error if none responds */
+    sign(text: string): Promise<string>;
+    /** From the ConfigMap `quorate-aborted`: the latest runs that were aborted without their journal, and by whom. */
+    readAborted(): Promise<Readonly<Record<string, string>>>;
+    writeAborted(record: Readonly<Record<string, string>>): Promise<void>;
 }

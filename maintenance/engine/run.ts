@@ -111,7 +111,8 @@ export async function run<C extends Context>(job: Job<C>, session: Session): Pro
     const first =
         needsReview || isOnHosts ? await unlessStopped(needsReview ? planForReview : plan, session) : undefined;
     const plannedAt = readClock(job.clock);
-    if (needsReview && first?.plan.steps.length) await unlessStopped(() => confirm(first, session), session);
+    if (needsReview && first?.plan.steps.length)
+        await unlessStopped(() => confirm(first.action.noun, proposedText(first, session), io), session);
     const current = async () => {
         await job.checkLocked?.();
         if (first === undefined) return plan();
@@ -201,13 +202,11 @@ async function openRecord<C extends Context>(
 }
 
 /** Shows the plan. @throws InterruptedError for every answer but yes; RefusedError without a terminal */
-async function confirm<C extends Context>(proposal: Proposal<C>, session: Session): Promise<void> {
-    const { io } = session;
-    const text = proposedText(proposal, session);
+export async function confirm(subject: string, text: string, io: Io): Promise<void> {
     if (io.ask === undefined) {
         io.stderr.write(`${text}\n`);
         const next = "nothing was changed; review the plan above, then run the same command with --yes";
-        throw new RefusedError(proposal.action.noun, ["it needs confirmation, and there is no terminal"], next);
+        throw new RefusedError(subject, ["it needs confirmation, and there is no terminal"], next);
     }
     if (isYes(await io.ask(`${text}\nContinue? Only "yes" is accepted: `))) return;
     throw new InterruptedError("the plan was not confirmed; nothing was changed");

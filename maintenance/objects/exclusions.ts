@@ -1,6 +1,6 @@
 import { INVENTORY_RECORD } from "../../model/inventory";
 import { PROXY_SERVER } from "../../steps/localBalancer/localBalancerScripts";
-import { DRAINED_NAME, FAULTS_NAME, MIRROR_NAME, POWER_NAME } from "../adapters/kubernetes/runRecords";
+import { ABORTED_NAME, DRAINED_NAME, FAULTS_NAME, MIRROR_NAME, POWER_NAME } from "../adapters/kubernetes/runRecords";
 import { UNATTENDED_NAME } from "../adapters/kubernetes/unattendedStore";
 import { groupKind, isRecord, objectKey, type ApiObject } from "./apiObject";
 
@@ -180,6 +180,7 @@ function isMaintenanceObject({ kind, metadata: { name, labels } }: ApiObject): b
     return (
         kind === "ConfigMap" &&
         (name === MIRROR_NAME ||
+            name === ABORTED_NAME ||
             name === FAULTS_NAME ||
             name === DRAINED_NAME ||
             name === POWER_NAME ||

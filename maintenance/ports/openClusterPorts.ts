@@ -10,6 +10,7 @@ import { openHostControl } from "../adapters/host/hostControl";
 import { openKubeletControl } from "../adapters/host/kubeletControl";
 import { openPackageControl } from "../adapters/host/packageControl";
 import { openProxyControl } from "../adapters/host/proxyControl";
+import { openSigner } from "../adapters/host/signer";
 import { openUpgradePorts } from "./openUpgradePorts";
 import { readReadiness } from "../adapters/kubernetes/apiServer";
 import { freshReads } from "../adapters/kubernetes/clusterReads";
@@ -78,7 +79,7 @@ export function openClusterPorts(
         packages: openPackageControl(remote, inventory),
         ...openUpgradePorts(remote, { inventory, clock, timeout }, api),
         lease: openRunLease(api),
-        mirror: openRunMirror(api),
+        mirror: { ...openRunMirror(api), sign: openSigner(remote, inventory, timeout) },
         drains: { ...openDrainStore(api), ...openDrainedServices(remote, inventory) },
         faultRecord: openFaultStore(api),
         unattended: openUnattendedStore(api),

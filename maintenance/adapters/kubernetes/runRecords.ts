@@ -1,4 +1,5 @@
 import type { V1ConfigMap, V1Lease } from "@kubernetes/client-node";
+import { z } from "zod";
 import { refuseNewerFormat, STORED_FORMATS, StoredFormatError } from "../../../model/storedFormat";
 import { drainRecordSchema, type DrainStore } from "../../cluster/drains";
 import { faultRecordSchema, type FaultStore } from "../../cluster/faultRecord";
@@ -13,6 +14,8 @@ import { readJson, writeJson } from "./apiRead";
 const LEASE_NAME = "quorate-maintenance";
 /** The ConfigMap with the status of the current run. */
 export const MIRROR_NAME = "quorate-run";
+/** The ConfigMap with the runs that another machine has aborted. */
+export const ABORTED_NAME = "quorate-aborted";
 /** The ConfigMap with the faults that runs have caused. */
 export const FAULTS_NAME = "quorate-faults";
 /** The ConfigMap with the hosts that are drained. */
@@ -20,7 +23,7 @@ export const DRAINED_NAME = "quorate-drained";
 /** The ConfigMap with the verified power settings. */
 export const POWER_NAME = "quorate-power";
 
-type ConfigMapFormat = "runStatus" | "faultRecord" | "drainRecord" | "powerRecord";
+type ConfigMapFormat = "runStatus" | "abortedRuns" | "faultRecord" | "drainRecord" | "powerRecord";
 
 /** An annotation, because a Lease's spec has no field for the run from which the lock is borrowed. */
 const LENDER = "quorate.dev/lender";
@@ -51,8 +54,13 @@ export function openRunLease(api: ApiCaller): RunLease {
 }
 
 /** The run's status, as a ConfigMap. */
-export function openRunMirror(api: ApiCaller): RunMirror {
-    return configMapText(api, MIRROR_NAME, "run", "runStatus");
+export function openRunMirror(api: ApiCaller): Omit<RunMirror, "sign"> {
+    const aborted = configMapRecord(api, ABORTED_NAME, "runs", "abortedRuns", z.record(z.string(), z.string()));
+    return {
+        ...configMapText(api, MIRROR_NAME, "run", "runStatus"),
+        readAborted: aborted.read,
+        writeAborted: aborted.write,
+    };
 }
 
 /** The faults that runs have caused, as a ConfigMap. */

@@ -2,6 +2,8 @@ import { ROLLING_ACTIONS } from "../../actions/actions";
 import { findLeftovers, LEFTOVER_SETTINGS, REMOVE_LEFTOVERS } from "../../actions/reboot/leftovers";
 import { systemClock } from "../../base/clock";
 import type { Io } from "../../base/io";
+import { RefusedError } from "../../base/refusedError";
+import { verbatim } from "../../base/verbatim";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { DrainRecord } from "../../cluster/drains";
 import { isPlanning, parseHolder } from "../../cluster/lockHolder";
@@ -9,19 +11,22 @@ import { stopsApi } from "../../cluster/outages";
 import { isUpRun } from "../../cluster/upRun";
 import type { Action } from "../../engine/action";
 import { isInApiOutage, plannedOutages } from "../../engine/downtime";
-import { rollBackRun } from "../../engine/execution";
+import { type Execution, rollBackRun } from "../../engine/execution";
 import type { JournalEntry } from "../../engine/journal/journal";
 import { unpackJournal } from "../../engine/journal/journalCopy";
 import { memoryJournal } from "../../engine/journal/journalFile";
 import { hostsInProgress, parseRunStatus } from "../../engine/journal/mirroredJournal";
 import { hasEnded } from "../../engine/journal/runEnded";
 import { makeRunFolder, makeRunsFolder, newRunId, runsFolder } from "../../engine/journal/runFolder";
+import { type HostStage, hostsIn } from "../../engine/journal/runState";
 import { ClusterLock, leaseRequest } from "../../engine/lock/clusterLock";
-import { type Plan, plannedHosts, readPlan } from "../../engine/plan";
-import type { MaintenanceCluster } from "../../engine/session";
+import { ownHolder } from "../../engine/lock/lease";
+import { type Plan, plannedHosts, readPlan, subjectOf } from "../../engine/plan";
+import { confirm } from "../../engine/run";
+import type { MaintenanceCluster, Session } from "../../engine/session";
 import type { RunSettings } from "../../phases/runSettings";
 import { withoutDrained } from "../../rolling/drained";
-import { actionOf } from "../../rolling/findRun";
+import { actionOf, NoRunError } from "../../rolling/findRun";
 import { HOOKS } from "../../rolling/hooks";
 import { openRolling } from "../../rolling/rolling";
 import type { ContinueOptions } from "../options/runOptions";
@@ -37,7 +42,11 @@ interface Interrupted {
     readonly entries: readonly JournalEntry[];
     /** The drained hosts that the run itself drains or returns. */
     readonly drained?: readonly string[] | undefined;
+    readonly warning?: string | undefined;
 }
+
+/** For the machines that have their journals, and may return at any time. */
+const REMEMBERED_ABORTS = 100;
 
 /** An ID from the cluster becomes the name of a directory, on this machine and on hosts. */
 const RUN_ID = /^\w[\w-]*$/;
@@ -58,8 +67,8 @@ export async function isAnythingLeft(ports: ClusterPorts): Promise<boolean> {
 }
 
 /**
- * Takes the lock once its holder has stopped renewing it, and rolls the run back from the copy of its journal in the
- * cluster. Without a copy, it removes whatever runs have left. Returns the exit status.
+ * Takes the lock once its holder has stopped renewing it, and rolls the run back from the signed copy of its journal
+ * in the cluster. Without one, it removes whatever runs have left. Returns the exit status.
  * @throws LockHeldError while a run is alive
  */
 export async function abortElsewhere(
@@ -78,13 +87,22 @@ export async function abortElsewhere(
     const holder = { clusterName, runId, isNew: unfinished === undefined };
     const lock = new ClusterLock(leaseRequest("lease", { inventory, ports }), holder, session);
     await lock.inspect();
+    const read = async (): Promise<Interrupted> => {
+        const [status, drains] = await Promise.all([ports.mirror.read(), ports.drains.read()]);
+        // A restore may have brought back the status of a run that has ended.
+        const copied = hasEnded(runs, runId) ? undefined : await copiedRun(runId, status, ports);
+        return typeof copied === "object"
+            ? copied
+            : { ...(await leftoverRun(cluster, ports, drains, status)), warning: copied };
+    };
+    const first = await lock.planUnlocked(read);
+    await review(first, unfinished, session);
     io.onInterrupt?.(() => session.stop.request("a signal"));
     return lock.hold(async () => {
         // Until the lock was taken, the run may still have been writing its status.
-        const [status, drains] = await Promise.all([ports.mirror.read(), ports.drains.read()]);
-        // A restore may have brought back the status of a run that has ended.
-        const copied = hasEnded(runs, runId) ? undefined : copiedRun(runId, status, io);
-        const run = copied ?? (await leftoverRun(cluster, ports, drains, status));
+        const [run, drains] = await Promise.all([read(), ports.drains.read()]);
+        if (planText(run, unfinished) !== planText(first, unfinished)) await review(run, unfinished, session);
+        if (unfinished !== undefined) await lock.guard(() => recordAbort(ports, runId));
         const { action, plan } = run;
         const opened = openRolling(withoutDrained(cluster, drains, run.drained), `run ${runId}`, run.settings, io);
         const { context, lanes, nodeEvents } = opened;
@@ -93,22 +111,76 @@ export async function abortElsewhere(
         const planned = { ...context, action, plan };
         if (plannedOutages(planned).some(stopsApi))
             lock.expectOutage(folder, () => isInApiOutage(planned, journal.entries));
-        const used = copied ? session : { ...sessionOf({ ...options, probe: false }, io), stop: session.stop };
+        const used =
+            action !== REMOVE_LEFTOVERS
+                ? session
+                : { ...sessionOf({ ...options, probe: false }, io), stop: session.stop };
         return rollBackRun({ ...planned, lanes, nodeEvents, session: used, runId, folder, journal, lock });
     });
 }
 
-function copiedRun(runId: string, status: string | undefined, { stderr }: Io): Interrupted | undefined {
-    const { journal } = parseRunStatus(status);
-    const entries = (journal && unpackJournal(journal)) || [];
+/** Shows the plan, and has it confirmed as for a new run. Finishing a host cannot be undone. */
+async function review(run: Interrupted, runId: string | undefined, { io, yes }: Session): Promise<void> {
+    const text = planText(run, runId);
+    if (!yes && (io.ask !== undefined || hostsIn(run.entries, ["back"]).length > 0)) await confirm("abort", text, io);
+    else io.stderr.write(`quorate: starting this plan\n${text}\n`);
+}
+
+function planText({ action, entries, warning }: Interrupted, runId: string | undefined): string {
+    const named = (stage: HostStage) => hostsIn(entries, [stage]).map(subjectOf);
+    return [
+        runId === undefined ? "Would clean up after earlier runs:" : `Would abort run ${runId} (${action.noun}):`,
+        ...named("away").map((host) => `  ${host}: roll back, and return it to service`),
+        ...named("back").map((host) => `  ${host}: finish its ${action.noun}, which is past the point of no return`),
+        "  remove what is left on nodes and Deployments, and release the lock",
+        ...(warning ? [`Warning: ${warning}`] : []),
+    ].join("\n");
+}
+
+async function recordAbort({ mirror }: ClusterPorts, runId: string): Promise<void> {
+    const latest = Object.entries(await mirror.readAborted()).slice(-REMEMBERED_ABORTS);
+    const { user, machine } = ownHolder(runId);
+    await mirror.writeAborted({ ...Object.fromEntries(latest), [runId]: `${user}@${machine}` });
+}
+
+/**
+ * Stops work on a journal of this machine whose run another machine has aborted. If that abort was interrupted, it may
+ * be finished here. The caller holds the lock.
+ * @throws NoRunError, RefusedError
+ */
+export async function refuseIfAborted(execution: Execution, isAborting: boolean): Promise<void> {
+    const { ports, runId, journal, lock } = execution;
+    if (await isInApiOutage(execution, journal.entries)) return;
+    const by = (await ports.mirror.readAborted())[runId];
+    if (by === undefined) return;
+    if (parseRunStatus(await ports.mirror.read()).runId === runId) {
+        if (isAborting) return;
+        throw new RefusedError(`run ${runId}`, [`${verbatim(by)} has started to abort it`], "run `quorate abort`");
+    }
+    await journal.append({ kind: "end", outcome: "aborted" });
+    await lock.release();
+    throw new NoRunError(`run ${runId} was aborted by ${verbatim(by)}, and nothing of it is left to do`);
+}
+
+/** @returns a warning instead, if the copy cannot be trusted */
+async function copiedRun(
+    runId: string,
+    status: string | undefined,
+    { mirror }: ClusterPorts,
+): Promise<Interrupted | string | undefined> {
+    const { journal, signature } = parseRunStatus(status);
+    if (!journal) return undefined;
+    if (signature !== (await mirror.sign(journal)))
+        return "the journal in ConfigMap kube-system/quorate-run has no valid signature, and is ignored";
+    const entries = unpackJournal(journal) ?? [];
     const [begin] = entries;
     if (begin?.kind !== "run" || begin.runId !== runId) return undefined;
     const action = actionOf(runId, begin, entries, ROLLING_ACTIONS);
     const plan = readPlan(begin.plan);
-    if (entries.some((entry) => entry.kind === "phase" && HOOKS.some((hook) => hook === entry.phase)))
-        stderr.write(`quorate: warning: the hooks of run ${runId} are known only to its machine, and are not run\n`);
+    const hasHooks = entries.some((entry) => entry.kind === "phase" && HOOKS.some((hook) => hook === entry.phase));
+    const warning = hasHooks ? `the hooks of run ${runId} are known only to its machine, and are not run` : undefined;
     const drained = action.takesDrainedHosts && plannedHosts(plan);
-    return { action, plan, settings: action.journal.read(begin.settings), entries, drained };
+    return { action, plan, settings: action.journal.read(begin.settings), entries, drained, warning };
 }
 
 async function leftoverRun(

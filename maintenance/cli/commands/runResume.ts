@@ -33,7 +33,7 @@ import { run } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { sessionOf, withCluster, probedSession } from "../session";
 import { storedIdentities } from "../snapshotKeys";
-import { abortElsewhere, isAnythingLeft, unfinishedRun } from "./abortElsewhere";
+import { abortElsewhere, isAnythingLeft, refuseIfAborted, unfinishedRun } from "./abortElsewhere";
 
 // `quorate resume`, `quorate abort` and `quorate unlock`. An interrupted run is found by its host lock, a file on the
 // control planes and etcd hosts, by its journal on this machine, or by what it has left in the cluster.
@@ -128,11 +128,11 @@ export async function workOnRun(
     if (plannedOutages(planned).some(stopsApi))
         lock.expectOutage(join(runs, runId), () => isInApiOutage(planned, readRun(runs, runId)));
     io.onInterrupt?.(() => session.stop.request("a signal"));
-    return lock.hold(() => {
+    return lock.hold(async () => {
         // Reopen the journal: until the lock was taken, the run may still have been writing to it.
         const journal = openJournalFile(journalPath(runs, runId), systemClock);
         const { context, window, lanes, nodeEvents } = opened;
-        return work({
+        const execution = {
             ...context,
             window,
             lanes,
@@ -144,7 +144,12 @@ export async function workOnRun(
             folder: join(runs, runId),
             journal,
             lock,
+        };
+        await refuseIfAborted(execution, work !== executePlan).catch((error: unknown) => {
+            journal.close();
+            throw error;
         });
+        return work(execution);
     });
 }
 

@@ -43,8 +43,8 @@ function isFinal(entry: JournalEntry): boolean {
 }
 
 /**
- * Drops the hooks, and the errors that may quote them. They may hold a secret, and write access to the cluster must not
- * let anyone choose what runs on the operator's machine.
+ * Drops the hooks, and the errors that may quote them. They may hold a secret, and no command is ever taken from the
+ * cluster.
  */
 function withoutCommands(entry: JournalEntry): JournalEntry {
     if (entry.kind === "note") return entry;

@@ -8,6 +8,8 @@ const statusSchema = z.object({
     hosts: z.record(z.string(), z.string()),
     /** From `packJournal`. Earlier versions published none. */
     journal: z.string().optional(),
+    /** Of `journal`. Write access to a ConfigMap must not let anyone choose what an abort does on hosts. */
+    signature: z.string().optional(),
 });
 
 /** What a run has published about itself. */
@@ -41,7 +43,13 @@ export function mirroredJournal(
     const write = async () => {
         while (isStale) {
             isStale = false;
-            const status = { ...header, hosts: Object.fromEntries(hosts), journal: packJournal(journal.entries) };
+            const copy = packJournal(journal.entries);
+            const signature = copy && (await mirror.sign(copy).catch(() => undefined));
+            const status = {
+                ...header,
+                hosts: Object.fromEntries(hosts),
+                ...(signature && { journal: copy, signature }),
+            };
             isLagging = await mirror.write(JSON.stringify(status)).then(
                 () => false,
                 () => true,

@@ -39,7 +39,11 @@ export function accidentCases(lab: ClusterLab): void {
         assert.match(status, /reboot-pending/);
         assert.match(status, /single\/single: .*minReadySeconds/);
         assert.match(status, new RegExp(`quorate abort --run ${id}`));
-        console.log(await succeeds(lab.quorate("abort", "--no-probe")));
+        const aborted = await succeeds(lab.quorate("abort", "--no-probe"));
+        console.log(aborted);
+        assert.match(aborted, new RegExp(`Would abort run ${id} \\(reboot\\)`));
+        renameSync(path.join(lab.state, `laptop-${id}`, "journal.ndjson"), path.join(lab.runs, id, "journal.ndjson"));
+        assert.match((await lab.quorate("resume", "--no-probe")).stderr, /was aborted by/);
         const spared = await kubectlOk(lab, "-n", "single", "get", "deployment/single", "-o", "json");
         assert.equal(JSON.parse(spared).spec.minReadySeconds, undefined);
         await assertNoMarks(lab);

@@ -69,6 +69,7 @@ import {
 import { renderAddons } from "../../../steps/network/addonsScript";
 import { closedPortsScript, ingressChoiceScript, ingressScript } from "../../../steps/proofs/ingressScripts";
 import { respondsScript, SHOW_PREVIOUS_KERNEL_LOG } from "../../../steps/power/powerScripts";
+import { signingKeyScript } from "../../../steps/controlPlane/signingKeyScript";
 import { FORCE_POWER_OFF, resumeScript } from "../../../steps/power/shutdownScripts";
 import { networkScript } from "../../../steps/proofs/networkScript";
 import { showProxiesScript } from "../../../steps/proofs/proxyScripts";
@@ -214,6 +215,7 @@ export const SENT: readonly string[] = [
     connectScript("10.244.1.2", 80),
     FORCE_POWER_OFF,
     resumeScript(controlPlane),
+    signingKeyScript(controlPlane),
     respondsScript("192.0.2.31", [22, 10250]),
     SHOW_PREVIOUS_KERNEL_LOG,
     pauseCommand("12 13", 1000),

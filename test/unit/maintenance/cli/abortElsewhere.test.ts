@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -22,7 +23,7 @@ describe("quorate abort on a machine without the run's journal @slow", function 
     beforeEach(open);
     afterEach(close);
 
-    async function assertAborted(line = "abort") {
+    async function assertAborted(line = "abort --yes") {
         const { code, text } = await colleague.quorate(line);
         assert.equal(code, 0, text);
         assert.equal(world.lease.holder, "");
@@ -106,6 +107,60 @@ describe("quorate abort on a machine without the run's journal @slow", function 
         assert.match((await colleague.quorate("abort")).text, /there is no run/);
     });
 
+    it("shows its plan, and changes nothing unless that is confirmed", async () => {
+        await laptop.killed("reboot --host w1", 4);
+        const state = () => [changeable(world), world.mirror, world.lease.holder, world.abortedRuns];
+        const before = state();
+        let question;
+        assert.equal((await colleague.quorate("abort", async (text) => ((question = text), "no"))).code, 130);
+        assert.match(question, /^Would abort run \S+ \(reboot\):\n {2}w1: roll back/);
+        assert.deepEqual(state(), before);
+        assert.match(await assertAborted("abort"), /Would abort run/);
+    });
+
+    it("needs consent without a terminal for a host that it would finish", async () => {
+        let refusals = 0;
+        await afterEachKill("reboot --host w1", async () => {
+            const before = changeable(world);
+            const { code, text } = await colleague.quorate("abort");
+            assert.equal(code, /w1: finish/.test(text) ? 4 : 0, text);
+            if (code === 4) (refusals++, assert.equal(changeable(world), before));
+        });
+        assert.ok(refusals > 0);
+    });
+
+    it("acts on no copy that was edited in the cluster", async () => {
+        await laptop.killed("reboot --host w1 --host w2", 4);
+        const status = JSON.parse(world.mirror);
+        const forged = { kind: "host", time: "", host: "w2", state: "back" };
+        const journal = `${gunzipSync(Buffer.from(status.journal, "base64"))}${JSON.stringify(forged)}\n`;
+        world.mirror = JSON.stringify({ ...status, journal: gzipSync(journal).toString("base64") });
+        assert.match(await assertAborted(), /has no valid signature/);
+        assert.equal(world.hosts.get("w2").boots, 0);
+    });
+
+    for (const verb of ["resume", "abort"])
+        it(`ends the run also for \`${verb}\` on its own machine, even after another run`, async () => {
+            await laptop.killed("reboot --host w1 --host w2", 4);
+            await assertAborted();
+            assert.equal((await colleague.quorate("reboot --host w3")).code, 0);
+            const before = changeable(world);
+            for (const expected of [/was aborted by \S+@/, /has ended/]) {
+                const { code, text } = await laptop.quorate(verb);
+                assert.deepEqual([code, changeable(world), world.lease.holder], [2, before, ""], text);
+                assert.match(text, expected);
+            }
+        });
+
+    it("cannot be undone by a resume if it is killed itself", async () => {
+        await laptop.killed("reboot --host w1 --host w2", 4);
+        assert.ok(await colleague.killed("abort --yes", 1));
+        assert.match((await laptop.quorate("resume")).text, /has started to abort it; run `quorate abort`/);
+        assert.equal((await laptop.quorate("abort")).code, 0);
+        assertNothingLeft(world);
+        assert.equal(world.hosts.get("w2").boots, 0);
+    });
+
     it("keeps a drained host and an operator's cordon as they are", async () => {
         assert.equal((await laptop.quorate("drain w1")).code, 0);
         Object.assign(world.hosts.get("w2"), { cordonedBy: "human", avoided: true });
@@ -128,7 +183,9 @@ describe("quorate abort on a machine without the run's journal @slow", function 
         const journal = gunzipSync(Buffer.from(status.journal, "base64")).toString();
         assert.doesNotMatch(journal, /secret/);
         const edited = journal.replace('"settings":{', `"settings":{"hookAfter":"touch ${directory}/ran",`);
-        world.mirror = JSON.stringify({ ...status, journal: gzipSync(edited).toString("base64") });
+        const copy = gzipSync(edited).toString("base64");
+        const signature = createHash("sha256").update(copy).digest("hex");
+        world.mirror = JSON.stringify({ ...status, journal: copy, signature });
         assert.match(await assertAborted(), /the hooks of run \S+ are known only to its machine/);
         assert.ok(!existsSync(join(directory, "ran")));
         rmSync(directory, { recursive: true });

@@ -59,10 +59,11 @@ export class Operator {
     }
 
     /** `error` is the message that the command exits with, and `text` all that it has printed. */
-    async quorate(line: string) {
+    async quorate(line: string, ask?) {
         const [verb, ...args] = line.split(" ");
         const { io, printed } = fakeIo({
             environment: { XDG_STATE_HOME: this.home },
+            ask,
             onInterrupt: (stop) => void (this.interrupt = stop),
         });
         const top = program(io).commands.find((each) => each.name() === verb)!;

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
 import { vipOf } from "../../../../../maintenance/endpoints/design";
 import { drainRecordSchema } from "../../../../../maintenance/cluster/drains";
@@ -188,6 +189,9 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             read: request(() => world.mirror),
             write: request((text: string) => void (world.mirror = text)),
             remove: request(() => void (world.mirror = undefined)),
+            sign: async (text: string) => createHash("sha256").update(text).digest("hex"),
+            readAborted: async () => world.abortedRuns ?? {},
+            writeAborted: request((record) => void (world.abortedRuns = record)),
         },
         clock: {
             now: () => new Date(world.now),
