@@ -13,17 +13,21 @@ export type PolicyArgs = Pick<ResourceValidationArgs, "urn" | "type" | "name" | 
  */
 export class PreviewResources {
     private readonly inputs = new Map<string, object>();
+    /** Every rule reads the same inputs. */
+    private readonly converted = new WeakMap<object, Promise<Value>>();
 
     /** Keeps the inputs of a resource that a resource policy got. */
     remember({ urn, type, props }: PolicyArgs): void {
-        if (isObject(type)) this.inputs.set(urn, props);
+        if (isObject(type) && !this.inputs.has(urn)) this.inputs.set(urn, props);
     }
 
     /** The resource, with its inputs if they were kept. */
     async read({ urn, type, name, props, opts }: PolicyArgs): Promise<GraphResource> {
         const known = this.inputs.get(urn) ?? props;
         const isUnknown = isObject(type) && Object.keys(known).length === 0;
-        const properties: Value = isUnknown ? UNKNOWN : await plainProperties(known);
+        const converted = this.converted.get(known) ?? plainProperties(known);
+        this.converted.set(known, converted);
+        const properties: Value = isUnknown ? UNKNOWN : await converted;
         const deleteBeforeReplace = opts.deleteBeforeReplace === true;
         return { urn, type, name, properties, protect: opts.protect, deleteBeforeReplace };
     }
