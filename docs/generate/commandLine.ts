@@ -82,7 +82,7 @@ export function commandLinePage(): string {
     const shared = sharedOptions(all);
     return [
         head("Command line"),
-        "`quorate COMMAND --help` prints the same information, with examples. Options that several commands have are " +
+        "`quorate COMMAND --help` prints the same information, with examples; `-h` prints a short form. Options that several commands have are " +
             "described once, under [Shared options](#shared-options). An option on the command line takes " +
             "precedence over its environment variable. All commands except `quorate probe` use the same [exit " +
             "codes](exit-codes.md).",

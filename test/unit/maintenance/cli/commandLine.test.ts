@@ -66,6 +66,16 @@ describe("the help", () => {
         assert.deepEqual(once, [...new Set(once)]);
     });
 
+    it("fits a screen with -h, which omits the other options", async () => {
+        for (const name of SUPPORTED_COMMANDS) {
+            const { out } = await quorate(...name.replace(/ --.*/, "").split(" "), "-h");
+            assert.ok(out.split("\n").length <= 50, out);
+        }
+        const { out } = await quorate("reboot", "-h");
+        assert.deepEqual(out.match(/(?<=\n\n)\w.*:$/gm), ["Examples:", "Arguments:", "Common options:"]);
+        assert.match(out, /^ {2}--dry-run +print the plan, and change nothing$[^]*--help for all options/m);
+    });
+
     it("shows both --cluster and --stack in the examples of each command that takes both", async () => {
         for (const name of SUPPORTED_COMMANDS) {
             const { out } = await quorate(...name.replace(/ --.*/, "").split(" "), "--help");
