@@ -40,7 +40,7 @@ export function flannelObjects(config: ClusterConfig): readonly object[] {
             metadata,
             spec: {
                 selector: { matchLabels: labels },
-                updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 1 } },
+                updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: "10%" } },
                 template: { metadata: { labels }, spec: podSpec(endpoint, versions.flannel.toString()) },
             },
         },

@@ -72,4 +72,13 @@ configure_kube_proxy() {
     rm "$kube_proxy_previous"
 }
 
+# kubeadm's DaemonSet replaces one pod at a time. Another limit is an operator's choice, and stays. The patch restarts no pod.
+widen_kube_proxy_rollouts() {
+    local limit
+    limit=$(live_field daemonset/kube-proxy '{.spec.updateStrategy.rollingUpdate.maxUnavailable}')
+    [ "$limit" != 1 ] ||
+        retry 120 1 in_system patch daemonset/kube-proxy -p '{"spec":{"updateStrategy":{"rollingUpdate":{"maxUnavailable":"10%"}}}}' >/dev/null
+}
+
+[ "$has_kube_proxy" = false ] || widen_kube_proxy_rollouts
 [ "$has_kube_proxy" = false ] || configure_kube_proxy

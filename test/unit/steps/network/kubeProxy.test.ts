@@ -38,6 +38,7 @@ describe("kubeProxy.extraConfig on a running cluster @slow", () => {
         host().write("/etc/kubernetes/quorate/addons.yaml", "");
         host().write("/live/config", "mode: nftables\n");
         host().write("/live/digest", "");
+        host().write("/live/limit", "1");
         host().fake("sleep");
         host().fake("sync");
         // Each reading of the clock takes a minute.
@@ -52,6 +53,8 @@ describe("kubeProxy.extraConfig on a running cluster @slow", () => {
             `cd ${host().at("/live")}
             case "$*" in
                 *desiredNumberScheduled*) echo 3 3 ;;
+                *"get daemonset"*maxUnavailable*) cat limit ;;
+                *patch*'"maxUnavailable":"10%"'*) echo 10% >limit ;;
                 *"get pods"*"-o name") echo pod/p1 ;;
                 *"get daemonset/kube-proxy"*) [ -e deleted ] || echo "image $(cat digest)" ;;
                 *"get configmap/kube-proxy"*) cat config ;;
@@ -66,6 +69,12 @@ describe("kubeProxy.extraConfig on a running cluster @slow", () => {
 
     it("changes nothing in a cluster that never had a field", () => {
         assert.deepEqual([up({}).code, changes(), host().exists(MANIFEST)], [0, [], false]);
+    });
+
+    it("rolls out 10% at a time, unless an operator has chosen another limit", () => {
+        assert.deepEqual([up({}).code, live("limit").trim()], [0, "10%"]);
+        host().write("/live/limit", "3");
+        assert.deepEqual([up({}).code, live("limit")], [0, "3"]);
     });
 
     it("is tried in one pod before the DaemonSet changes, is compared by quorate diff, and is applied once", () => {
