@@ -40,6 +40,7 @@ import { evictionsAfterCordon, evictionsPermitted, podCaveats, podsCanMove } fro
 import { degradedData, knownFaults, waitsCanEnd } from "./disruption/faults";
 import { fitTogether } from "./disruption/fitTogether";
 import { ingressCheck, oneIngress } from "./disruption/ingress";
+import { keepsReplicas } from "./disruption/keepsReplicas";
 import { oneMember } from "./disruption/oneMember";
 import { otherRebooters } from "./disruption/rebooters";
 import { rebootNeeds } from "./disruption/rebootNeeds";
@@ -140,6 +141,7 @@ export const BATCH_CHECKS: readonly Check<DisruptionFacts>[] = [
     oneIngress,
     oneStatefulHost,
     batchFitsBudgets,
+    keepsReplicas,
     capacity,
     fitTogether,
 ];

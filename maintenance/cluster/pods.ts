@@ -211,6 +211,8 @@ export interface PodReadings {
      * was just evicted already counts as missing. Empty if it lacks none, or if that is unknown.
      */
     lacking(workload: Workload): Promise<readonly string[]>;
+    /** How many more pods of this pod's owner may be missing now, by its PDB or else its `maxUnavailable`; 0 if unknown. */
+    spareReplicas(pod: EvictablePod): Promise<number>;
     /**
      * Describes what has not settled after these evictions: endpoints that still list a pod, and owners with too few
      * ready pods. Empty if everything has.

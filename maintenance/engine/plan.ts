@@ -4,11 +4,12 @@ import { isNode } from "../../model/hosts";
 
 const role = z.enum(ROLES);
 const zone = z.string().exactOptional();
+const limitedBy = z.string().exactOptional();
 
 /** Stored in the journal, so that a resumed run uses its original plan. */
 export const planSchema = z.object({
     /** Steps run one at a time. The hosts of one step are changed in parallel. */
-    steps: z.array(z.object({ role, hosts: z.array(z.string()).min(1), zone })),
+    steps: z.array(z.object({ role, hosts: z.array(z.string()).min(1), zone, limitedBy })),
     /** Selected hosts that the run skips, with the reason. */
     skipped: z.array(z.object({ host: z.string(), why: z.string() })),
     /** Deployments whose only pod is moved by a rollout, with the host; missing when there are none. */
@@ -31,6 +32,8 @@ export interface Step {
     readonly hosts: readonly string[];
     /** The zone of its hosts when the plan was made. */
     readonly zone?: string;
+    /** Why a batch of workers is smaller than the run allows. */
+    readonly limitedBy?: string;
     /**
      * For a step that cleans up after an interruption. `finish` never rolls back, and `undo` only rolls back the phases
      * before the change.
@@ -45,7 +48,9 @@ export interface Plan {
 
 /** A plan whose steps name their sequences; a lockstep one may have no host. */
 const namedPlanSchema = z.object({
-    steps: z.array(z.object({ sequence: z.string(), role: role.exactOptional(), hosts: z.array(z.string()), zone })),
+    steps: z.array(
+        z.object({ sequence: z.string(), role: role.exactOptional(), hosts: z.array(z.string()), zone, limitedBy }),
+    ),
 });
 
 /** Reads a rolling action's plan from its journal. @throws ZodError */
@@ -69,6 +74,15 @@ export function subjectOf(key: string): string {
  */
 export function withLast(names: readonly string[], last: string | undefined): string[] {
     return [...names.filter((name) => name !== last), ...names.filter((name) => name === last)];
+}
+
+/** Splits the first step of each sequence for workers if a change of the order has put a batch there. */
+export function withFirstWorkerAlone<S extends Step>(steps: readonly S[]): S[] {
+    return steps.flatMap((step) => {
+        const first = steps.find(({ role, sequence }) => role === "worker" && sequence === step.sequence);
+        if (step !== first || step.hosts.length === 1) return [step];
+        return [step.hosts.slice(0, 1), step.hosts.slice(1)].map((hosts) => ({ ...step, hosts }));
+    });
 }
 
 /** All hosts of a plan, in their order. */

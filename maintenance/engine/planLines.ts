@@ -23,6 +23,27 @@ export function stepLines(steps: readonly Step[], text: (step: Step) => string):
     });
 }
 
+/** How many rounds the workers take, and why batches are smaller than allowed. Nothing for a single worker. */
+export function roundLines(steps: readonly Step[]): string[] {
+    const rounds = steps.filter(({ role }) => role === "worker");
+    const workers = plannedHosts({ steps: rounds });
+    if (workers.length < 2) return [];
+    const largest = Math.max(...rounds.map(({ hosts }) => hosts.length));
+    const first = rounds[0]?.hosts.length === 1 ? `${workers[0]} alone, then ` : "";
+    const pace = largest === 1 ? "one at a time" : `${first}up to ${largest} at a time`;
+    const limited = rounds.filter(({ limitedBy }) => limitedBy !== undefined);
+    const reasons = [...groupBy(limited, ({ limitedBy }) => limitedBy)].map(([why, same]) => {
+        const numbers = shortList(same.map((step) => String(steps.indexOf(step) + 1)));
+        return `  Small batch in ${same.length === 1 ? "step" : "steps"} ${numbers}: ${why}`;
+    });
+    const more = reasons.length - FIRST_STEPS;
+    return [
+        `${workers.length} workers in ${rounds.length} ${rounds.length === 1 ? "round" : "rounds"}: ${pace} (--max-parallel-workers)`,
+        ...reasons.slice(0, FIRST_STEPS),
+        ...(more > 0 ? [`  and ${more} more; --dry-run -o json lists them`] : []),
+    ];
+}
+
 /** As in `w1, w4 (worker, zone a)`. */
 export function hostsText({ hosts, zone }: Step, kind: string): string {
     return `${hosts.join(", ")} (${kind}${zone === undefined ? "" : `, zone ${zone}`})`;

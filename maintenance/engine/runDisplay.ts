@@ -87,10 +87,11 @@ function openLines({ stderr }: Io): BasicDisplay {
 }
 
 function openTable({ plan, sequences }: DisplayOptions, { stderr, environment }: Io): BasicDisplay {
-    const rows = plan.steps.flatMap((step) =>
+    const rows = plan.steps.flatMap((step, index) =>
         (step.hosts.length > 0 ? step.hosts : [subjectOf(lockstepKey(step))]).map((host) => ({
             host,
             role: step.role ?? "",
+            step: index,
             phases: allPhases(sequenceFor(sequences, step)).length,
         })),
     );

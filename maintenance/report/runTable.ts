@@ -1,5 +1,6 @@
 import type { Paint } from "./paint";
 import type { HostRow, RunView } from "./runView";
+import { timeLeft } from "./timeLeft";
 import { cutTo, printable } from "../base/textWidth";
 
 export interface TableSize {
@@ -27,7 +28,7 @@ export function runTable(view: RunView, now: number, paint: Paint, size: TableSi
         const note = left > 10 && row.note !== "" ? cutTo(printable(row.note).replaceAll("\n", " "), left) : "";
         return `${colour(row, paint)(line)}${note === "" ? "" : `  ${paint.faint(note)}`}`;
     });
-    return [paint.faint(head), ...body, cutTo(summary(rows), room)];
+    return [paint.faint(head), ...body, cutTo(summary(rows) + estimate(timeLeft(rows, now)), room)];
 }
 
 /** The header and a line for each host, in columns. */
@@ -71,6 +72,12 @@ function summary(rows: readonly HostRow[]): string {
         .filter(([, count]) => count > 0)
         .map(([state, count]) => `${count} ${state}`)
         .join(", ")}`;
+}
+
+function estimate(milliseconds: number | undefined): string {
+    if (milliseconds === undefined) return "";
+    const minutes = Math.max(1, Math.round(milliseconds / 60_000));
+    return `; about ${minutes < 60 ? "" : `${Math.floor(minutes / 60)} h `}${minutes % 60} min left`;
 }
 
 function colour({ state }: HostRow, paint: Paint): (text: string) => string {

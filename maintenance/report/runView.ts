@@ -4,6 +4,8 @@ import type { RunEvent } from "../base/runReporter";
 export interface HostRow {
     readonly host: string;
     readonly role: string;
+    /** Equal for the hosts of one batch. */
+    readonly step?: number;
     readonly state: "waiting" | "working" | "done" | "put-back" | "skipped" | "failed";
     readonly phase: string;
     /** The distinct phases that it has finished. */
@@ -23,9 +25,7 @@ export interface HostRow {
 export type RunView = ReadonlyMap<string, HostRow>;
 
 /** The view before the run starts. @param hosts in the order of the plan, each with its number of phases */
-export function emptyView(
-    hosts: readonly { readonly host: string; readonly role: string; readonly phases: number }[],
-): RunView {
+export function emptyView(hosts: readonly Pick<HostRow, "host" | "role" | "step" | "phases">[]): RunView {
     const nothing = {
         finished: [],
         open: [],

@@ -4,8 +4,7 @@ import { AVOIDED_TAINT } from "../adapters/kubernetes/nodeControl";
 import { errorLine } from "../base/errorLine";
 import { LockLostError } from "../base/lockErrors";
 import { untilOrLast } from "../base/until";
-import { batches } from "../checks/disruption/batches";
-import { queryPods, gatherDisruptionFacts } from "../facts/disruption/gatherDisruptionFacts";
+import type { BatchLimit } from "../cluster/batchLimit";
 import type { HostScope } from "../phases/hostScope";
 import { cordonForDrain } from "../phases/node/cordon";
 import { evictRest } from "../phases/pods/evictRest";
@@ -21,6 +20,7 @@ import { isSingleNode } from "../cluster/outages";
 import { summary } from "../phases/awaitNonePending";
 import { firstRoute, type Repeatable } from "../probe/applications";
 import { awaitWorkloads } from "./awaitWorkloads";
+import { nextBatch } from "./nextBatch";
 import type { Tolerance } from "./outOfService";
 import type { ScheduledAction } from "./scheduler";
 import { settleAfter } from "./settle";
@@ -47,7 +47,7 @@ export interface DrainRequest
         > {
     readonly host: readonly string[];
     readonly role: readonly InventoryHost["role"][];
-    readonly maxParallelWorkers: number;
+    readonly maxParallelWorkers: BatchLimit;
     /** Runs whose faults become part of the baseline. */
     readonly acceptFaults?: readonly string[];
     readonly ingressHost?: string;
@@ -136,18 +136,7 @@ export const DRAINING: Pick<
         }
         await recordRemainingFaults(run);
     },
-    // Forms the next batch from fresh facts, because pods have moved since the plan was made.
-    async nextBatch({ inventory, plan, ports, runId }, left) {
-        const wanted = { drained: left, rebootRequiredOf: [], inProgress: [] };
-        const surveyed = { ...ports, ...ports.survey?.() };
-        const facts = await gatherDisruptionFacts(inventory, surveyed, wanted)
-            .then(async (found) => ({ ...found, ...(await queryPods(found.pods, left, surveyed, true)) }))
-            .catch(() => undefined);
-        // Without facts, take a single host, whose own gate decides when it may start.
-        if (facts === undefined) return left.slice(0, 1);
-        const isInPlace = !drainedHosts(plan).some((name) => left.includes(name));
-        return batches(left, facts, { maxParallelWorkers: left.length, runId, isInPlace })[0] ?? [];
-    },
+    nextBatch: (run, left) => nextBatch(run, left, !drainedHosts(run.plan).some((name) => left.includes(name))),
 };
 
 /**

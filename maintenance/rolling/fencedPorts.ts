@@ -65,6 +65,7 @@ const READINGS: Record<
         isPresent: true,
         replicas: true,
         lacking: true,
+        spareReplicas: true,
         unsettled: true,
     } satisfies Names<PodReadings>,
     replacementPods: {

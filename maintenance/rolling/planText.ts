@@ -2,7 +2,7 @@ import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
 import { shortList } from "../base/shortList";
 import { isSingleNode, needsEveryMember } from "../cluster/outages";
 import type { RunPlan } from "../engine/plan";
-import { hostLines, hostsText, skippedLines, stepLines } from "../engine/planLines";
+import { hostLines, hostsText, roundLines, skippedLines, stepLines } from "../engine/planLines";
 
 /** A step that hands something over to another host. */
 interface Move {
@@ -51,6 +51,7 @@ export function planText(
     if (steps.length === 0) return [words.nothing, ...skippedLines(skipped)].join("\n");
     return [
         ...stepLines(steps, (step) => hostsText(step, step.role ?? "")),
+        ...roundLines(steps),
         ...hostLines(steps, possibleSteps(words.sequences, inventory)),
         ...surgeLines(surged),
         ...skippedLines(skipped),

@@ -1,5 +1,5 @@
 import { groupBy } from "../../model/groupBy";
-import type { Plan, Step } from "../engine/plan";
+import { type Plan, withFirstWorkerAlone } from "../engine/plan";
 
 /** What `--unattended` adds to the request for a rolling run. */
 export interface UnattendedRequest {
@@ -14,11 +14,11 @@ export interface UnattendedRequest {
  */
 export function longestWaitingFirst<P extends Plan>(plan: P, { waitingSince }: UnattendedRequest): P {
     if (waitingSince === undefined) return plan;
-    const since = ({ hosts }: Step): number =>
-        Math.min(
-            ...hosts.map((host) => (waitingSince[host] ? Date.parse(waitingSince[host]) : Number.MAX_SAFE_INTEGER)),
-        );
-    const sorted = plan.steps.toSorted((a, b) => since(a) - since(b));
+    const since = (host = ""): number =>
+        waitingSince[host] ? Date.parse(waitingSince[host]) : Number.MAX_SAFE_INTEGER;
+    const sorted = plan.steps
+        .map((step) => ({ ...step, hosts: step.hosts.toSorted((a, b) => since(a) - since(b)) }))
+        .sort((a, b) => since(a.hosts[0]) - since(b.hosts[0]));
     const zones = groupBy(sorted, (step) => (step.zone === undefined ? step : `${step.role} ${step.zone}`));
-    return { ...plan, steps: [...zones.values()].flat() };
+    return { ...plan, steps: withFirstWorkerAlone([...zones.values()].flat()) };
 }

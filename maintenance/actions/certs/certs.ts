@@ -1,7 +1,8 @@
 import { Duration } from "../../../model/duration";
 import { layoutOf } from "../../../model/hostLayout";
-import type { InventoryHost } from "../../../model/inventory";
+import { type InventoryHost, inventoryHosts } from "../../../model/inventory";
 import type { Io } from "../../base/io";
+import type { BatchLimit } from "../../cluster/batchLimit";
 import { expiresBy } from "../../cluster/certificates";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { type HostPart, outagesOf } from "../../cluster/outages";
@@ -9,6 +10,7 @@ import type { Sequence } from "../../engine/action";
 import { rollingDowntime } from "../../rolling/downtime";
 import { declaredGates } from "../../preflight/gates";
 import type { DownWorker, Tolerance } from "../../rolling/outOfService";
+import { nextBatch } from "../../rolling/nextBatch";
 import { MOVE } from "../../rolling/planText";
 import { rollingJob } from "../../rolling/jobs";
 import { rollingAction, type RollingAction } from "../../rolling/rolling";
@@ -16,6 +18,7 @@ import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import type { RunSettings } from "../../phases/runSettings";
 import { settleBefore } from "../../rolling/settle";
+import { withBatchFacts } from "../../facts/disruption/gatherBatchFacts";
 import { gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
 import { readCertificates } from "../../facts/disruption/readCertificates";
 import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
@@ -85,6 +88,7 @@ export const CERTS = rollingAction({
     noun: "certificate renewal",
     command: "quorate certs renew",
     downtime,
+    nextBatch: (run, left) => nextBatch(run, left, true),
     // Ignore alerts about certificates: they would block the renewal that resolves them.
     gates: (run) =>
         declaredGates(run, ({ labels }) => /certificate/i.test(`${labels?.["alertname"]} ${labels?.["check"]}`)),
@@ -149,6 +153,8 @@ export const CERTS_IN_PLACE: RollingAction = {
 export interface CertsRequest
     extends Tolerance, Pick<RunSettings, "acceptDowntime" | "window" | "hookBefore" | "hookAfter"> {
     readonly host: readonly string[];
+    /** By default one at a time. */
+    readonly maxParallelWorkers?: BatchLimit;
     readonly within?: Duration;
     readonly readyTimeout: Duration;
 }
@@ -181,7 +187,10 @@ export function certsJob(
     return rollingJob(cluster, { action, settings, request, needs }, io, async (context, runId, report) => {
         const { ports } = context;
         const facts = await settleBefore(() => gatherCertsFacts(context, request, report), ports, report);
-        const planned = planCerts(facts, { selection: { hosts, within }, now: ports.clock.now(), runId });
+        const { maxParallelWorkers = 1 } = request;
+        const inPlace = inventoryHosts(context.inventory, "worker").map(({ name }) => name);
+        const options = { selection: { hosts, within }, maxParallelWorkers, now: ports.clock.now(), runId };
+        const planned = planCerts(await withBatchFacts(facts, ports, { maxParallelWorkers, inPlace }), options);
         return {
             ...planned,
             disruption: { facts, drains: false, restarts: [] },

@@ -4,7 +4,9 @@ import { findingsOf, withSeverity } from "../../checks/check";
 import { renewalGate } from "../../checks/expiredWorkers";
 import { evaluate, reasons } from "../../checks/evaluate";
 import { withReady } from "../../checks/nodesReady";
+import { workerSteps } from "../../checks/disruption/batches";
 import { knownFaults, waitsCanEnd } from "../../checks/disruption/faults";
+import type { BatchLimit } from "../../cluster/batchLimit";
 import { expiresBy, type HostCertificates } from "../../cluster/certificates";
 import { remediesFor } from "../../distributions/distribution";
 import { plannedHosts, type PlanStep, type RunPlan } from "../../engine/plan";
@@ -30,12 +32,14 @@ export interface CertsSelection {
 
 export interface CertsOptions {
     readonly selection: CertsSelection;
+    /** By default one at a time. */
+    readonly maxParallelWorkers?: BatchLimit;
     readonly now: Date;
     readonly runId: string;
 }
 
 /**
- * Plans a renewal, one host at a time: etcd hosts and control planes with the etcd leader last (TRAPS 3), then workers,
+ * Plans a renewal: etcd hosts and control planes with the etcd leader last (TRAPS 3), then batches of workers,
  * whose kubelet certificates the control planes sign, then load balancers that terminate TLS. The findings include
  * those of the health checks, which tolerate what a renewal fixes. Pure.
  */
@@ -52,7 +56,7 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned<Run
     const isDue = (host: InventoryHost) =>
         !isAllUnmanaged(host, facts.certificates) &&
         (within === undefined || expiresWithin(facts, host.name, options.now, within));
-    const steps = ordered(selected.filter(isDue), facts);
+    const steps = ordered(selected.filter(isDue), facts, options);
     const only = onlyControlPlane(facts.inventory);
     const gate = renewalGate(facts, facts.certificates, options.now);
     const found = steps.flatMap(({ hosts }) => {
@@ -116,8 +120,11 @@ function expiresWithin(facts: CertsFacts, host: string, now: Date, within: Durat
     return expiresBy(found, new Date(now.getTime() + within.milliseconds));
 }
 
-function ordered(hosts: readonly InventoryHost[], facts: DisruptionFacts): PlanStep[] {
+function ordered(hosts: readonly InventoryHost[], facts: DisruptionFacts, options: CertsOptions): PlanStep[] {
+    const { maxParallelWorkers = 1, runId } = options;
+    const workers = plannedHosts({ steps: oneByOne(hosts, "worker", facts) });
+    const batched = workerSteps(workers, facts, { maxParallelWorkers, runId, isInPlace: true });
     return (["etcd", "control-plane", "worker", "load-balancer"] as const).flatMap((role) =>
-        zoneByZone(oneByOne(hosts, role, facts), facts),
+        zoneByZone(role === "worker" ? batched : oneByOne(hosts, role, facts), facts),
     );
 }

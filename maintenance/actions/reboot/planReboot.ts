@@ -3,8 +3,9 @@ import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import { findingsOf } from "../../checks/check";
 import { PODS } from "../../checks/checks";
 import { evaluate } from "../../checks/evaluate";
-import { batches } from "../../checks/disruption/batches";
+import { workerSteps } from "../../checks/disruption/batches";
 import { surgingPods, withoutSurging } from "../../checks/disruption/singlePods";
+import type { BatchLimit } from "../../cluster/batchLimit";
 import { primariesLast } from "../../cluster/primaries";
 import { zoneOrder } from "../../cluster/zones";
 import { selectedHosts } from "../../rolling/draining";
@@ -26,8 +27,8 @@ export interface RebootSelection {
 
 export interface PlanOptions {
     readonly selection: RebootSelection;
-    /** At least 1; budgets and capacity may allow fewer. */
-    readonly maxParallelWorkers: number;
+    /** PDBs and capacity may allow fewer. */
+    readonly maxParallelWorkers: BatchLimit;
     readonly policy: DrainPolicy;
     /** Whether a Deployment's only pod gets its replacement before it is evicted. */
     readonly surge: boolean;
@@ -84,10 +85,7 @@ function ordered(wanted: readonly InventoryHost[], facts: DisruptionFacts, optio
     const workers = wanted.filter(({ role }) => role === "worker").map(({ name }) => name);
     const compare = primariesLast(facts);
     const byRole: PlanStep[][] = [
-        batches(workers.sort(zoneOrder(facts)).sort(compare), facts, options).map((hosts) => ({
-            role: "worker",
-            hosts,
-        })),
+        workerSteps(workers.sort(zoneOrder(facts)).sort(compare), facts, options),
         ...(["control-plane", "etcd", "load-balancer"] as const).map((role) =>
             oneByOne(wanted, role, facts).sort((a, b) => compare(a.hosts[0], b.hosts[0])),
         ),

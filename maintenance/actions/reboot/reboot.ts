@@ -15,6 +15,7 @@ import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { settleBefore } from "../../rolling/settle";
 import { BEFORE_SHUTDOWN } from "../../rolling/beforeShutdown";
+import { withBatchFacts } from "../../facts/disruption/gatherBatchFacts";
 import { gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
 import { takeAddressBack } from "../../phases/address/takeAddressBack";
 import { awaitMember } from "../../phases/etcd/awaitMember";
@@ -132,7 +133,7 @@ export function rebootJob(
                 beforePlan: { report, strict: request.strict, surge: request },
             };
             const gather = () => gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
-            const facts = await settleBefore(gather, ports, report);
+            const facts = await withBatchFacts(await settleBefore(gather, ports, report), ports, request);
             const selection = { hosts, roles, onlyRequired, skipped };
             const planned = planReboot(facts, { selection, maxParallelWorkers, policy, surge: withSurge, runId });
             const goingDown = plannedHosts(planned.plan);

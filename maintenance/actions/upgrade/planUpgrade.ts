@@ -3,13 +3,14 @@ import { type ClusterInventory, type InventoryHost, inventoryMembers } from "../
 import { changedKeys, minorDistance, type Release, type ReleaseKey } from "../../../model/release";
 import { type Addon, addonImage, isOwnAddon, type Service, SERVICES } from "../../../steps/release/releaseScripts";
 import { findingsOf } from "../../checks/check";
-import { batches } from "../../checks/disruption/batches";
+import { workerSteps } from "../../checks/disruption/batches";
 import { surgingPods, withoutSurging } from "../../checks/disruption/singlePods";
+import type { BatchLimit } from "../../cluster/batchLimit";
 import type { ManualEdit } from "../../cluster/kubeadm";
 import { primariesLast } from "../../cluster/primaries";
 import { zoneOrder } from "../../cluster/zones";
 import { remediesFor } from "../../distributions/distribution";
-import { plannedHosts, type Step } from "../../engine/plan";
+import { plannedHosts, type Step, withFirstWorkerAlone } from "../../engine/plan";
 import { oneByOne } from "../../rolling/rolling";
 import { zoneByZone } from "../../rolling/zoneByZone";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
@@ -24,7 +25,7 @@ import { stagingProblems, versionProblems, versionWarnings } from "./upgradeRule
 /** The options that shape a plan. */
 export interface UpgradeOptions extends UpgradeChoices {
     readonly snapshot: boolean;
-    readonly maxParallelWorkers: number;
+    readonly maxParallelWorkers: BatchLimit;
     readonly policy: DrainPolicy;
     readonly surge: boolean;
     readonly runId: string;
@@ -228,9 +229,8 @@ export function ordered(
             upgrade.host.role === "worker" && upgrade.sequence === sequence ? [upgrade.host.name] : [],
         );
         const limits = { ...options, isInPlace: sequence === "in-place" };
-        return batches(names.sort(zoneOrder(facts)).sort(compare), facts, limits).map((hosts) => ({
-            role: "worker" as const,
-            hosts,
+        return workerSteps(names.sort(zoneOrder(facts)).sort(compare), facts, limits).map((step) => ({
+            ...step,
             sequence,
         }));
     });
@@ -241,7 +241,8 @@ export function ordered(
     ];
     const { to } = options;
     const isDowngrade = upgrades.some(({ from }) => from && to && minorDistance(from.kubernetes, to.kubernetes) < 0);
-    const nodes = isDowngrade ? [...zoned(workers), ...controlPlanes] : [...controlPlanes, ...zoned(workers)];
+    const rounds = withFirstWorkerAlone(zoned(workers));
+    const nodes = isDowngrade ? [...rounds, ...controlPlanes] : [...controlPlanes, ...rounds];
     return [...zoned(stepsOf("etcd", upgrades)), ...nodes, ...zoned(stepsOf("load-balancer", upgrades))];
 }
 

@@ -30,6 +30,7 @@ import type { MaintenanceCluster } from "../../engine/session";
 import { writeSettings } from "../../phases/runSettings";
 import { settleBefore } from "../../rolling/settle";
 import { longestWaitingFirst, type UnattendedRequest } from "../../rolling/unattendedOrder";
+import { withBatchFacts } from "../../facts/disruption/gatherBatchFacts";
 import { queryEach, gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
@@ -271,7 +272,10 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         const wanted = { drained: drainedBy(upgrades), rebootRequiredOf: [], inProgress: [], beforePlan };
         const gather = () => gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
         const facts = await settleBefore(gather, ports, report);
-        const planned = plan(facts);
+        const inPlace = upgrades
+            .filter(({ host, sequence }) => host.role === "worker" && sequence !== host.role)
+            .map(({ host }) => host.name);
+        const planned = plan(await withBatchFacts(facts, ports, { ...request, inPlace }));
         const { edits = [] } = planned.plan;
         // A refused plan is not printed, so print the manual edits here: they may be the reason for the refusal.
         if (edits.length > 0 && planned.findings.some(({ severity }) => severity === "problem"))

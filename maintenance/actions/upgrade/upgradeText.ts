@@ -2,7 +2,7 @@ import { groupBy } from "../../../model/groupBy";
 import type { ClusterInventory } from "../../../model/inventory";
 import { shortList } from "../../base/shortList";
 import type { Step } from "../../engine/plan";
-import { stepLines, hostLines, hostsText } from "../../engine/planLines";
+import { stepLines, hostLines, hostsText, roundLines } from "../../engine/planLines";
 import { type ActionWords, MOVE, possibleSteps, surgeLines } from "../../rolling/planText";
 import type { UpgradePlan, VersionChange } from "./planUpgrade";
 
@@ -53,6 +53,7 @@ export function upgradeText(
     });
     return [
         ...stepLines(steps, stepText),
+        ...roundLines(steps),
         ...hostLines(steps, possibleSteps(WORDS.sequences, inventory), hostKind),
         ...[...changes].map(([lines, same]) => `${shortList(same.map(({ host }) => host))}:\n${lines}`),
         ...(cluster.length === 0 ? [] : ["The cluster:", indented(cluster.map(changeText))]),

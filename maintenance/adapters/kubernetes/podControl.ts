@@ -29,6 +29,7 @@ import { podsOnNodes } from "./podsOnNodes";
 import { podRisks } from "./podRisks";
 import { rookLayout } from "./rookLayout";
 import { markUnready, servingPods } from "./servingPods";
+import { spareReplicas } from "./spareReplicas";
 import { tryReplacements } from "./tryReplacements";
 
 const UNAUTHORIZED = 401;
@@ -69,6 +70,7 @@ export function openPodControl(api: ApiCaller, reads: ClusterReads = freshReads(
             return { ready, unready: pods.length - ready };
         },
         lacking: (pod) => missingReplicas(api, pod),
+        spareReplicas: (pod) => spareReplicas(api, pod),
         async unsettled(evicted) {
             const [named, short] = await Promise.all([endpointsNaming(reads, evicted), shortOwners(reads, evicted)]);
             return [...named, ...short];

@@ -1,9 +1,13 @@
+import { type BatchLimit, batchSize } from "../../cluster/batchLimit";
 import { outagesOf } from "../../cluster/outages";
+import { primariesLast } from "../../cluster/primaries";
 import { byZone, hostZones } from "../../cluster/zones";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
 import { BATCH_CHECKS } from "../checks";
 import { capacity } from "./capacity";
 import { fitTogether } from "./fitTogether";
+import { oneIngress } from "./ingress";
+import { oneMember } from "./oneMember";
 
 /**
  * A worker may be added to any of this many most recent batches of its zone, so that a conflict between two hosts
@@ -13,37 +17,78 @@ const OPEN_BATCHES = 8;
 
 /** What limits a batch besides the facts. */
 export interface BatchOptions {
-    readonly maxParallelWorkers: number;
+    readonly maxParallelWorkers: BatchLimit;
     readonly runId: string;
     /** No pod moves, so no capacity is needed. PDBs still count: a kubelet that restarts may report its pods as unready for a moment. */
     readonly isInPlace?: boolean;
+}
+
+/** Workers that can go down at the same time. */
+export interface Batch {
+    readonly hosts: string[];
+    /** Why another worker of the zone could not join, although the batch is not full. */
+    readonly limitedBy?: string;
+}
+
+/**
+ * The steps for a plan's workers. The first worker goes alone, so that a bad kernel or package reaches only one host.
+ * Pure.
+ */
+export function workerSteps(
+    workers: readonly string[],
+    facts: DisruptionFacts,
+    options: BatchOptions,
+): (Batch & { readonly role: "worker" })[] {
+    const zones = hostZones(facts);
+    const [first, ...others] = byZone(workers, (host) => zones.get(host)).flat();
+    if (first === undefined) return [];
+    return [{ hosts: [first] }, ...batches(others, facts, options)].map((batch) => ({ role: "worker", ...batch }));
 }
 
 /**
  * Groups workers into batches that can go down at the same time: zone by zone, and in the given order as far as
  * possible. Pure.
  */
-export function batches(
-    workers: readonly string[],
-    facts: DisruptionFacts,
-    { maxParallelWorkers, runId, isInPlace = false }: BatchOptions,
-): string[][] {
-    const checks = BATCH_CHECKS.filter((check) => !isInPlace || (check !== capacity && check !== fitTogether));
-    // No other host could be drained or verified during an outage.
-    const alone = new Set(workers.filter((host) => outagesOf(facts.inventory, host).length > 0));
-    const fits = (goingDown: readonly string[]) =>
-        goingDown.length <= maxParallelWorkers &&
-        !goingDown.some((host) => alone.has(host)) &&
-        checks.every(({ findings }) => findings({ ...facts, runId, goingDown }).length === 0);
+export function batches(workers: readonly string[], facts: DisruptionFacts, options: BatchOptions): Batch[] {
+    const size = batchSize(options.maxParallelWorkers, facts.inventory);
+    const conflictIn = conflictTest(facts, options);
     const zones = hostZones(facts);
+    const primaries = primariesLast(facts);
     return byZone(workers, (host) => zones.get(host)).flatMap((sameZone) => {
-        const groups: string[][] = [];
+        const groups: { hosts: string[]; limitedBy?: string }[] = [];
         for (const worker of sameZone) {
-            const open = groups.slice(zones.has(worker) ? -OPEN_BATCHES : -1);
-            const group = open.find((each) => fits([...each, worker]));
-            if (group === undefined) groups.push([worker]);
-            else group.push(worker);
+            // The host of a database primary stays last, so that the primary switches over only once.
+            const open = groups.slice(primaries(worker, undefined) > 0 ? -1 : -OPEN_BATCHES);
+            const group = open.find((each) => {
+                if (each.hosts.length >= size) return false;
+                const conflict = conflictIn([...each.hosts, worker]);
+                if (conflict !== undefined) each.limitedBy ??= conflict;
+                return conflict === undefined;
+            });
+            if (group === undefined) groups.push({ hosts: [worker] });
+            else group.hosts.push(worker);
         }
-        return groups;
+        return groups.map((group) => (group.hosts.length < size ? group : { hosts: group.hosts }));
     });
+}
+
+/** Returns a function that says why hosts cannot share a batch, or returns undefined if they can. */
+function conflictTest(
+    { forBatches, ...facts }: DisruptionFacts,
+    { runId, isInPlace = false }: BatchOptions,
+): (hosts: readonly string[]) => string | undefined {
+    if (typeof forBatches === "string") return () => `the pods could not be checked (${forBatches})`;
+    const checks = BATCH_CHECKS.filter((check) => !isInPlace || (check !== capacity && check !== fitTogether));
+    return (goingDown) => {
+        // No other host could be drained or verified during an outage.
+        const [outage] = goingDown.flatMap((host) => outagesOf(facts.inventory, host));
+        if (outage !== undefined) return outage.detail;
+        const view = { ...facts, ...forBatches, runId, goingDown };
+        for (const check of checks) {
+            const [finding] = check.findings(view);
+            // These two findings name the hosts, but not what they have in common.
+            if (finding) return check === oneIngress || check === oneMember ? check.title : finding.found;
+        }
+        return undefined;
+    };
 }

@@ -10,7 +10,10 @@ const obstaclesByPod = groupedOnce(({ pod }: PodObstacle) => pod);
 /** If the pods fit on this many nodes, they fit on all, so a plan need not sum hundreds of nodes for each host. */
 const SAMPLE_NODES = 16;
 
-/** A batch evicts no more pods than their PDB allows. The pods of one failure domain count as one. */
+/**
+ * A batch evicts no more pods than their PDB allows. The pods of one failure domain count as one. Pods that share one
+ * host would leave it just the same without the batch.
+ */
 export const batchFitsBudgets: Check<DisruptionFacts> = {
     name: "budgets-together",
     title: "budgets allow the pods of all hosts that go together to be away",
@@ -18,17 +21,23 @@ export const batchFitsBudgets: Check<DisruptionFacts> = {
     findings(view) {
         if (view.goingDown.length < 2) return [];
         const pods = leavingPods(view);
-        const leaving = new Set(pods.map(({ uid }) => uid));
+        const leaving = new Map(pods.map(({ uid, node }) => [uid, node]));
         const namespaces = new Set(pods.map(({ namespace }) => namespace));
         const disruptions = (uids: readonly string[]): number =>
             new Set(uids.filter((uid) => leaving.has(uid)).map((uid) => view.storageLayout?.domains[uid] ?? uid)).size;
+        const hostsOf = (uids: readonly string[]): string[] => {
+            const hosts = new Set(uids.map((uid) => leaving.get(uid)));
+            return view.goingDown.filter((host) => hosts.has(host));
+        };
         return view.budgets
             .filter(({ namespace }) => namespaces.has(namespace))
             .map((budget) => ({ ...budget, taken: disruptions(budget.pods) }))
             .filter(({ taken, disruptionsAllowed }) => taken > 1 && taken > disruptionsAllowed)
-            .map(({ namespace, name, taken, disruptionsAllowed }) =>
+            .map((budget) => ({ ...budget, hosts: hostsOf(budget.pods) }))
+            .filter(({ hosts }) => hosts.length > 1)
+            .map(({ namespace, name, taken, disruptionsAllowed, hosts }) =>
                 blocker(
-                    `PodDisruptionBudget ${namespace}/${name} allows ${disruptionsAllowed} of the ${taken} pods on ${view.goingDown.join(" and ")}`,
+                    `PodDisruptionBudget ${namespace}/${name} allows ${disruptionsAllowed} of the ${taken} pods on ${hosts.join(" and ")}`,
                     "reboot them one at a time",
                 ),
             );

@@ -31,12 +31,16 @@ export const fitTogether: Check<FitFacts> = {
         const open = view.nodes.filter(({ name, ready, cordoned }) => ready && !cordoned && staysUp(view, name));
         const candidate = (pod: EvictablePod): Candidate => {
             const eligible = view.risks?.[pod.uid]?.eligibleNodes;
-            // Any other pod whose own nodes are full harms no neighbor: it waits for its node to return.
-            const isUsable = (node: NodeView) => eligible?.has(node.name) || (!pod.mayPreempt && !node.reserved);
+            // Any other pod whose own nodes are full harms no neighbor: it waits for its node to return. A batch must
+            // not be the reason for that.
+            const mayWait = !pod.mayPreempt && view.goingDown.length === 1;
+            const isUsable = (node: NodeView) => eligible?.has(node.name) || (mayWait && !node.reserved);
             return { pod, nodes: eligible === undefined ? usual : open.filter(isUsable) };
         };
         // Another check reports a pod that may run on no other node.
-        const candidates = pods.map(candidate).filter(({ nodes }) => nodes.length > 0);
+        const losesNodes = ({ uid, node }: EvictablePod): boolean =>
+            view.goingDown.some((host) => host !== node && view.risks?.[uid]?.eligibleNodes?.has(host));
+        const candidates = pods.map(candidate).filter(({ pod, nodes }) => nodes.length > 0 || losesNodes(pod));
         if (canPlace(candidates, resourceKinds(view, pods))) return [];
         const inTotal = capacity.findings(view);
         if (inTotal.length > 0) return inTotal;

@@ -3,7 +3,7 @@ import { Duration } from "../../../model/duration";
 import type { CertsRequest } from "../../actions/certs/certs";
 import type { Io } from "../../base/io";
 import { addClusterOptions, type ClusterOptions, inGroup } from "../options/commonOptions";
-import { acceptDowntimeOption, outOfServiceOption, strictOption } from "../options/drainOptions";
+import { acceptDowntimeOption, batchOption, outOfServiceOption, strictOption } from "../options/drainOptions";
 import { examples } from "../options/examples";
 import { durationOption, limitOption } from "../options/optionValues";
 import {
@@ -43,7 +43,7 @@ function listCommand(io: Io): Command {
 
 function renewCommand(io: Io): Command {
     const command = new Command("renew")
-        .summary("renew certificates, one host at a time")
+        .summary("renew certificates without downtime")
         .description(
             "Renews the certificates of control planes, etcd hosts and kubelets. No pod is evicted. Each control plane is taken out of rotation before its servers restart, one etcd member at a time. If certificates have expired and the API is down, all affected control planes and etcd hosts are renewed at once, over SSH alone.\nConfirmation, measurement and resume work as in `quorate reboot`. The CAs are valid for ten years, and are not renewed.",
         );
@@ -62,7 +62,7 @@ function renewCommand(io: Io): Command {
         ]),
         ...NEW_RUN_OPTIONS,
         ...unattendedOptions("--within defaults to 30d", { within: Duration.parse("30d") }),
-        ...inGroup("The run:", [takeOverOption(), strictOption(), acceptDowntimeOption()]),
+        ...inGroup("The run:", [takeOverOption(), batchOption(), strictOption(), acceptDowntimeOption()]),
         ...inGroup("Verification and timeouts:", [
             limitOption(
                 "--ready-timeout <duration>",

@@ -2,6 +2,7 @@ import { InvalidArgumentError, Option } from "commander";
 import { ROLES } from "../../../model/cluster/hosts";
 import { disposableEntry } from "../../../model/disposable";
 import { Duration } from "../../../model/duration";
+import { type BatchLimit, DEFAULT_BATCH_LIMIT, MAX_FOR_PERCENTAGE } from "../../cluster/batchLimit";
 import { LONGEST_SIGTERM_DELAY, SIGTERM_DELAY } from "../../cluster/kubelets";
 import { inGroup } from "./commonOptions";
 import { addNames, durationOption, limitOption, listOption, orUsageError } from "./optionValues";
@@ -50,6 +51,16 @@ export function acceptDowntimeOption(): Option {
     );
 }
 
+/** `--max-parallel-workers` */
+export function batchOption(): Option {
+    return new Option(
+        "--max-parallel-workers <count>",
+        `largest batch after the first worker: a number, or a percentage that gives at most ${MAX_FOR_PERCENTAGE}; PodDisruptionBudgets and capacity may lower it`,
+    )
+        .argParser(batchLimit)
+        .default(DEFAULT_BATCH_LIMIT, String(DEFAULT_BATCH_LIMIT));
+}
+
 /** `--host`, `--role` and `--out-of-service` */
 export function selectionOptions(): readonly Option[] {
     return [
@@ -66,9 +77,7 @@ export function policyOption(meaning: string, choices: readonly string[]): Optio
 /** The options of a command that drains nodes, in their groups. */
 export function drainOptions(policy: Option): readonly Option[] {
     const course = [
-        new Option("--max-parallel-workers <count>", "largest batch; PodDisruptionBudgets and capacity may lower it")
-            .argParser(wholeNumber)
-            .default(1),
+        batchOption(),
         policy,
         strictOption(),
         acceptDowntimeOption(),
@@ -108,7 +117,8 @@ function disposable(text: string, before: readonly string[] = []): string[] {
     throw new InvalidArgumentError("expected namespace/name, such as shop/cache or 'ci/*'");
 }
 
-function wholeNumber(text: string): number {
+function batchLimit(text: string): BatchLimit {
     if (/^[1-9]\d{0,3}$/.test(text)) return Number(text);
-    throw new InvalidArgumentError("expected a whole number, 1 or more");
+    if (/^([1-9]\d?|100)%$/.test(text)) return `${Number.parseInt(text)}%`;
+    throw new InvalidArgumentError("expected a whole number, 1 or more, or a percentage from 1% to 100%");
 }

@@ -4,7 +4,7 @@ import type { BalancerView } from "../../cluster/balancers";
 import type { EtcdView } from "../../cluster/etcd";
 import type { AvailabilityGap } from "../../cluster/gaps";
 import type { NodeView, Rebooter } from "../../cluster/nodes";
-import type { BudgetView, EvictablePod, PodFault, PodObstacle, StorageLayout } from "../../cluster/pods";
+import type { BudgetView, EvictablePod, PodFault, PodObstacle, ServingPod, StorageLayout } from "../../cluster/pods";
 import type { SinglePod } from "../../cluster/rollouts";
 import type { HealthResult } from "../../cluster/health";
 import type { RunBaseline } from "../../cluster/runBaseline";
@@ -76,7 +76,14 @@ export interface DisruptionFacts {
     readonly whyIngressInconclusive: string;
     /** The availability gaps. Read only before a plan for another installer's cluster. */
     readonly gaps?: readonly AvailabilityGap[];
+    /** The pods of all nodes that get requests from a Service. Read only for the choice of batches. */
+    readonly serving?: readonly ServingPod[];
+    /** What the choice of batches uses in place of these facts. A string is the error if it could not be read. */
+    readonly forBatches?: BatchFacts | string;
 }
+
+/** The facts about pods that decide which workers may share a batch, including the pods that are not evicted. */
+export type BatchFacts = Partial<Pick<DisruptionFacts, "pods" | "budgets" | "obstacles" | "risks" | "serving">>;
 
 /** The facts about evicting pods, which all come from the Kubernetes API. */
 export type PodFacts = Pick<

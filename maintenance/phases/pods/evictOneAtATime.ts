@@ -1,5 +1,6 @@
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
+import { isStateless } from "../../checks/disruption/evictions";
 import { isServingOwner, kindToAwait, ownerLabel } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/evictionQueues";
 import type { EvictablePod, EvictionResult } from "../../cluster/pods";
@@ -35,8 +36,9 @@ export interface HeldPod {
 
 /**
  * Evicts pods of different owners concurrently, and those of one owner one at a time, each after the owner has all its
- * replicas again. So a workload without a PDB does not lose all its pods at once (kubernetes#48307). Pods that serve no
- * traffic do not wait. The drain timeout applies to each wait of each pod. Once a pod is blocked, no more evictions
+ * replicas again. So a workload without a PDB does not lose all its pods at once (kubernetes#48307). Pods without state
+ * overlap as far as their owner has spare replicas, and pods that serve no traffic do not wait.
+ * The drain timeout applies to each wait of each pod. Once a pod is blocked, no more evictions
  * start. With policy `force`, a blocked pod is deleted instead, and an owner that timed out is not waited for again.
  * @returns the blocked pods. No eviction is in flight when this returns or throws.
  */
@@ -87,10 +89,10 @@ class Evictions {
          * is.
          */
         let left: number | undefined;
-        const attempt = async (): Promise<EvictionResult | undefined> => {
+        const attempt = async (overlap?: () => void): Promise<EvictionResult | undefined> => {
             const isRetry = left !== undefined;
+            if (!this.isAdmitted(pod, left) && !(await this.awaitOwner(pod, overlap))) return undefined;
             if (left !== owners.leftBefore(pod).size) {
-                if (!(await this.awaitOwner(pod))) return undefined;
                 end = ports.clock.monotonic() + this.timeout("granted", pod).milliseconds;
                 left = owners.leftBefore(pod).size;
             }
@@ -110,8 +112,14 @@ class Evictions {
         this.timedOut.granted.add(ownerKey(pod));
         if (settings.policy !== "force") return void this.held.push({ pod, why });
         await this.oneAtATime(pod, async () => {
-            if (left === owners.leftBefore(pod).size || (await this.awaitOwner(pod))) await this.delete(pod, why);
+            if (this.isAdmitted(pod, left) || (await this.awaitOwner(pod))) await this.delete(pod, why);
         });
+    }
+
+    /** Whether no other pod of the owner has left, or is leaving, since this one's last attempt. */
+    private isAdmitted(pod: EvictablePod, left: number | undefined): boolean {
+        const { owners } = this.scope;
+        return left === owners.leftBefore(pod).size && owners.inFlight(pod).length === 0;
     }
 
     /** One attempt. A primary's time to step down, and a pause of kubelet, are spent only on an eviction that a dry run allows. */
@@ -144,23 +152,52 @@ class Evictions {
         });
     }
 
-    private oneAtATime<T>(pod: EvictablePod, work: () => Promise<T>): Promise<T> {
+    private oneAtATime<T>(pod: EvictablePod, work: (overlap?: () => void) => Promise<T>): Promise<T> {
         return mayHaveClients(pod) ? this.scope.owners.take(pod, work) : work();
     }
 
-    /** Waits until the pod's owner has enough other replicas. @returns whether to evict the pod */
-    private async awaitOwner(pod: EvictablePod): Promise<boolean> {
-        const { ports, progress, settings } = this.scope;
+    /**
+     * Waits until the pod's owner has enough other replicas.
+     * @param overlap lets the owner's next pod start before this one is evicted
+     * @returns whether to evict the pod
+     */
+    private async awaitOwner(pod: EvictablePod, overlap?: () => void): Promise<boolean> {
+        const { ports, progress, settings, owners } = this.scope;
         if (!mayHaveClients(pod)) return true;
         // Throws if a stop was requested while this pod was queued.
         await ports.clock.pause(0);
         if (this.isOver()) return false;
         const isKnown = kindToAwait(pod.owner) !== undefined;
-        const short = await this.waitFor(pod, () => (isKnown ? this.lacking(pod) : this.unsettledSiblings(pod)));
+        const overlaps = async (): Promise<boolean> => {
+            if (overlap === undefined || !(await this.isSpare(pod))) return false;
+            overlap();
+            return true;
+        };
+        if (owners.inFlight(pod).length > 0 && (await overlaps())) return !this.isOver();
+        // These have their own timeouts, and the owner's pods do not show them yet.
+        await Promise.all(owners.inFlight(pod));
+        const short = await this.waitFor(pod, async () => {
+            if (await overlaps()) return [];
+            return isKnown ? this.lacking(pod) : this.unsettledSiblings(pod);
+        });
         const why = `${inWords(pod)} is not safe to evict (${short})`;
         if (short !== "" && settings.policy === "force") progress.warn(`evicted, although ${why}`);
         else if (short !== "") this.held.push({ pod, why });
         return !this.isOver();
+    }
+
+    /** Whether the pod has no state, and its owner can do without it and the pods whose eviction is in flight. */
+    private async isSpare(pod: EvictablePod): Promise<boolean> {
+        const { ports, owners } = this.scope;
+        if (hasState(pod) || workloadOf(this.scope, pod).bound.length > 0) return false;
+        // Counted before the query, so that an eviction that finishes meanwhile is not missed by both.
+        const inFlight = owners.inFlight(pod).length;
+        try {
+            return (await ports.pods.spareReplicas(pod)) > inFlight;
+        } catch {
+            // One at a time needs no limit.
+            return false;
+        }
     }
 
     /** Bound pods that have left cannot be replaced before the uncordon. */
@@ -244,6 +281,10 @@ class Evictions {
 /** Whether clients may notice that the pod is gone while it moves. */
 function mayHaveClients({ serves, owner }: EvictablePod): boolean {
     return serves && isServingOwner(owner);
+}
+
+function hasState(pod: EvictablePod): boolean {
+    return !isStateless(pod) || pod.storage || pod.localVolumes !== undefined || pod.doNotEvict !== undefined;
 }
 
 function inWords({ namespace, name }: EvictablePod): string {

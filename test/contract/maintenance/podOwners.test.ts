@@ -132,3 +132,52 @@ describe("owners of evicted pods over the Kubernetes API", () => {
         assert.deepEqual(await pods.lacking({ namespace: "shop", owner: "CloneSet.apps.kruise.io/web" }), []);
     });
 });
+
+describe("the spare replicas of a workload with 40 pods", () => {
+    let server: RebootApi | undefined;
+    afterEach(() => server?.close());
+
+    const selector = { matchLabels: { app: "web" } };
+    const pdb = (disruptionsAllowed: number, more = {}) => ({
+        spec: { selector },
+        status: { disruptionsAllowed },
+        ...more,
+    });
+    const limit = (maxUnavailable) => ({ strategy: { rollingUpdate: { maxUnavailable } } });
+
+    for (const [what, expected, given] of [
+        ["are what its PDB allows", 10, { budgets: [pdb(10)], spec: limit(0) }],
+        ["are none if its PDB allows none", 0, { budgets: [pdb(0)] }],
+        ["are 25% without a PDB", 10, { budgets: [pdb(1, { spec: { selector: { matchLabels: { app: "db" } } } })] }],
+        ["are its own maxUnavailable without a PDB", 3, { spec: limit(3) }],
+        ["do not include pods that were just evicted", 6, { evicted: 4 }],
+        ["do not include pods within minReadySeconds", 7, { budgets: [pdb(10)], available: 37 }],
+        ["never include the last pod", 39, { budgets: [pdb(40)] }],
+        ["are none with the strategy Recreate", 0, { spec: { strategy: { type: "Recreate" } } }],
+        ["are none for a ReplicaSet without a PDB", 0, { kind: "ReplicaSet" }],
+        ["are none if an operator manages the PDB", 0, { budgets: [pdb(10, { metadata: ownedBy("Db", "db") })] }],
+        ["are none while its controller has not seen a change", 0, { generation: 2 }],
+    ] as const)
+        it(what, async () => {
+            const { budgets = [], spec = {}, evicted = 0, available = 40, kind = "Deployment", generation = 1 } = given;
+            const pods = Array.from({ length: 40 }, (_, index) => ({
+                metadata: {
+                    uid: `web-${index}`,
+                    labels: selector.matchLabels,
+                    ...(index >= 40 - evicted && { deletionTimestamp: "2026-12-01T12:00:00Z" }),
+                },
+                status: { conditions: [{ type: "Ready", status: "True" }] },
+            }));
+            const owner = {
+                metadata: { generation },
+                spec: { replicas: 40, selector, ...spec },
+                status: { observedGeneration: 1, availableReplicas: available },
+            };
+            server = await startRebootApi(({ path }) => {
+                if (path.endsWith("/poddisruptionbudgets")) return list(...budgets);
+                return path.endsWith("/pods") ? list(...pods) : { body: owner };
+            });
+            const evictable = { namespace: "shop", owner: `${kind}/web`, uid: "web-0" };
+            assert.equal(await openPodControl(server.api).spareReplicas(evictable), expected);
+        });
+});

@@ -25,21 +25,21 @@ describe("an upgrade of workers that need no drain", () => {
     }
 
     it("runs in batches, which need no spare capacity", async () => {
-        assert.equal(await batchesOf(3, []), "w1+w2+w3 w4");
-        assert.equal(await batchesOf(4, ["w1", "w2"]), "w1+w2+w3+w4");
+        assert.equal(await batchesOf(2, []), "w1 w2+w3 w4");
+        assert.equal(await batchesOf(4, ["w1", "w2"]), "w1 w2+w3+w4");
     });
 
     it("restarts no more kubelets under a workload than its PDB allows", async () => {
         const budgets = [{ owner: "web", minAvailable: 1 }];
-        assert.equal(await batchesOf(4, ["w1", "w3"], { budgets }), "w1+w2 w3+w4");
+        assert.equal(await batchesOf(4, ["w2", "w3"], { budgets }), "w1 w2+w4 w3");
     });
 
     it("keeps ingress hosts apart", async () => {
         const { hosts, ...rest } = inventoryWithWorkers(4);
         const inventory = {
             ...rest,
-            hosts: hosts.map((host) => ({ ...host, ingress: /^(cp|w[12])/.test(host.name) })),
+            hosts: hosts.map((host) => ({ ...host, ingress: /^(cp|w[23])/.test(host.name) })),
         };
-        assert.equal(await batchesOf(4, [], {}, inventory), "w1 w2+w3+w4");
+        assert.equal(await batchesOf(4, [], {}, inventory), "w1 w2+w4 w3");
     });
 });

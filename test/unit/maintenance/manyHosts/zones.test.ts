@@ -34,7 +34,7 @@ const distinct = (values) => values.filter((value, index) => index === 0 || valu
 
 describe("a plan for a cluster with zones", () => {
     it("proceeds zone by zone, and finishes with the hosts that have no zone", () =>
-        assert.equal(summary(planOf(factsOf("-babab-a"), 2)), "a:w3+w5 a:w8 b:w2+w4 b:w6 :w1+w7"));
+        assert.equal(summary(planOf(factsOf("-babab-a"), 2)), "a:w3 a:w5+w8 b:w2+w4 b:w6 :w1+w7"));
 
     it("prefers a host's declared zone to its node's label", () =>
         assert.equal(summary(planOf(factsOf("aab", { w1: "b" }), 3)), "a:w2 b:w1+w3"));

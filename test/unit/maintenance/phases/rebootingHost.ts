@@ -46,6 +46,7 @@ export class RebootingHost {
     /** The UIDs of pods that never terminate, although their eviction was granted. */
     readonly endless = new Set<string>();
     /** The replicas that a pod's owner is currently missing. */
+    spareReplicas: (pod: EvictablePod) => number = () => 0;
     lacking: (pod: Pick<EvictablePod, "owner">) => string[] = () => [];
     unsettled: string[][] = [[]];
     /** The PVCs with an attached volume, at successive polls. */
@@ -204,6 +205,7 @@ export class RebootingHost {
                 },
                 serving: () => Promise.resolve([]),
                 isPresent: (pod: EvictablePod) => Promise.resolve(this.pods.some(({ uid }) => uid === pod.uid)),
+                spareReplicas: async (pod: EvictablePod) => this.spareReplicas(pod),
                 lacking: (pod: EvictablePod) => Promise.resolve(this.lacking(pod)),
                 unsettled: (evicted: readonly { name: string }[]) => {
                     this.done.push(`settle ${evicted.map(({ name }) => name).join(" ")}`);

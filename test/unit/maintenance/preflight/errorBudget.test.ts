@@ -58,9 +58,9 @@ describe("a run that measures @slow", () => {
         it("finishes every host of a batch", async () => {
             close();
             open("lb1 lb2 cp1*+ cp2*+ cp3* w1 w2 w3 w4");
-            atReboot(() => prober.send(1, FAILED));
+            atReboot((host) => host === "w2" && prober.send(1, FAILED));
             const text = await exits(4, `${REBOOT} --max-parallel-workers 2`);
-            assert.deepEqual(rebooted(), ["w1", "w2"], text);
+            assert.deepEqual(rebooted(), ["w1", "w2", "w3"], text);
             assertNothingLeft(operator.world);
         });
 

@@ -71,8 +71,8 @@ describe("the plan of a rolling reboot", () => {
     it("batches workers where allowed, but never control planes or load balancers", () => {
         const rebootOptions = options({ maxParallelWorkers: 2 });
         assert.deepEqual(steps(sampleDisruptionFacts(), rebootOptions), [
-            "w1+w2",
-            "w3",
+            "w1",
+            "w2+w3",
             "cp1",
             "cp3",
             "cp2",
@@ -83,24 +83,25 @@ describe("the plan of a rolling reboot", () => {
 
     it("does not batch workers if a PDB forbids evicting their pods together", () => {
         const pods = [samplePod("w1", "a"), samplePod("w2", "b"), samplePod("w3", "c", { owner: "Deployment/other" })];
-        const budgets = [{ namespace: "shop", name: "shop", disruptionsAllowed: 1, pods: ["a", "b"] }];
+        const budgets = [{ namespace: "shop", name: "shop", disruptionsAllowed: 1, pods: ["b", "c"] }];
         const rebootOptions = options({ maxParallelWorkers: 3 }, { roles: ["worker"] });
-        assert.deepEqual(steps(sampleDisruptionFacts({ pods, budgets }), rebootOptions), ["w1", "w2+w3"]);
+        assert.deepEqual(steps(sampleDisruptionFacts({ pods, budgets }), rebootOptions), ["w1", "w2", "w3"]);
     });
 
     it("does not batch workers if the others lack capacity for the pods of both", () => {
-        const pods = [samplePod("w1", "a"), samplePod("w2", "b")].map((pod) => ({
+        const pods = [samplePod("w2", "a"), samplePod("w3", "b")].map((pod) => ({
             ...pod,
             requests: { cpu: 1000, memory: 0 },
         }));
-        const rebootOptions = options({ maxParallelWorkers: 3 }, { hosts: ["w1", "w2"] });
-        assert.deepEqual(steps(sampleDisruptionFacts({ pods }), rebootOptions), ["w1", "w2"]);
+        const rebootOptions = options({ maxParallelWorkers: 3 }, { roles: ["worker"] });
+        assert.deepEqual(steps(sampleDisruptionFacts({ pods }), rebootOptions), ["w1", "w2", "w3"]);
     });
 
-    it("never batches all workers while there are pods that cannot run on control planes", () => {
-        const pods = ["w1", "w2", "w3"].map((node) => samplePod(node, `pod-${node}`));
+    it("never batches all other workers while there are pods that cannot run on control planes", () => {
+        const pods = ["w2", "w3"].map((node) => samplePod(node, `pod-${node}`));
+        const nodes = sampleDisruptionFacts().nodes.map((node) => ({ ...node, reserved: !/^w[23]$/.test(node.name) }));
         const rebootOptions = options({ maxParallelWorkers: 3 }, { roles: ["worker"] });
-        assert.deepEqual(steps(sampleDisruptionFacts({ pods }), rebootOptions), ["w1+w2", "w3"]);
+        assert.deepEqual(steps(sampleDisruptionFacts({ pods, nodes }), rebootOptions), ["w1", "w2", "w3"]);
     });
 
     it("counts the capacity of control planes that are schedulable", () => {

@@ -127,7 +127,7 @@ describe("the plan of an upgrade", () => {
         [
             "parallel workers",
             { to: MINOR, options: { maxParallelWorkers: 2 } },
-            "snapshot cp2 cp3 cp1 cluster w1+w2 w3",
+            "snapshot cp2 cp3 cp1 cluster w1 w2+w3",
         ],
         ["packages", { updates: ["lb1", "lb2", "w2", "cp1"], options: { packages: "all" } }, "cp1 w2 lb2 lb1"],
         ["updates without --packages", { updates: ["w2"] }, ""],

@@ -40,6 +40,7 @@ function batchesOf(pods, more = {}, zones = "aaaa") {
         inventoryWithWorkers(4),
     );
     return batches(WORKERS, facts, { maxParallelWorkers: 3, runId: "" })
+        .map(({ hosts }) => hosts)
         .map((batch) => batch.join("+"))
         .join(" ");
 }
@@ -81,10 +82,10 @@ describe("hosts with storage in one zone", () => {
         assert.equal(batchesOf(managers, { budgets: managers.map((each) => pdb([each], 0, 0)) }), "w1 w2 w3");
     });
 
-    it("keep replicas without a PDB apart if their volumes may have no other node in the zone", () => {
+    it("keep replicas without a PDB apart, even if their volumes have another node in the zone", () => {
         const db = replicas("StatefulSet/db", { isBound: false });
-        assert.equal(batchesOf(db), "w1+w2+w3");
-        assert.equal(batchesOf(db, {}, "aaab"), "w1+w2 w3");
+        assert.equal(batchesOf(db), "w1 w2 w3");
+        assert.equal(batchesOf(db, {}, "aaab"), "w1 w2 w3");
     });
 
     it("are batched within one of Rook's failure domains", () => {

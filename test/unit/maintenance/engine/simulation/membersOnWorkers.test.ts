@@ -23,7 +23,7 @@ describe("etcd members on workers", () => {
         const { steps } = await planAll(shapedWorld(ON_WORKERS), random(1), 3);
         assert.deepEqual(
             steps.map(({ hosts }) => hosts.join()),
-            ["w1", "w2", "w3,w4,w5", "w6", "cp2", "cp1"],
+            ["w1", "w2,w4,w5", "w3,w6", "cp2", "cp1"],
         );
     });
 

@@ -100,6 +100,8 @@ export function brokenByEviction(world: World, pod: SimPod): string[] {
     if (!isServing(world, node, readyAt)) return [];
     const all = [...world.pods.values()].filter((other) => other.owner === owner).length;
     const healthy = healthyPods(world, owner);
+    const budget = pod.storage ? undefined : world.budgets.find((each) => each.owner === owner);
+    if (budget !== undefined && healthy > Math.max(1, budget.minAvailable)) return [];
     return healthy === all ? [] : [`${uid} evicted while ${owner} has ${healthy} of ${all} pods`];
 }
 

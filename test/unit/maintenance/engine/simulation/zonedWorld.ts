@@ -46,7 +46,7 @@ export const LARGE_REBOOT = { workers: 300, batch: 25, boot: Duration.parse("5m"
 
 /**
  * Reboots the workers of {@link LARGE_REBOOT}, each with an OSD and two other pods.
- * @returns the simulated time, also as a ratio to full batches that only boot
+ * @returns the simulated time, also as a ratio to one worker and then full batches that only boot
  */
 export async function rebootLargeCluster(rook: RookDelays, rebuildMilliseconds: number) {
     const { workers, batch, boot, deployments, replicas } = LARGE_REBOOT;
@@ -63,6 +63,6 @@ export async function rebootLargeCluster(rook: RookDelays, rebuildMilliseconds: 
     const entries: JournalEntry[] = [];
     const outcome = await (await openSession(world, rng, entries, { pid: 1, settings: ZONED_SETTINGS })).run(plan);
     const milliseconds = world.now - start;
-    const ratio = milliseconds / ((workers / batch) * boot.milliseconds);
+    const ratio = milliseconds / ((1 + workers / batch) * boot.milliseconds);
     return { world, plan, outcome, batches: startedBatches(entries), milliseconds, ratio };
 }

@@ -36,7 +36,7 @@ describe("a simulated reboot of zones", () => {
     it("batches hosts with OSDs if Rook's failure domain is the zone", async () => {
         const world = withRook(zonedWorld(9));
         const { kind, batches } = await run(world, await planWorkers(world, 2));
-        assert.deepEqual([kind, batches], ["finished", "w1+w4 w7 w2+w5 w8 w3+w6 w9"]);
+        assert.deepEqual([kind, batches], ["finished", "w1 w4+w7 w2+w5 w8 w3+w6 w9"]);
     });
 
     it("reboots them one at a time if the failure domain is the host", async () => {
@@ -49,7 +49,7 @@ describe("a simulated reboot of zones", () => {
         const world = withRook(zonedWorld(6));
         const onEntry = ({ state }) => void (state === "done" && (world.pods.get("osd-w3").readyAt = Infinity));
         const { kind, why, batches } = await run(world, await planWorkers(world, 2), [], { onEntry });
-        assert.deepEqual([kind, batches], ["refused", "w1+w4"]);
+        assert.deepEqual([kind, batches], ["refused", "w1"]);
         assert.match(why, /rook-ceph.* is degraded/);
     });
 
@@ -61,7 +61,9 @@ describe("a simulated reboot of zones", () => {
                 const [uid, node] = [`db-${index}`, `w${index}`];
                 world.pods.set(uid, { uid, owner: "db", storage: true, pinnedTo: node, node, readyAt: 0 });
             }
-            const [plan, entries] = [await planWorkers(world, 2), []];
+            // As earlier releases have stored it, without a single worker first.
+            const steps = [1, 2, 3].map((index) => ({ role: "worker", hosts: [`w${index}`, `w${index + 3}`] }));
+            const [plan, entries] = [{ steps, skipped: [] }, []];
             const killedAfter = () => !world.pods.get("db-1").node;
             if (isKilled) await assert.rejects(run(world, plan, entries, { killedAfter }), Killed);
             // As without a health check for the database, whose failure would roll the batch back first.
@@ -109,14 +111,14 @@ describe("a simulated reboot of zones @simulation", () => {
         assert.deepEqual(changes, [...new Set(zones)]);
     });
 
-    it("takes 300 workers with storage through 12 full batches, in at most 1.2 times their boot time", async () => {
+    it("takes 300 workers with storage through 13 rounds, in at most 1.2 times their boot time", async () => {
         const { world, plan, outcome, batches, ratio } = await rebootLargeCluster(DELAYS, 10_000);
         assert.equal(outcome.kind, "finished");
         assertNothingBroken(world);
         assertAllBooted(world, plan);
         assert.deepEqual(
             batches.map(({ length }) => length),
-            Array(12).fill(25),
+            [1, 25, 25, 25, 24, ...Array(8).fill(25)],
         );
         assert.ok(ratio > 1 && ratio <= 1.2, String(ratio));
     });

@@ -23,7 +23,7 @@ function replacing(hosts: readonly RebootingHost[], missing: Readonly<Record<str
             return { kind: "evicted" };
         };
     }
-    return { mostAway: least, evictedAt };
+    return { mostAway: least, evictedAt, missingReplicas };
 }
 
 const web = { owner: "Deployment/web" };
@@ -162,5 +162,59 @@ describe("pods of one owner on a host that is drained", () => {
         };
         await evictRest.run(host.scope);
         assert.ok(evictedAt.get(pods[1]!)! - evictedAt.get(pods[0]!)! >= grace);
+    });
+});
+
+describe("pods of an owner that tolerates 10 missing replicas", () => {
+    /** Nothing but the drain enforces the limit, as without a PDB. */
+    function drained(names: readonly string[], count: number, pod: object = web) {
+        const hosts = names.map((name) => new RebootingHost(name));
+        const { mostAway, evictedAt, missingReplicas } = replacing(hosts);
+        for (const host of hosts) {
+            for (let index = 0; index < count; index++) host.pod(`${host.name}-${index}`, pod);
+            host.spareReplicas = ({ owner }) => 10 - missingReplicas(owner);
+        }
+        const run = async () => {
+            await Promise.all(hosts.map((host) => evictRest.run(host.scope)));
+            return { most: Object.values(mostAway)[0], evicted: evictedAt.length, last: evictedAt.at(-1)!.time };
+        };
+        return { hosts, run };
+    }
+
+    it("leave ten at once, and the others as soon as replacements are ready", async () => {
+        const { most, evicted, last } = await drained(["w1"], 12).run();
+        assert.deepEqual([most, evicted], [10, 12]);
+        assert.ok(last < 2 * START_MILLISECONDS, `${last}`);
+    });
+
+    it("share the limit across a batch, also while evictions are slow to take effect", async () => {
+        const { hosts, run } = drained(["w1", "w2", "w3"], 8);
+        for (const { scope } of hosts) {
+            const { evict } = scope.ports.pods;
+            scope.ports.pods.evict = (...args) => new Promise(setImmediate).then(() => evict(...args));
+        }
+        const { most, evicted } = await run();
+        assert.deepEqual([most, evicted], [10, 24]);
+    });
+
+    for (const [what, pod] of Object.entries({
+        "belong to a StatefulSet": { owner: "StatefulSet/db" },
+        "have a volume": { ...web, storage: true },
+    }))
+        it(`leave one at a time if they ${what}`, async () => {
+            const { most, evicted } = await drained(["w1", "w2"], 3, pod).run();
+            assert.deepEqual([most, evicted], [1, 6]);
+        });
+
+    it("leave one at a time if the limit cannot be read", async () => {
+        const { hosts, run } = drained(["w1"], 3);
+        hosts[0]!.spareReplicas = () => assert.fail("forbidden");
+        assert.equal((await run()).most, 1);
+    });
+
+    it("roll the host back at the timeout if every eviction is denied", async () => {
+        const { hosts, run } = drained(["w1"], 4);
+        hosts[0]!.evictions = () => ({ kind: "blocked", budget: "", reason: "a webhook denied the request" });
+        await assert.rejects(run(), { name: "BlockedError", message: /a webhook denied/ });
     });
 });

@@ -1,0 +1,56 @@
+import { groupBy } from "../../../model/groupBy";
+import { isServingOwner, ownerLabel } from "../../cluster/awaitedOwners";
+import { ownerKey } from "../../cluster/evictionQueues";
+import type { BudgetView, EvictablePod, ServingPod } from "../../cluster/pods";
+import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import { blocker, type Check, joinWithAnd, type PlannedDisruption } from "../check";
+import { groupedOnce } from "../groupedOnce";
+import { isStateless } from "./evictions";
+
+const podsByNode = groupedOnce(({ node }: EvictablePod) => node);
+const budgetsByNamespace = groupedOnce(({ namespace }: BudgetView) => namespace);
+const servingByNode = groupedOnce(({ node }: ServingPod) => node);
+const servingByWorkload = groupedOnce(({ nodeWorkload = "" }: ServingPod) => nodeWorkload);
+
+type View = DisruptionFacts & PlannedDisruption;
+
+/**
+ * A batch leaves every workload a ready replica on another host, and takes two replicas with state only if a PDB covers them. A
+ * drain cannot ensure that: a replacement may have to wait for the uncordon, and a DaemonSet's pod has none.
+ */
+export const keepsReplicas: Check<DisruptionFacts> = {
+    name: "keeps-replicas",
+    title: "no batch has all replicas of a workload",
+
+    findings: (view) =>
+        [...workloadConflicts(view), ...daemonSetConflicts(view)].map((found) =>
+            blocker(found, "take them down one at a time"),
+        ),
+};
+
+function workloadConflicts({ goingDown, pods, risks, budgets }: View): string[] {
+    const leaving = goingDown
+        .flatMap((host) => podsByNode(pods).get(host) ?? [])
+        .filter(({ serves, owner }) => serves && isServingOwner(owner));
+    const hasBudget = ({ namespace, uid }: EvictablePod): boolean =>
+        (budgetsByNamespace(budgets).get(namespace) ?? []).some((budget) => budget.pods.includes(uid));
+    return [...groupBy(leaving, ownerKey).values()].flatMap((own) => {
+        const hosts = [...new Set(own.map(({ node }) => node))];
+        const [pod] = own;
+        if (pod === undefined || hosts.length < 2) return [];
+        if (own.length >= (risks?.[pod.uid]?.readyReplicas ?? Infinity))
+            return `${joinWithAnd(hosts)} have all ready pods of ${ownerLabel(pod)}`;
+        if (isStateless(pod) || own.every(hasBudget)) return [];
+        return `${joinWithAnd(hosts)} have pods of ${ownerLabel(pod)}, which has no PodDisruptionBudget`;
+    });
+}
+
+function daemonSetConflicts({ goingDown, serving = [] }: View): string[] {
+    const leaving = goingDown.flatMap((host) => servingByNode(serving).get(host) ?? []);
+    return [...groupBy(leaving, ({ nodeWorkload }) => nodeWorkload)].flatMap(([workload, own]) => {
+        const hosts = [...new Set(own.map(({ node }) => node))];
+        if (workload === undefined || hosts.length < 2) return [];
+        const isAll = own.length === servingByWorkload(serving).get(workload)?.length;
+        return isAll ? `${joinWithAnd(hosts)} have all serving pods of ${workload}` : [];
+    });
+}

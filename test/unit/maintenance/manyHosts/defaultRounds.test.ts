@@ -1,0 +1,204 @@
+import assert from "node:assert/strict";
+import { batchSize } from "../../../../maintenance/cluster/batchLimit";
+import { longestWaitingFirst } from "../../../../maintenance/rolling/unattendedOrder";
+import { inventoryWithWorkers } from "../../../fakes/largeCluster";
+import { Operator } from "../preflight/operator";
+
+const REBOOT = "reboot --role worker --yes";
+
+describe("the rounds of workers, with default options", () => {
+    let operator: Operator;
+    afterEach(() => {
+        operator?.close();
+        operator = undefined;
+    });
+
+    /** w1 to w3 are ingress hosts, and the application has a pod on the first worker and on the last. */
+    function withWorkers(count: number) {
+        const workers = Array.from({ length: count }, (_, index) => `w${index + 1}${index < 3 ? "+" : ""}`);
+        operator = new Operator(`lb1 lb2 cp1* cp2* cp3* ${workers.join(" ")}`);
+        return operator.world;
+    }
+
+    function place(owner: string, ...nodes: string[]): void {
+        for (const [index, node] of nodes.entries()) {
+            const uid = `${owner}-${index}`;
+            operator.world.pods.set(uid, { uid, owner, storage: false, node, readyAt: 0 });
+        }
+    }
+
+    /** Overrides what the API says about each pod of `db`. */
+    function withRisks(risks: object): void {
+        const all = { readyReplicas: 9, unprobed: [], runsToCompletion: false, ...risks };
+        operator.inject(({ pods }) => {
+            pods.risks = async (asked) =>
+                Object.fromEntries(asked.filter(({ uid }) => uid.startsWith("db")).map(({ uid }) => [uid, all]));
+        });
+    }
+
+    async function plan(command = REBOOT) {
+        const { code, text } = await operator.quorate(`${command} --dry-run`);
+        assert.equal(code, 0, text);
+        const rounds = [...text.matchAll(/^ +\d+\. (w.*) \(worker/gm)].map(([, hosts]) => hosts.split(", "));
+        const share = (a: string, b: string) => rounds.some((hosts) => hosts.includes(a) && hosts.includes(b));
+        return { text, rounds, share };
+    }
+
+    const rebooted = () => [...operator.world.hosts].filter(([, { boots }]) => boots > 0).map(([name]) => name);
+
+    it("are 20% of the workers, rounded down, from 1 to 25", () => {
+        const sizes = [1, 9, 10, 24, 30, 300].map((count) => batchSize("20%", inventoryWithWorkers(count)));
+        assert.deepEqual(sizes, [1, 1, 2, 4, 6, 25]);
+        assert.equal(batchSize(40, inventoryWithWorkers(300)), 40);
+    });
+
+    for (const command of [REBOOT, "upgrade --packages all --reboot always --role worker --yes", "certs renew --yes"])
+        it(`are 7 for 24 workers in \`${command}\``, async () => {
+            withWorkers(24);
+            const { text, rounds } = await plan(command);
+            assert.deepEqual(
+                rounds.map(({ length }) => length),
+                [1, 4, 4, 4, 4, 4, 3],
+            );
+            assert.match(text, /^24 workers in 7 rounds: w1 alone, then up to 4 at a time/m);
+        });
+
+    it("overlap in a certificate renewal", async () => {
+        const world = withWorkers(10);
+        const { code, text } = await operator.quorate("certs renew --host w4,w5,w6 --yes");
+        assert.deepEqual([code, world.violations], [0, []], text);
+        assert.match(text, /^w4: done$[^]*^w6: gate: [^]*^w5: done$/m);
+    });
+
+    it("take a percentage or a number, and start with one worker either way", async () => {
+        withWorkers(12);
+        const sizes = async (limit: string) =>
+            (await plan(`${REBOOT} --max-parallel-workers ${limit}`)).rounds.map(({ length }) => length);
+        assert.deepEqual(await sizes("50%"), [1, 6, 5]);
+        assert.deepEqual(await sizes("4"), [1, 4, 4, 3]);
+    });
+
+    it("stop with one host down if the first worker does not boot", async () => {
+        const world = withWorkers(10);
+        for (const host of world.hosts.values()) host.trouble = "never-back";
+        const { code, text } = await operator.quorate(`${REBOOT} --max-parallel-workers 25`);
+        assert.notEqual(code, 0);
+        assert.deepEqual(text.match(/^w\d+(?=: reboot: )/gm), ["w1"]);
+        const cordoned = [...world.hosts].filter(([, { cordonedBy }]) => cordonedBy).map(([name]) => name);
+        assert.deepEqual(cordoned, ["w1"]);
+    });
+
+    it("start with another single worker if the first is deferred", async () => {
+        const world = withWorkers(15);
+        for (const host of world.hosts.values()) host.trouble = "never-back";
+        operator.inject(({ pods }) => {
+            const { evictable } = pods;
+            const marked = (pod) => (pod.node === "w1" ? { ...pod, doNotEvict: "karpenter.sh/do-not-disrupt" } : pod);
+            pods.evictable = async (nodes) => (await evictable(nodes)).map(marked);
+        });
+        const { text } = await operator.quorate(`${REBOOT} --policy skip`);
+        assert.deepEqual(text.match(/^w\d+(?=: reboot: )/gm), ["w2"], text);
+    });
+
+    it("start with one worker if a timer puts a batch first", () => {
+        const steps = [["w1"], ["w2", "w3", "w4"]].map((hosts) => ({ role: "worker", hosts }));
+        const sorted = longestWaitingFirst({ steps }, { waitingSince: { w3: "2026-01-01T00:00:00Z" } });
+        assert.deepEqual(
+            sorted.steps.map(({ hosts }) => hosts.join()),
+            ["w3", "w2,w4", "w1"],
+        );
+    });
+
+    it("need no second single worker after a resume", async () => {
+        const world = withWorkers(15);
+        const remove = operator.inject(({ nodes }) => {
+            const { uncordon } = nodes;
+            nodes.uncordon = (...args) => (operator.interrupt(), uncordon(...args));
+        });
+        await operator.quorate(REBOOT);
+        remove();
+        assert.deepEqual(rebooted(), ["w1"]);
+        for (const host of world.hosts.values()) host.trouble = "never-back";
+        const { text } = await operator.quorate("resume --yes");
+        assert.deepEqual(text.match(/^w\d+(?=: reboot: )/gm)?.sort(), ["w2", "w4", "w5"], text);
+    });
+
+    for (const command of [REBOOT, "certs renew --yes"])
+        it(`never have all replicas of a workload in \`${command}\``, async () => {
+            withWorkers(15);
+            place("db", "w4", "w5");
+            assert.ok((await plan(command)).share("w4", "w5"));
+            withRisks({ readyReplicas: 2 });
+            assert.ok(!(await plan(command)).share("w4", "w5"));
+        });
+
+    it("never have all nodes on which a pod may run", async () => {
+        withWorkers(15);
+        place("db", "w4");
+        withRisks({ eligibleNodes: new Set(["w4", "w5"]) });
+        assert.ok(!(await plan()).share("w4", "w5"));
+    });
+
+    it("never have all serving pods of a DaemonSet", async () => {
+        withWorkers(15);
+        const pod = (node: string) => ({ uid: node, node, nodeWorkload: "dns/DaemonSet/cache", isReplaceable: true });
+        operator.inject(({ pods }) => {
+            pods.serving = async (nodes) => ["w4", "w5"].filter((node) => nodes.includes(node)).map(pod);
+        });
+        assert.ok(!(await plan()).share("w4", "w5"));
+    });
+
+    it("never have two pods of a StatefulSet without a PDB", async () => {
+        withWorkers(15);
+        place("db", "w4", "w5", "w14");
+        operator.inject(({ pods }) => {
+            const { evictable } = pods;
+            const stateful = (pod) => ({ ...pod, owner: pod.owner.replace("Deployment/db", "StatefulSet/db") });
+            pods.evictable = async (nodes) => (await evictable(nodes)).map(stateful);
+        });
+        assert.ok(!(await plan()).share("w4", "w5"));
+    });
+
+    it("are not made smaller by a PDB whose pods share one host", async () => {
+        const world = withWorkers(15);
+        place("db", "w4", "w4", "w1");
+        world.budgets = [{ owner: "db", minAvailable: 2 }];
+        assert.ok((await plan()).share("w4", "w5"));
+    });
+
+    it("say why a batch is small", async () => {
+        const world = withWorkers(10);
+        place("db", ...[...world.hosts.keys()].filter((name) => name.startsWith("w")));
+        world.budgets = [{ owner: "db", minAvailable: 9 }];
+        const { text } = await plan();
+        assert.match(text, /^10 workers in 10 rounds: one at a time/m);
+        assert.match(text, /Small batch in step 2: hosts with ingress go one at a time$/m);
+        assert.match(
+            text,
+            /Small batch in step 3: PodDisruptionBudget default\/db allows 1 of the 2 pods on w3 and w4/,
+        );
+    });
+
+    it("have one worker each, and are not refused, if the pods cannot be checked", async () => {
+        withWorkers(10);
+        operator.inject(({ pods }) => void (pods.budgets = () => Promise.reject(new Error("forbidden"))));
+        assert.match((await plan("certs renew")).text, /10 rounds[^]*the pods could not be checked \(forbidden\)/);
+    });
+
+    it("never miss more than 10 of 40 replicas with a PDB of 25%", async () => {
+        const world = withWorkers(3);
+        place("db", ...Array.from({ length: 40 }, (_, index) => `w${(index % 3) + 1}`));
+        world.budgets = [{ owner: "db", minAvailable: 30 }];
+        let most = 0;
+        operator.inject(({ pods }) => {
+            const { evict } = pods;
+            pods.spareReplicas = async ({ owner }) => (owner === "Deployment/db" ? 10 - missing().length : 0);
+            const missing = () =>
+                [...world.pods.values()].filter((pod) => pod.owner === "db" && pod.readyAt > world.now);
+            pods.evict = (...args) => evict(...args).finally(() => (most = Math.max(most, missing().length)));
+        });
+        const { code, text } = await operator.quorate(`${REBOOT} --sigterm-delay 0s`);
+        assert.equal(code, 0, text);
+        assert.deepEqual([most, world.violations], [10, []]);
+    });
+});
