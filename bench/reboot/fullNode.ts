@@ -1,43 +1,31 @@
 import { applyObjects, kubectl } from "../../lab/cluster/kubectl";
 import { ordinaryObjects } from "../../lab/cluster/ordinaryApplication";
-import { LabError, exitCode } from "../../lab/errors";
 import { whileLocked } from "../../lab/lock";
-import { labProfile } from "../../lab/profiles";
 import { Progress } from "../../lab/progress";
-import { findHost } from "../../lab/topology";
 import { SIGTERM_DELAY } from "../../maintenance/cluster/kubelets";
-import { parseEvents } from "../../maintenance/probe/maintenanceEvents";
-import { phaseSpans } from "../../maintenance/probe/spans";
 import { interruption } from "../rounds";
 import { spreadText, table } from "../table";
 import { ensureUp } from "./benchmark";
-import { quorate, quorateReboot } from "./quorateProgram";
+import { emptyNode, evictionSeconds, labWorkers } from "./evictionTime";
 
 const NAMESPACE = "full-node";
 const WORKLOADS = 15;
-/** A workload loses one pod at a time, so this is also the number of rounds of evictions. */
+/** Such a small workload loses one pod at a time, so this is also the number of rounds of evictions. */
 const REPLICAS = 2;
 
 /** Times the evictions from a node with 30 pods that have no preStop hook, with and without the SIGTERM delay. @returns the report */
 export async function compareFullNode(rounds: number): Promise<string> {
     const [progress, stop] = [new Progress(), interruption()];
     await ensureUp(progress);
-    const [node, ...others] = (await labProfile()).hosts.filter((name) => findHost(name).role === "worker");
-    if (node === undefined || others.length === 0) throw new LabError("the lab needs two workers", exitCode.usage);
+    const { node, others } = await labWorkers();
     const seconds = (delay: string): Promise<number> =>
         progress.during(`${node} with --sigterm-delay ${delay}`, async (detail) => {
-            const lines: string[] = [];
             try {
                 await fill(node, others);
-                const log = { copy: (line: string) => void lines.push(line) };
-                await quorateReboot({ run: quorate, log, stop, detail }, ["reboot", node, "--sigterm-delay", delay]);
+                return await evictionSeconds({ stop, detail }, [node, "--sigterm-delay", delay]);
             } finally {
                 await kubectl(["delete", "namespace", NAMESPACE, "--ignore-not-found", "--timeout=300s"]);
             }
-            const spans = phaseSpans(parseEvents(lines.join("\n")).phases, Date.now());
-            const evictions = spans.find(({ phase }) => phase === "evict-rest");
-            if (evictions === undefined) throw new LabError("the run has no phase evict-rest");
-            return (evictions.end - evictions.start) / 1000;
         });
     const times: number[][] = [];
     await whileLocked(async () => {
@@ -65,13 +53,12 @@ async function fill(node: string, others: readonly string[]): Promise<void> {
     const objects = names.flatMap((name) =>
         ordinaryObjects({ namespace: NAMESPACE, name, host: `${name}.lab.test` }, { replicas: REPLICAS }),
     );
+    await emptyNode(node);
     try {
-        await kubectl(["drain", node, "--ignore-daemonsets", "--delete-emptydir-data", "--timeout=300s"]);
-        await kubectl(["uncordon", node]);
         await kubectl(["cordon", ...others]);
         await applyObjects(objects);
         await kubectl(["--namespace", NAMESPACE, "rollout", "status", "deployments", "--timeout=300s"]);
     } finally {
-        await kubectl(["uncordon", node, ...others]);
+        await kubectl(["uncordon", ...others]);
     }
 }

@@ -12,6 +12,7 @@ import { compareBatches } from "./batches";
 import { measure } from "./benchmark";
 import type { Figures } from "./figures";
 import { compareFullNode } from "./fullNode";
+import { compareManyReplicas } from "./manyReplicas";
 import { renderReport } from "./report";
 import { WAYS, type WayName, wayNames } from "./ways";
 
@@ -19,7 +20,8 @@ interface Options {
     readonly rounds: number;
     readonly ways?: readonly WayName[];
     readonly workers?: boolean;
-    readonly batches?: number;
+    readonly batches?: number | true;
+    readonly manyReplicas?: boolean;
     readonly fullNode?: boolean;
     readonly pause: Duration;
     readonly json?: string;
@@ -35,11 +37,17 @@ In the profile stateful, all ways reboot the same nodes under writes, and the lo
 /** Reports what was measured, even if a later method fails or is interrupted. */
 async function bench({ rounds, pause, json, ...options }: Options): Promise<void> {
     if (options.batches !== undefined) {
-        process.stdout.write(`${await compareBatches(options.batches, rounds)}\n`);
+        process.stdout.write(
+            `${await compareBatches(options.batches === true ? undefined : options.batches, rounds)}\n`,
+        );
         return;
     }
     if (options.fullNode) {
         process.stdout.write(`${await compareFullNode(rounds)}\n`);
+        return;
+    }
+    if (options.manyReplicas) {
+        process.stdout.write(`${await compareManyReplicas(rounds)}\n`);
         return;
     }
     const profile = await labProfile();
@@ -109,11 +117,17 @@ function main(): Promise<number> {
         )
         .addOption(
             new Option(
-                "--batches <size>",
-                "instead, compare quorate's reboot of the workers in batches with one at a time",
+                "--batches [size]",
+                "instead, compare quorate's reboot of the workers in batches (default: its own) with one at a time",
             )
                 .argParser(roundCount)
                 .conflicts(["ways", "json"]),
+        )
+        .addOption(
+            new Option(
+                "--many-replicas",
+                "instead, evict 12 of 40 replicas with a PDB of 25%, and one at a time",
+            ).conflicts(["ways", "json", "batches", "fullNode"]),
         )
         .addOption(
             new Option("--pause <duration>", "between two hosts in (a) and (b); the article's is 300s")
