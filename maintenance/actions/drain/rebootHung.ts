@@ -5,6 +5,7 @@ import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
 import type { Io } from "../../base/io";
+import { unlessLockLost } from "../../base/lockErrors";
 import { isOwnMachine } from "../../base/machineName";
 import { operatorName } from "../../base/operator";
 import type { Phase } from "../../base/phase";
@@ -14,7 +15,7 @@ import type { Action, HostSequence } from "../../engine/action";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
-import { stopApiServer } from "../../phases/apiServer/stopApiServer";
+import { startApiServer, stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
 import { lackOfQuorumWithout } from "../../phases/etcd/preflight";
 import { awaitNewBoot } from "../../phases/host/rebootHost";
@@ -97,9 +98,18 @@ const tryToStopApiServer: Phase<HostScope> = {
             if (!(error instanceof RemoteError)) throw error;
             scope.progress.warn(`its API server stops only with the reboot: ${errorLine(error)}`);
         }),
+    undo: startApiServerAgain,
 };
 
-/** Nothing is rolled back: the host is recorded first, so `quorate status` shows it, and `quorate undrain` returns it. */
+/** Otherwise only the timer would start it, after 10 minutes. A kubelet that has failed may not manage to. */
+async function startApiServerAgain(scope: HostScope): Promise<void> {
+    if (scope.host.role !== "control-plane") return;
+    await startApiServer.run(scope).catch((error: unknown) => {
+        scope.progress.warn(`its API server has not started again: ${unlessLockLost(error)}`);
+    });
+}
+
+/** Only the API server's stop is rolled back: the host is recorded first, so `quorate undrain` returns it. */
 function sequence(bootId: string): HostSequence {
     const record: Phase<HostScope> = {
         name: "record-drain",
@@ -113,23 +123,19 @@ function sequence(bootId: string): HostSequence {
         title: ({ host }) => `reboot ${host.name} over SSH`,
         deadline: ({ settings }) => settings.deadlines.boot,
         async run(scope) {
-            // Another host may have failed while its connections were drained.
-            await refuseObstacles(scope, bootId);
-            await scope.ports.hosts.reboot(scope.host.name);
+            try {
+                // Another host may have failed while its connections were drained.
+                await refuseObstacles(scope, bootId);
+                await scope.ports.hosts.reboot(scope.host.name);
+            } catch (error) {
+                await startApiServerAgain(scope);
+                throw error;
+            }
             await awaitNewBoot(scope, bootId);
         },
     };
-    const away = [
-        record,
-        cordon,
-        handOverAddress,
-        withdrawIngress,
-        moveLeaderAway,
-        withdrawApi,
-        moveVip,
-        tryToStopApiServer,
-    ];
-    return { away: away.map(({ undo: _, ...phase }) => [phase]), change: reboot, back: [] };
+    const away = [record, cordon, handOverAddress, withdrawIngress, moveLeaderAway, withdrawApi, moveVip];
+    return { away: [...away.map(({ undo: _, ...phase }) => [phase]), [tryToStopApiServer]], change: reboot, back: [] };
 }
 
 /** Takes a host out of service, and reboots it without a drain. @throws ConfigError for an unknown host */

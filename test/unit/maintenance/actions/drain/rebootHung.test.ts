@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { RebootInhibitedError } from "../../../../../maintenance/cluster/hosts";
 import { assertNothingBroken, assertNothingLeft, changeable } from "../../engine/simulation/invariants";
 import { hang } from "../../engine/simulation/simPower";
 import { Operator } from "../../preflight/operator";
@@ -63,6 +64,23 @@ describe("a node whose kubelet hangs, without a BMC @slow", function () {
         operator.inject(({ hosts }) => (hosts.rebootObstacles = async () => ({ problems: ["sshd is not enabled"] })));
         await assertRefused("repair w1 --yes", /sshd is not enabled/);
     });
+
+    for (const [cause, method, result] of [
+        ["a new obstacle", "rebootObstacles", async () => ({ problems: ["sshd is not enabled"] })],
+        ["an inhibitor", "reboot", () => Promise.reject(new RebootInhibitedError("dpkg"))],
+    ])
+        it(`gets its API server back if ${cause} stops the reboot`, async () => {
+            const host = open("cp1");
+            const remove = operator.inject(({ hosts }) => {
+                const real = hosts[method];
+                hosts[method] = (...args) => (host.apiStoppedAt === undefined ? real(...args) : result());
+            });
+            const { code, text } = await operator.quorate("repair cp1 --yes");
+            assert.notEqual(code, 0, text);
+            assert.deepEqual([host.boots, host.apiStoppedAt], [0, undefined], text);
+            remove();
+            await assertRepaired(host);
+        });
 
     it("is the only kind of node that repair reboots over SSH", async () => {
         open("w1");
