@@ -1,6 +1,7 @@
 import pLimit from "p-limit";
 import { isNode } from "../../../model/hosts";
 import type { EndRemovalsRequest, HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
+import { NoAnswerError } from "../../adapters/kubernetes/apiCaller";
 import { EXIT } from "../../base/exitCodes";
 import { parseHolder } from "../../cluster/lockHolder";
 import type { RunLease } from "../../cluster/runStore";
@@ -44,8 +45,14 @@ export async function endRemovals(
     const { cluster, controlPlanes } = request;
     const [first, ...others] = (await awaitServing(request, readings, context, (seen) => seen.mayServe)).serving;
     if (first === undefined) return EXIT.ok;
-    const { lease, recorded, nodes } = await readings.reach([first, ...others]);
-    if (recorded === undefined) return EXIT.ok;
+    const reached = await readings.reach([first, ...others]).catch((error: unknown) => {
+        // These API servers are ready, so SSH does not forward to them. Only a removal needs that, so none has started.
+        if (!(error instanceof NoAnswerError) || error.refusals.length > 0) throw error;
+        const why = "cannot check for interrupted host removals, which needs AllowTcpForwarding on a control plane";
+        return void context.progress.warn(why);
+    });
+    if (reached?.recorded === undefined) return EXIT.ok;
+    const { lease, recorded, nodes } = reached;
     const holder = await runOf(lease);
     const cordons = (await nodes.list({ withRequests: false })).map(({ cordonedByRun }) => cordonedByRun);
     const found = await pLimit(PARALLEL_HOSTS).map(request.hosts, async (host) => {

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { endRemovals } from "../../../../../maintenance/actions/leave/endRemovals";
 import { leaveHost, rollBackRemoval } from "../../../../../maintenance/actions/leave/leaveHost";
+import { NoAnswerError } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
 import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
 import { StopRequest } from "../../../../../maintenance/base/stopRequest";
 import { Duration } from "../../../../../model/duration";
@@ -168,6 +169,16 @@ describe("a host removal that is killed at any change @slow", function () {
             if (isInstalled && !isBeingRemoved) updates.assertNothingLeft();
         };
         await afterEachKill("w3", reverted, true);
+    });
+
+    it("does not stop an update whose control planes forward no port, where no removal can start", async () => {
+        const updates = new Updates(home, "w3");
+        const readings = updates.readings.bind(updates);
+        const failing = (error) => (ports) => ({ ...readings(ports), reach: () => Promise.reject(error) });
+        updates.readings = failing(new NoAnswerError(["127.0.0.1: socket hang up"], []));
+        assert.equal(await updates.putBack(), 0);
+        updates.readings = failing(new Error("Forbidden"));
+        await assert.rejects(updates.putBack(), /Forbidden/);
     });
 
     it("removes a host whose disk is too full for the record of its removal", async () => {
