@@ -276,6 +276,24 @@ describe("availability gaps", () => {
         assert.deepEqual([refusal("cp2"), refusal("w2"), refusal("cp1", { acceptDowntime: true })], ["", "", ""]);
     });
 
+    it("inspect 20 of 300 workers at a time, and hold up no other host for one that is unreachable", async () => {
+        const { remote, discover } = cluster();
+        const inventory = inventoryWith(await discover());
+        const more = Array.from({ length: 297 }, (_, index) => ({ ...WORKER, name: `x${index}` }));
+        let [running, most] = [0, 0];
+        async function exec(host, script) {
+            if (host.name === "x7") throw new Error("no SSH");
+            if (!host.name.startsWith("x")) return remote.exec(host, script);
+            most = Math.max(most, ++running);
+            await new Promise(setImmediate);
+            running--;
+            return remote.exec(host, script);
+        }
+        const gaps = await availabilityGaps({ exec }, { ...inventory, hosts: [...inventory.hosts, ...more] });
+        const unknown = gaps.filter(({ id }) => id === "unknown").map(({ affects }) => affects);
+        assert.deepEqual([unknown, most], [[["x7"]], 20]);
+    });
+
     it("include a nopreempt that state MASTER disables", async () => {
         const { files, gaps } = cluster();
         files[KEEPALIVED] = UNWEIGHTED.replace("priority 101", "nopreempt");
