@@ -1,21 +1,14 @@
 import assert from "node:assert/strict";
-import path from "node:path";
-import { ensureArtifact } from "../../lab/artifacts/artifact";
-import { clusterArtifacts } from "../../lab/artifacts/catalogue";
-import { Progress } from "../../lab/progress";
 import { writeJson } from "../../maintenance/adapters/kubernetes/apiRead";
-import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
-import { etcdTools } from "../contract/steps/etcdTools";
 import { objects } from "../unit/components/workload/renderedWorkload";
 import { BEHAVIOR, METRICS } from "../unit/components/workload/sampleAutoscaling";
+import { startApiServer } from "./startApiServer";
 
 describe("a workload's HorizontalPodAutoscaler, on a real API server", function () {
     this.timeout(10 * 60_000);
     let server;
     before(async () => {
-        const kubernetes = clusterArtifacts.find(({ name }) => name === "kubernetes");
-        const apiServer = path.join(await ensureArtifact(kubernetes, new Progress()), "kube-apiserver");
-        server = await KubeApiServer.start({ etcd: (await etcdTools()).get("etcd"), apiServer });
+        server = await startApiServer();
     });
     after(() => server?.stop());
 

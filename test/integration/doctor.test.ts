@@ -7,9 +7,6 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { pipeline } from "node:stream";
-import { ensureArtifact } from "../../lab/artifacts/artifact";
-import { clusterArtifacts } from "../../lab/artifacts/catalogue";
-import { Progress } from "../../lab/progress";
 import { openPodControl } from "../../maintenance/adapters/kubernetes/podControl";
 import { systemClock } from "../../maintenance/base/clock";
 import { until } from "../../maintenance/base/until";
@@ -17,13 +14,12 @@ import { run } from "../../maintenance/cli/main";
 import { cpuRequestWarnings, rebootImpact, rebootImpactText } from "../../maintenance/doctor/rebootImpact";
 import { noColours } from "../../maintenance/report/paint";
 import { Duration } from "../../model/duration";
-import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
-import { etcdTools } from "../contract/steps/etcdTools";
 import { fakeIo } from "../fakes/fakeIo";
 import { sampleInventory } from "../fakes/sampleCluster";
 import { testCa } from "../fakes/testCertificates";
 import { fenced } from "../unit/docs/manualText";
 import { HOOKED, planter, plantShop, PROBED } from "./plantedWorkloads";
+import { startApiServer } from "./startApiServer";
 
 /** What Kubernetes' role `view` covers of the resources that doctor reads. */
 const VIEW = [
@@ -91,10 +87,8 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
 
     before(async () => {
         directory = mkdtempSync(path.join(tmpdir(), "quorate-doctor-"));
-        const kubernetes = clusterArtifacts.find(({ name }) => name === "kubernetes");
-        const apiServer = path.join(await ensureArtifact(kubernetes, new Progress()), "kube-apiserver");
         const rules = [{ level: "Metadata", userGroups: ["system:serviceaccounts"] }];
-        server = await KubeApiServer.start({ etcd: (await etcdTools()).get("etcd"), apiServer }, [
+        server = await startApiServer([
             "--service-account-issuer=https://kubernetes.default.svc",
             `--audit-policy-file=${write("policy", { apiVersion: "audit.k8s.io/v1", kind: "Policy", rules })}`,
             `--audit-log-path=${pathOf("audit.log")}`,

@@ -1,14 +1,9 @@
 import assert from "node:assert/strict";
-import path from "node:path";
-import { ensureArtifact } from "../../lab/artifacts/artifact";
-import { clusterArtifacts } from "../../lab/artifacts/catalogue";
-import { Progress } from "../../lab/progress";
 import { gateBlockers } from "../../maintenance/adapters/gates/gateBlockers";
 import { patchBody, writeJson } from "../../maintenance/adapters/kubernetes/apiRead";
 import { systemClock } from "../../maintenance/base/clock";
 import { Duration } from "../../model/duration";
-import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
-import { etcdTools } from "../contract/steps/etcdTools";
+import { startApiServer } from "./startApiServer";
 
 describe("gates on a real API server", function () {
     this.timeout(10 * 60_000);
@@ -17,9 +12,7 @@ describe("gates on a real API server", function () {
     const blockers = (gate) => gateBlockers(server.api, systemClock, Duration.seconds(30))(gate);
 
     before(async () => {
-        const kubernetes = clusterArtifacts.find(({ name }) => name === "kubernetes");
-        const apiServer = path.join(await ensureArtifact(kubernetes, new Progress()), "kube-apiserver");
-        server = await KubeApiServer.start({ etcd: (await etcdTools()).get("etcd"), apiServer });
+        server = await startApiServer();
         for (const name of ["batch", "other"]) await create("", { metadata: { name } });
     });
     after(() => server?.stop());

@@ -1,14 +1,9 @@
 import assert from "node:assert/strict";
-import { join } from "node:path";
-import { ensureArtifact } from "../../lab/artifacts/artifact";
-import { clusterArtifacts } from "../../lab/artifacts/catalogue";
-import { Progress } from "../../lab/progress";
 import { ApiError } from "../../maintenance/adapters/kubernetes/apiCaller";
 import { createBody, readJson } from "../../maintenance/adapters/kubernetes/apiRead";
 import { systemClock } from "../../maintenance/base/clock";
 import { importObjects } from "../../maintenance/objects/importObjects";
-import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
-import { etcdTools } from "../contract/steps/etcdTools";
+import { startApiServer } from "./startApiServer";
 
 const MAPS = "/api/v1/namespaces/default/configmaps";
 const COUNT = 100;
@@ -23,9 +18,7 @@ describe("an import of many objects of one kind, on a real API server", function
     this.timeout(10 * 60_000);
     let server;
     before(async () => {
-        const kubernetes = clusterArtifacts.find(({ name }) => name === "kubernetes");
-        const apiServer = join(await ensureArtifact(kubernetes, new Progress()), "kube-apiserver");
-        server = await KubeApiServer.start({ etcd: (await etcdTools()).get("etcd"), apiServer });
+        server = await startApiServer();
     });
     after(() => server?.stop());
 

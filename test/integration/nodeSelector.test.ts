@@ -1,14 +1,9 @@
 import assert from "node:assert/strict";
-import path from "node:path";
-import { ensureArtifact } from "../../lab/artifacts/artifact";
-import { clusterArtifacts } from "../../lab/artifacts/catalogue";
-import { Progress } from "../../lab/progress";
 import { writeJson } from "../../maintenance/adapters/kubernetes/apiRead";
 import { openNodeControl } from "../../maintenance/adapters/kubernetes/nodeControl";
 import { resolveHosts } from "../../maintenance/cli/hostSelection";
-import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
-import { etcdTools } from "../contract/steps/etcdTools";
 import { sampleInventory } from "../fakes/sampleCluster";
+import { startApiServer } from "./startApiServer";
 
 const ZONE = "topology.kubernetes.io/zone";
 const LABELS = { w1: { [ZONE]: "a", disk: "ssd" }, w2: { [ZONE]: "b", cores: "64" }, w3: { [ZONE]: "" }, cp1: {} };
@@ -22,9 +17,7 @@ describe("node labels on a real API server", function () {
     };
 
     before(async () => {
-        const kubernetes = clusterArtifacts.find(({ name }) => name === "kubernetes");
-        const apiServer = path.join(await ensureArtifact(kubernetes, new Progress()), "kube-apiserver");
-        server = await KubeApiServer.start({ etcd: (await etcdTools()).get("etcd"), apiServer });
+        server = await startApiServer();
         nodes = openNodeControl(server.api);
         for (const [name, labels] of Object.entries(LABELS))
             await writeJson(server.api, "POST", { path: "/api/v1/nodes", object: { metadata: { name, labels } } });

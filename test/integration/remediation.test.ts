@@ -1,9 +1,5 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import path from "node:path";
-import { ensureArtifact } from "../../lab/artifacts/artifact";
-import { clusterArtifacts } from "../../lab/artifacts/catalogue";
-import { Progress } from "../../lab/progress";
 import { openApiCaller } from "../../maintenance/adapters/kubernetes/apiCaller";
 import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/apiRead";
 import { readKubeconfig } from "../../maintenance/adapters/kubernetes/kubeconfig";
@@ -11,8 +7,7 @@ import { openNodeControl } from "../../maintenance/adapters/kubernetes/nodeContr
 import { systemClock } from "../../maintenance/base/clock";
 import { until } from "../../maintenance/base/until";
 import { Duration } from "../../model/duration";
-import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
-import { etcdTools } from "../contract/steps/etcdTools";
+import { startApiServer } from "./startApiServer";
 
 const LABEL = "remediation.medik8s.io/exclude-from-remediation";
 const CHECKS = "/apis/remediation.medik8s.io/v1alpha1/nodehealthchecks";
@@ -37,9 +32,7 @@ describe("node remediation, on a real API server", function () {
     this.timeout(10 * 60_000);
     let server;
     before(async () => {
-        const kubernetes = clusterArtifacts.find(({ name }) => name === "kubernetes");
-        const apiServer = path.join(await ensureArtifact(kubernetes, new Progress()), "kube-apiserver");
-        server = await KubeApiServer.start({ etcd: (await etcdTools()).get("etcd"), apiServer });
+        server = await startApiServer();
     });
     after(() => server?.stop());
 

@@ -1,8 +1,4 @@
 import assert from "node:assert/strict";
-import path from "node:path";
-import { ensureArtifact } from "../../lab/artifacts/artifact";
-import { clusterArtifacts } from "../../lab/artifacts/catalogue";
-import { Progress } from "../../lab/progress";
 import { readPodOrder } from "../../maintenance/actions/shutdown/podOrder";
 import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/apiRead";
 import { infrastructurePods, workloadFaults } from "../../maintenance/adapters/kubernetes/clusterWorkloads";
@@ -12,8 +8,7 @@ import { exemptFromWebhooks, restoreWebhooks } from "../../maintenance/adapters/
 import { systemClock } from "../../maintenance/base/clock";
 import { until } from "../../maintenance/base/until";
 import { Duration } from "../../model/duration";
-import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
-import { etcdTools } from "../contract/steps/etcdTools";
+import { startApiServer } from "./startApiServer";
 
 const HOOKS = "/apis/admissionregistration.k8s.io/v1";
 const PODS = "/api/v1/namespaces/default/pods";
@@ -35,9 +30,7 @@ describe("what a shutdown and a start ask of a real API server", function () {
     this.timeout(10 * 60_000);
     let server;
     before(async () => {
-        const kubernetes = clusterArtifacts.find(({ name }) => name === "kubernetes");
-        const apiServer = path.join(await ensureArtifact(kubernetes, new Progress()), "kube-apiserver");
-        server = await KubeApiServer.start({ etcd: (await etcdTools()).get("etcd"), apiServer });
+        server = await startApiServer();
     });
     after(() => server?.stop());
 

@@ -3,20 +3,16 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import fc from "fast-check";
-import { ensureArtifact } from "../../lab/artifacts/artifact";
-import { clusterArtifacts } from "../../lab/artifacts/catalogue";
-import { Progress } from "../../lab/progress";
 import { untilSucceeds } from "../../lab/wait";
 import { readJson } from "../../maintenance/adapters/kubernetes/apiRead";
 import { run } from "../../maintenance/cli/main";
 import { stringifyYaml } from "../../maintenance/objects/kubernetesYaml";
 import { policies } from "../../policies/policies";
 import { LIVE_RULES, WORKLOAD_RULES } from "../../policies/rules/workloadRules";
-import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
-import { etcdTools } from "../contract/steps/etcdTools";
 import { fakeIo } from "../fakes/fakeIo";
 import { planter } from "./plantedWorkloads";
 import { applications, exemptions, manifestsOf } from "./randomApplications";
+import { startApiServer } from "./startApiServer";
 
 const NODES = ["w1", "w2", "w3", "w4"];
 /** Names another pod of the node. */
@@ -36,9 +32,7 @@ describe("the workload rules in a preview, on manifests and on a real API server
 
     before(async () => {
         directory = mkdtempSync(path.join(tmpdir(), "quorate-sources-"));
-        const kubernetes = clusterArtifacts.find(({ name }) => name === "kubernetes");
-        const apiServer = path.join(await ensureArtifact(kubernetes, new Progress()), "kube-apiserver");
-        server = await KubeApiServer.start({ etcd: (await etcdTools()).get("etcd"), apiServer });
+        server = await startApiServer();
         plant = planter(server.api);
         for (const name of NODES) await plant.node(name);
         for (const [group, kind] of [

@@ -6,7 +6,13 @@ import { untilOrLast } from "../../base/until";
 import { withoutName } from "../../base/withoutName";
 import { drainedText, type DrainRecord } from "../../cluster/drains";
 import type { NodeView } from "../../cluster/nodes";
-import { type RunningCluster, SHUTDOWN_RUN, type ShutdownRecord, START_COMMAND } from "../../cluster/wholeCluster";
+import {
+    type RunningCluster,
+    SHUTDOWN_RUN,
+    type ShutdownRecord,
+    START_COMMAND,
+    type WholeCluster,
+} from "../../cluster/wholeCluster";
 import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
 import { summary } from "../../phases/awaitNonePending";
 import type { HostProgress } from "../../phases/hostScope";
@@ -22,6 +28,13 @@ export interface PowerResult {
     readonly outOfService: readonly string[];
     /** After a shutdown, the hosts that no fence agent has reported as off. */
     readonly unconfirmed?: readonly string[];
+}
+
+/** The context of either command. */
+export interface PowerContext<Settings> {
+    readonly inventory: ClusterInventory;
+    readonly settings: Settings;
+    readonly ports: Pick<WholeCluster, "machines" | "record" | "recovery"> & { readonly clock: Clock };
 }
 
 interface Waiting {

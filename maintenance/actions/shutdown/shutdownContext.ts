@@ -1,12 +1,11 @@
 import { Duration } from "../../../model/duration";
-import type { ClusterInventory } from "../../../model/inventory";
-import type { Clock } from "../../base/clock";
 import { InterruptedError } from "../../base/interruptedError";
 import { unlessLockLost } from "../../base/lockErrors";
 import type { Phase } from "../../base/phase";
-import type { RunningCluster, ShutdownRecord, WholeCluster } from "../../cluster/wholeCluster";
+import type { RunningCluster, ShutdownRecord } from "../../cluster/wholeCluster";
 import { summary } from "../../phases/awaitNonePending";
 import type { Scope } from "../../phases/hostScope";
+import type { PowerContext } from "./shared";
 import type { Part, TimeLimit } from "./timeLimit";
 
 /** What a shutdown has planned, and what it has found so far. */
@@ -31,11 +30,7 @@ export interface ShutdownSettings {
 }
 
 /** The context of `quorate shutdown`. */
-export interface ShutdownContext {
-    readonly inventory: ClusterInventory;
-    readonly settings: ShutdownSettings;
-    readonly ports: Pick<WholeCluster, "machines" | "record" | "recovery"> & { readonly clock: Clock };
-}
+export type ShutdownContext = PowerContext<ShutdownSettings>;
 
 /** The scope of its phases. */
 export type ShutdownScope = Scope<ShutdownContext>;

@@ -1,8 +1,8 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
-import type { Clock } from "../../base/clock";
-import type { RunningCluster, ShutdownRecord, WholeCluster } from "../../cluster/wholeCluster";
+import type { RunningCluster, ShutdownRecord } from "../../cluster/wholeCluster";
 import type { Scope } from "../../phases/hostScope";
+import type { PowerContext } from "./shared";
 
 /** What a start has planned, and what it has found so far. */
 export interface StartSettings {
@@ -25,11 +25,7 @@ export interface StartSettings {
 }
 
 /** The context of `quorate start`. */
-export interface StartContext {
-    readonly inventory: ClusterInventory;
-    readonly settings: StartSettings;
-    readonly ports: Pick<WholeCluster, "machines" | "record" | "recovery"> & { readonly clock: Clock };
-}
+export type StartContext = PowerContext<StartSettings>;
 
 /** The scope of its phases. */
 export type StartScope = Scope<StartContext>;
