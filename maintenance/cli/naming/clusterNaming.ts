@@ -10,8 +10,8 @@ export interface UsedKubeconfig {
     readonly context: string | undefined;
 }
 
-/** A command in a message: in backquotes, or up to the end of a line that was cut. */
-const COMMAND = /`(kubectl|quorate) ([^`\n]*)/g;
+/** A command in a message: in backquotes, up to the end of a line that was cut, or on its own line below a step. */
+const COMMAND = /(`|^ {7}(?=quorate))(kubectl|quorate) ([^`\n]*)/gm;
 /** Advice to update the stack. Elsewhere, `pulumi up` is only mentioned. */
 const PULUMI = /(?<=(?:run|then) )`pulumi (?:up|destroy)\b[^`\n]*(?=`)/g;
 /** Commands that need no cluster, or create another. */
@@ -58,9 +58,9 @@ export class ClusterNaming {
 
     /** Leaves alone what a command already names, and text that is marked as verbatim. */
     apply(text: string): string {
-        const named = text.replace(COMMAND, (whole, program: string, words: string) => {
+        const named = text.replace(COMMAND, (whole, start: string, program: string, words: string) => {
             if (this.command === undefined || WITHOUT_CLUSTER.test(`${program} ${words}`)) return whole;
-            return `\`${program === "kubectl" ? this.kubectl(words) : this.quorate(words)}`;
+            return `${start}${program === "kubectl" ? this.kubectl(words) : this.quorate(words)}`;
         });
         return unmarked(named.replace(PULUMI, (command) => this.pulumi(command)));
     }

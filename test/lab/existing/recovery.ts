@@ -24,7 +24,7 @@ sed -i "s#client-certificate: .*#client-certificate-data: $(base64 -w0 /run/old.
 
 /** Runs the quorate commands that a message has in backquotes, as they are printed. */
 async function follow(operator: Operator, message: string): Promise<void> {
-    const commands = [...message.matchAll(/`(quorate [^`]+)`/g)].map(([, command]) => command);
+    const commands = [...message.matchAll(/(?<=`|^ {7})quorate [^`\n]+/gm)].map(([command]) => command);
     assert.ok(commands.length > 0, message);
     for (const command of commands) {
         if (command.startsWith("quorate status")) await operator.awaitHealthy();

@@ -38,6 +38,11 @@ const STACK = { stack: "prod" };
 const ALONE = { kubeconfig: "k", context: "c" };
 
 describe("the cluster in printed commands", () => {
+    it("is named in a step's lines to paste, which have no backquotes", () => {
+        const steps = (options) => `  5. Return them:\n       quorate undrain cp2${options}\n  6. quorate is done`;
+        assert.equal(selected(FILE).apply(steps("")), steps(" --cluster a.yaml"));
+    });
+
     for (const [options, written, expected = written] of [
         [FILE, "quorate etcd replace cp2", "quorate etcd replace cp2 --cluster a.yaml"],
         [FILE, "kubectl uncordon w1", "kubectl --context admin@a uncordon w1"],
