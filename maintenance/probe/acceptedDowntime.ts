@@ -5,7 +5,7 @@ import type { Sample } from "./sample";
 
 /** Returns a predicate for the failures outside the error budget: in accepted downtime, or in an announced outage. */
 export function acceptedFailures(
-    run: Pick<Measurement, "targets" | "samples">,
+    run: Pick<Measurement, "targets" | "tally">,
     { phases, outages }: DowntimeEvents,
 ): (sample: Sample) => boolean {
     const [isAccepted, spans] = [inAcceptedDowntime(phases), excusedSpans(run, outages)];

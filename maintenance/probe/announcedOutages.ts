@@ -22,7 +22,7 @@ export type AnnouncedOutage = z.output<typeof announcedOutageSchema>;
  * Milliseconds for which a route may still fail once the workload is ready: until its first success and a little
  * longer, because proxies learn of a pod one by one and clients have to reconnect.
  */
-const RECOVERY = { afterSuccess: 5000, atMost: 60_000 };
+export const RECOVERY = { afterSuccess: 5000, atMost: 60_000 };
 
 /** The outages in which a workload was down during this span. */
 export function announcedOutages(events: readonly OutageEvent[] = [], span: Span): AnnouncedOutage[] {
@@ -39,14 +39,19 @@ export function announcedOutages(events: readonly OutageEvent[] = [], span: Span
  * fails with its database.
  */
 export function excusedSpans(
-    { targets, samples }: Pick<Measurement, "targets" | "samples">,
+    { targets, tally }: Pick<Measurement, "targets" | "tally">,
     events: readonly OutageEvent[] = [],
 ): ReadonlyMap<string, readonly Span[]> {
     const outages = timesOf(events);
     const spanOf = (name: string, { event, over }: OutageTimes): Span => {
         if (over === undefined) return { start: event.time, end: Infinity };
-        const success = samples.find(({ ok, planned, target }) => ok && planned >= over && target === name);
-        const recovered = (success?.planned ?? Infinity) + RECOVERY.afterSuccess;
+        const success = tally
+            .of(name)
+            .samples.reduce(
+                (first, { ok, planned }) => (ok && planned >= over ? Math.min(first, planned) : first),
+                Infinity,
+            );
+        const recovered = success + RECOVERY.afterSuccess;
         return { start: event.time, end: Math.min(recovered, over + RECOVERY.atMost) };
     };
     return new Map(
@@ -59,7 +64,7 @@ export function excusedSpans(
 
 /** Whether an outage is over, but still excuses failures, so that it is too early to say that all is well. */
 export function isRecovering(
-    run: Pick<Measurement, "targets" | "samples">,
+    run: Pick<Measurement, "targets" | "tally">,
     events: readonly OutageEvent[] | undefined,
     now: number,
 ): boolean {

@@ -1,5 +1,4 @@
 import { Duration } from "../../model/duration";
-import { LOCAL_FAILURES } from "./failureClass";
 import type { Measurement } from "./measurement";
 import type { TargetReport } from "./reportShape";
 
@@ -14,8 +13,11 @@ export interface Budget {
     readonly maxStall: Duration;
 }
 
+/** What a target has used of the error budget. */
+export type Spending = Pick<TargetReport, "name" | "workload" | "url" | "counted" | "failed" | "longestOutage">;
+
 /** A message for each exceeded budget, with the measured and the allowed value. */
-export function exceeded(targets: readonly TargetReport[], budget: Budget): string[] {
+export function exceeded(targets: readonly Spending[], budget: Budget): string[] {
     const counted = targets.filter((target) => target.counted);
     const failed = counted.reduce((sum, target) => sum + target.failed, 0);
     const found: string[] = [];
@@ -54,14 +56,12 @@ function unmeasured(targets: readonly TargetReport[]): string[] {
 
 const REMEDY = "run the prober where it gets enough CPU time";
 
-function tooFewConclusive({ samples }: Measurement, targets: readonly TargetReport[], { minRate }: Budget): string[] {
+function tooFewConclusive({ tally }: Measurement, targets: readonly TargetReport[], { minRate }: Budget): string[] {
     return targets
         .filter(({ planned, notJudged }) => planned > 0 && (planned - notJudged) / planned < minRate)
         .map(({ name, planned, notJudged }) => {
-            const own = samples.find(
-                ({ target, error }) => target === name && LOCAL_FAILURES.some((one) => one === error),
-            );
-            const remedy = own === undefined ? REMEDY : `fix the prober's machine (${own.detail})`;
+            const own = tally.of(name).localFailure;
+            const remedy = own === undefined ? REMEDY : `fix the prober's machine (${own})`;
             return (
                 `only ${planned - notJudged} of ${planned} planned requests to ${name} are conclusive; expected ` +
                 `a share of at least ${minRate}: ${remedy}, or lower the rates`
@@ -83,7 +83,7 @@ const MAX_STALL = Duration.seconds(3);
 
 function longStall(run: Measurement, { maxStall }: Budget): string[] {
     const allowed = maxStall.milliseconds > MAX_STALL.milliseconds ? maxStall : MAX_STALL;
-    const longest = Math.max(0, ...run.stalls.map(({ milliseconds }) => milliseconds));
+    const longest = run.stalls.reduce((most, { milliseconds }) => Math.max(most, milliseconds), 0);
     if (longest <= allowed.milliseconds) return [];
     const length = longest >= 1000 ? Duration.seconds(Math.round(longest / 1000)) : Duration.milliseconds(longest);
     return [

@@ -25,6 +25,9 @@ export interface KeptWrites {
 /** Writes rotate over this many keys. With more writes in flight, one could hide the loss of another. */
 const SLOTS = 8 * CANARY_OBJECTS;
 
+/** A key's writes are forgotten once they are too old for any request in flight to refer to, except for the last few. */
+const REMEMBERED = { milliseconds: 300_000, writes: 4 };
+
 /** The data of a write: its sequence number, also under a key that the next writes do not overwrite. */
 export function writtenData(sequence: number): State {
     return { sequence: String(sequence), [slotOf(sequence)]: String(sequence) };
@@ -36,21 +39,36 @@ export function writtenData(sequence: number): State {
  */
 export function keptWrites(): KeptWrites {
     const slots = new Map<string, KeptWrite[]>();
+    /** By key, the highest sequence number that was forgotten. Those up to it were acknowledged, unless listed below. */
+    const forgotten = new Map<string, number>();
+    const unacknowledged = new Set<number>();
+    const forget = ({ sequence }: KeptWrite): void => {
+        const last = forgotten.get(slotOf(sequence)) ?? 0;
+        for (let skipped = sequence - SLOTS; skipped > last; skipped -= SLOTS) unacknowledged.add(skipped);
+        unacknowledged.delete(sequence);
+        forgotten.set(slotOf(sequence), Math.max(last, sequence));
+    };
     const shows = (state: State, write: KeptWrite) => {
         const slot = slotOf(write.sequence);
         const found = state[slot];
         if (found === undefined) return false;
         if (Number(found) === write.sequence) return true;
         const other = slots.get(slot)?.findLast(({ sequence }) => sequence === Number(found));
+        if (other !== undefined) return other.acknowledged >= write.sent;
         // A write that was never acknowledged may have been applied at any later time.
-        return other === undefined || other.acknowledged >= write.sent;
+        return Number(found) > (forgotten.get(slot) ?? 0) || unacknowledged.has(Number(found));
     };
     return {
         acknowledge(write) {
             const slot = slotOf(write.sequence);
-            const writes = slots.get(slot);
-            if (writes === undefined) slots.set(slot, [write]);
-            else writes.push(write);
+            const writes = [...(slots.get(slot) ?? []), write];
+            const isOld = ({ acknowledged }: KeptWrite, index: number) =>
+                index < writes.length - REMEMBERED.writes && acknowledged < write.sent - REMEMBERED.milliseconds;
+            writes.filter(isOld).forEach(forget);
+            slots.set(
+                slot,
+                writes.filter((each, index) => !isOld(each, index)),
+            );
         },
         shows,
         missing(state, readAt, belongs = () => true) {

@@ -1,6 +1,6 @@
 import type { MaintenanceEvents } from "./maintenanceEvents";
 import type { Pause, SessionCounts } from "./reportShape";
-import type { Sample } from "./sample";
+import type { Tally } from "./tally";
 import type { Target } from "./target";
 
 /** How many requests were planned for a target, and how many of them the prober did not send. */
@@ -24,7 +24,7 @@ export interface Measurement {
     readonly targets: readonly Target[];
     /** By target. */
     readonly dispatch: ReadonlyMap<string, Dispatch>;
-    readonly samples: readonly Sample[];
+    readonly tally: Tally;
     readonly stalls: readonly Pause[];
     readonly watch: { readonly opened: number; readonly gaps: readonly Pause[] } | null;
     readonly cost: {

@@ -11,8 +11,10 @@ import { watchCost } from "./ownCost";
 import { preciseNow } from "./preciseClock";
 import { prepareIngress } from "./prepareIngress";
 import { httpLane, readLane, writeLane, type Api, type OpenLane, type Recorder } from "./runLanes";
+import type { Sample } from "./sample";
 import type { SampleLog } from "./sampleLog";
 import { watchStalls } from "./stallWatch";
+import { Tally } from "./tally";
 import type { HttpTarget, Target } from "./target";
 import { openWatchCanary, type WatchCanary } from "./watchCanary";
 import { type HeldSessions, holdSessions } from "./webSocketSessions";
@@ -39,7 +41,7 @@ export interface ProbeRun {
      * Called once, before the first request.
      * @param checkRoutes sends one more request to each chosen route, and waits for the results
      */
-    started(targets: readonly Target[], checkRoutes: () => Promise<void>): void;
+    started(measurement: Pick<Measurement, "targets" | "tally">, checkRoutes: () => Promise<void>): void;
     warn(line: string): void;
 }
 
@@ -55,9 +57,14 @@ export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">>
     const ingress = await prepareIngress(run.inventory, run.plan, run.deadline.milliseconds, run.warn);
     const api = run.access === undefined ? undefined : await openApi(run.access, run);
     const stalls = watchStalls();
-    const open = openLanes(run, ingress, api, { add: run.log.add, moment: stalls.moment });
+    const add = (sample: Sample): void => {
+        tally.add(sample);
+        run.log.add(sample);
+    };
+    const open = openLanes(run, ingress, api, { add, moment: stalls.moment });
     const cost = watchCost();
     const start = preciseNow();
+    const tally = new Tally(open.targets, start, run.deadline.milliseconds);
     const loop = loopOf(run, start);
     const stopped = timeOfAbort(run.stop);
     const routes = open.lanes.filter(({ isSparse }) => isSparse);
@@ -67,7 +74,7 @@ export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">>
         await Promise.all(routes.map((lane) => lane.send(request)));
         checks += 1;
     };
-    run.started(open.targets, checkRoutes);
+    run.started({ targets: open.targets, tally }, checkRoutes);
     const renewal = setInterval(() => {
         if (api !== undefined && run.access !== undefined) void renewCredentials(api.session, run.access);
     }, CREDENTIALS_EVERY.milliseconds);
@@ -88,7 +95,7 @@ export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">>
             end,
             targets: open.targets,
             dispatch,
-            samples: run.log.samples,
+            tally,
             stalls: stalls.stop(),
             watch: open.watch === undefined ? null : open.watch.stream,
             cost: cost(),

@@ -1,7 +1,6 @@
 import { acceptedFailures } from "./acceptedDowntime";
 import type { DowntimeEvents } from "./maintenanceEvents";
-import type { Sample } from "./sample";
-import type { Target } from "./target";
+import type { Measurement } from "./measurement";
 
 /** Once a second, a run's prober writes this prefix and its {@link RequestCounts}, as JSON, to standard error. */
 export const COUNTS_REPORT = { prefix: "quorate: counts so far:", everyMilliseconds: 1000 } as const;
@@ -17,24 +16,22 @@ export interface RequestCounts {
 }
 
 /**
- * Returns a function that counts a growing list of samples. It reads each sample once, so that a long run does not stall the prober.
+ * Returns a function that counts the requests so far.
  * @param readEvents called only when there are new failures
  */
 export function requestCounter(
-    { targets, samples }: { readonly targets: readonly Target[]; readonly samples: readonly Sample[] },
+    run: Pick<Measurement, "targets" | "tally">,
     allowed: number,
     readEvents: () => DowntimeEvents,
 ): () => RequestCounts {
-    const counted = new Set(targets.filter((target) => target.counted).map(({ name }) => name));
-    let [read, requests, failed, accepted] = [0, 0, 0, 0];
+    const counted = run.targets.filter((target) => target.counted).map(({ name }) => run.tally.of(name));
+    let known = { failed: 0, accepted: 0 };
     return () => {
-        const added = samples.slice(read).filter(({ target, judged }) => judged && counted.has(target));
-        const failures = added.filter(({ ok }) => !ok);
-        read = samples.length;
-        requests += added.length;
-        failed += failures.length;
-        if (failures.length > 0)
-            accepted += failures.filter(acceptedFailures({ targets, samples }, readEvents())).length;
-        return { requests, failed, accepted, allowed };
+        const failed = counted.reduce((sum, own) => sum + own.failed, 0);
+        if (failed > known.failed) {
+            const isAccepted = acceptedFailures(run, readEvents());
+            known = { failed, accepted: counted.flatMap(({ samples }) => samples.filter(isAccepted)).length };
+        }
+        return { requests: counted.reduce((sum, own) => sum + own.ok, failed), ...known, allowed };
     };
 }

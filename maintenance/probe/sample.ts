@@ -40,3 +40,8 @@ export type Sample = z.output<typeof sampleSchema>;
 export function latencyOf({ planned, end }: Pick<Sample, "planned" | "end">): number {
     return Math.max(0, end - planned);
 }
+
+/** Whether a request has failed, and not because of the prober. */
+export function isFailure({ ok, judged }: Pick<Sample, "ok" | "judged">): boolean {
+    return judged && !ok;
+}

@@ -3,9 +3,8 @@ import { coalesced } from "../base/coalesced";
 import { errorLine } from "../base/errorLine";
 import type { Sample } from "./sample";
 
-/** Keeps samples for the report and writes them to a file as they come. */
+/** Writes samples to a file as they come. */
 export interface SampleLog {
-    readonly samples: readonly Sample[];
     add(sample: Sample): void;
     /** Resolves when everything is written, or with the reason why not. The file then has the first samples, in whole lines. */
     close(): Promise<string | undefined>;
@@ -14,26 +13,21 @@ export interface SampleLog {
 /** Lines are flushed once a second, because a write for each sample would cost more than the request. */
 const FLUSH_EVERY = 1000;
 
-/**
- * A sample takes about 300 bytes of memory.
- * @param path the NDJSON file to create or replace; undefined to keep samples in memory only
- */
+/** @param path the NDJSON file to create or replace; undefined to write nothing */
 export function openSampleLog(path: string | undefined): SampleLog {
-    const samples: Sample[] = [];
-    if (path === undefined) {
-        return { samples, add: (sample) => void samples.push(sample), close: () => Promise.resolve(undefined) };
-    }
+    if (path === undefined) return { add: () => undefined, close: () => Promise.resolve(undefined) };
+    const pending: Sample[] = [];
     let file: FileHandle | undefined;
-    let [flushed, size] = [0, 0];
+    let size = 0;
     let failure: string | undefined;
     const flush = coalesced(async () => {
+        const added = pending.splice(0);
         if (failure !== undefined) return;
-        const added = samples.slice(flushed);
         const lines = added.map((sample) => `${JSON.stringify(sample)}\n`).join("");
         try {
             file ??= await open(path, "w");
             await file.writeFile(lines);
-            [flushed, size] = [flushed + added.length, size + Buffer.byteLength(lines)];
+            size += Buffer.byteLength(lines);
         } catch (error) {
             failure = errorLine(error);
             await file?.truncate(size).catch(() => undefined);
@@ -41,8 +35,7 @@ export function openSampleLog(path: string | undefined): SampleLog {
     });
     const timer = setInterval(() => void flush(), FLUSH_EVERY);
     return {
-        samples,
-        add: (sample) => void samples.push(sample),
+        add: (sample) => void pending.push(sample),
         async close() {
             clearInterval(timer);
             await flush();

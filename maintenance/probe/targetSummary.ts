@@ -1,46 +1,49 @@
-import type { Dispatch } from "./measurement";
+import type { Spending } from "./budget";
+import type { Dispatch, Measurement } from "./measurement";
 import { longestOutage } from "./outage";
-import { percentiles, toTenth } from "./percentiles";
+import { toTenth } from "./percentiles";
 import type { TargetReport } from "./reportShape";
-import { latencyOf, type Sample } from "./sample";
+import type { Sample } from "./sample";
 import type { Target } from "./target";
 
-/** Totals of one target. @param run its start and end in milliseconds */
+/** Totals of one target. */
 export function summarise(
     target: Target,
-    samples: readonly Sample[],
     { planned, sessions }: Dispatch,
-    run: { readonly start: number; readonly end: number },
+    run: Pick<Measurement, "tally" | "start" | "end">,
 ): TargetReport {
     const { name, kind, protocol = "HTTP/1.1", url, workload, connection, counted } = target;
-    const judged = samples.filter((sample) => sample.judged);
-    const ok = judged.filter((sample) => sample.ok).length;
+    const { sent, ok, failed, retried, answers, latencies } = run.tally.of(name);
     const seconds = (run.end - run.start) / 1000;
     return {
         ...{ name, kind, protocol, ...(url !== undefined && { url }), connection, counted, planned },
         ...(workload !== undefined && { workload }),
-        sent: samples.length,
-        ok,
-        failed: judged.length - ok,
-        notJudged: Math.max(0, planned - judged.length),
-        answers: answersOf(judged),
-        retriedOnFreshConnection: samples.filter((sample) => sample.retriedOnFreshConnection).length,
+        ...{ sent, ok, failed },
+        notJudged: Math.max(0, planned - ok - failed),
+        answers: [...answers]
+            .map(([answer, count]) => ({ answer, count }))
+            .toSorted((left, right) => right.count - left.count),
+        retriedOnFreshConnection: retried,
         ...(sessions && { sessions }),
-        longestOutage: toTenth(longestOutage(judged, run.end)),
-        latency: percentiles(judged.map(latencyOf)),
-        achievedRate: seconds > 0 ? toTenth(samples.length / seconds) : 0,
+        longestOutage: spending(target, run, () => false).longestOutage,
+        latency: latencies.percentiles(),
+        achievedRate: seconds > 0 ? toTenth(sent / seconds) : 0,
     };
 }
 
-/** Counts the samples by status code, or by failure class if they have none. Most frequent first. */
-function answersOf(samples: readonly Sample[]): TargetReport["answers"] {
-    const counts = new Map<string, number>();
-    for (const { error, status, fellBack } of samples) {
-        const outcome = error === null || error === "status" ? String(status ?? "seen") : error;
-        const answer = fellBack ? `${outcome} over HTTP/1.1` : outcome;
-        counts.set(answer, (counts.get(answer) ?? 0) + 1);
-    }
-    return [...counts]
-        .map(([answer, count]) => ({ answer, count }))
-        .toSorted((left, right) => right.count - left.count);
+/** A target as the error budget sees it: accepted failures count as successes. */
+export function spending(
+    target: Target,
+    { tally, end }: Pick<Measurement, "tally" | "end">,
+    isAccepted: (sample: Sample) => boolean,
+): Spending {
+    const { failed, samples } = tally.of(target.name);
+    const outcomes = (failed === 0 ? [] : samples)
+        .filter(({ judged }) => judged)
+        .map((sample) => (isAccepted(sample) ? { ...sample, ok: true } : sample));
+    return {
+        ...target,
+        failed: outcomes.filter(({ ok }) => !ok).length,
+        longestOutage: toTenth(longestOutage(outcomes, end)),
+    };
 }

@@ -1,46 +1,69 @@
-import { percentiles } from "./percentiles";
+import { Histogram } from "./percentiles";
 import type { ProbeReport, TimelineSeries } from "./reportShape";
-import { latencyOf, type Sample } from "./sample";
+import { isFailure, latencyOf, type Sample } from "./sample";
 
-type Timeline = ProbeReport["timeline"];
-
-/** Bucket widths in milliseconds. The first that needs few enough buckets is used. */
-const WIDTHS = [250, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000, 300_000, 900_000, 3_600_000];
+const FIRST_WIDTH_MS = 250;
 const MOST_SPANS = 400;
 
-/** Counts and latencies of the counted samples over time, in at most 400 buckets (more only beyond 16 days). */
-export function timeline(samples: readonly Sample[], run: { readonly start: number; readonly end: number }): Timeline {
-    const length = Math.max(1, run.end - run.start);
-    const width = WIDTHS.find((candidate) => length / candidate <= MOST_SPANS) ?? WIDTHS.at(-1) ?? length;
-    const spans = Math.ceil(length / width);
-    const groups = (["ingress", "api"] as const).map((group) =>
-        series(
-            group,
-            samples.filter(({ kind }) => (kind === "ingress") === (group === "ingress")),
-            { start: run.start, width, spans },
-        ),
-    );
-    return { width, series: groups.filter(({ sent }) => sent.some((count) => count > 0)) };
+interface Bucket {
+    readonly latencies: Histogram;
+    failed: number;
 }
 
-function series(
-    group: TimelineSeries["group"],
-    samples: readonly Sample[],
-    { start, width, spans }: { readonly start: number; readonly width: number; readonly spans: number },
-): TimelineSeries {
-    const latencies = Array.from({ length: spans }, (): number[] => []);
-    const failed = Array.from({ length: spans }, () => 0);
-    for (const sample of samples) {
-        const span = Math.min(spans - 1, Math.max(0, Math.floor((sample.planned - start) / width)));
-        latencies[span]?.push(latencyOf(sample));
-        if (sample.judged && !sample.ok) failed[span] = (failed[span] ?? 0) + 1;
+const emptyBucket = (): Bucket => ({ latencies: new Histogram(2), failed: 0 });
+
+/** Counts and latencies over time, in at most 400 buckets, whose width doubles as the run gets longer. */
+export class Timeline {
+    private width = FIRST_WIDTH_MS;
+    private readonly groups: Record<TimelineSeries["group"], (Bucket | undefined)[]> = { ingress: [], api: [] };
+
+    /** @param start milliseconds since 1970 */
+    constructor(private readonly start: number) {}
+
+    add(sample: Sample): void {
+        this.cover(sample.planned);
+        const buckets = this.groups[sample.kind === "ingress" ? "ingress" : "api"];
+        const bucket = (buckets[Math.max(0, Math.floor((sample.planned - this.start) / this.width))] ??= emptyBucket());
+        bucket.latencies.add(latencyOf(sample));
+        if (isFailure(sample)) bucket.failed += 1;
     }
-    const figures = latencies.map(percentiles);
-    return {
-        group,
-        sent: latencies.map(({ length }) => length),
-        failed,
-        median: figures.map(({ p50 }) => p50),
-        worst: figures.map(({ max }) => max),
-    };
+
+    /** Samples after the end count in the last bucket. */
+    until(end: number): ProbeReport["timeline"] {
+        this.cover(end);
+        const spans = Math.ceil(Math.max(1, end - this.start) / this.width);
+        const groups = (["ingress", "api"] as const).filter((group) => this.groups[group].length > 0);
+        return {
+            width: this.width,
+            series: groups.map((group) => {
+                const buckets = regrouped(this.groups[group], (index) => Math.min(index, spans - 1));
+                const all = Array.from({ length: spans }, (_, index) => buckets[index] ?? emptyBucket());
+                const figures = all.map(({ latencies }) => latencies.percentiles());
+                return {
+                    group,
+                    sent: all.map(({ latencies }) => latencies.count),
+                    failed: all.map(({ failed }) => failed),
+                    median: figures.map(({ p50 }) => p50),
+                    worst: figures.map(({ max }) => max),
+                };
+            }),
+        };
+    }
+
+    private cover(time: number): void {
+        for (; time - this.start > MOST_SPANS * this.width; this.width *= 2)
+            for (const group of ["ingress", "api"] as const)
+                this.groups[group] = regrouped(this.groups[group], (index) => Math.floor(index / 2));
+    }
+}
+
+function regrouped(buckets: readonly (Bucket | undefined)[], newIndex: (index: number) => number): Bucket[] {
+    const result: Bucket[] = [];
+    for (const [index, bucket] of buckets.entries()) {
+        if (bucket === undefined) continue;
+        const sum = (result[newIndex(index)] ??= emptyBucket());
+        sum.latencies.merge(bucket.latencies);
+        sum.failed += bucket.failed;
+    }
+    return result;
 }

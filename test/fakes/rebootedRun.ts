@@ -7,6 +7,7 @@ import type { Measurement } from "../../maintenance/probe/measurement";
 import { laneChanges } from "../../maintenance/probe/observe/laneChanges";
 import { laneQueries, unreachableValues } from "../../maintenance/probe/observe/laneQueries";
 import type { Sample } from "../../maintenance/probe/sample";
+import { Tally } from "../../maintenance/probe/tally";
 import type { Target } from "../../maintenance/probe/target";
 import { sampleInventory } from "./sampleCluster";
 
@@ -171,7 +172,8 @@ export async function rebootedRun({ failing }: { readonly failing: boolean }): P
         { time: START + start * 1000, host, phase, purpose, state: "started" },
         { time: START + end * 1000, host, phase, purpose, state: "finished" },
     ]);
-    const samples = TARGETS.flatMap((one) => samplesOf(one, failing ? someFail : () => false));
+    const tally = new Tally(TARGETS, START, 5000);
+    for (const one of TARGETS) samplesOf(one, failing ? someFail : () => false).forEach((each) => tally.add(each));
     return {
         cluster: inventory.clusterName,
         seed: 1,
@@ -181,7 +183,7 @@ export async function rebootedRun({ failing }: { readonly failing: boolean }): P
         dispatch: new Map(
             TARGETS.map(({ name, rate }) => [name, { planned: RUN_SECONDS * rate, crowded: 0, missed: 0 }]),
         ),
-        samples,
+        tally,
         stalls: [],
         watch: { opened: 4, gaps: [{ at: START + 110_000, milliseconds: 240 }] },
         cost: { cpuSeconds: 14.2, peakMemoryMiB: 120, waitedSeconds: 0.4 },

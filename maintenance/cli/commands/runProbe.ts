@@ -83,10 +83,9 @@ async function measure(options: ProbeOptions, io: Io): Promise<ProbeReport> {
         maxInFlight: options.maxInFlight,
         log,
         stop: stop.signal,
-        started(targets, checkRoutes) {
-            if (options.untilInputEnds)
-                lastCheck = reportToRun({ targets, samples: log.samples }, checkRoutes, options, io);
-            io.stderr.write(`quorate: ${startLine(targets, options)}\n`);
+        started(run, checkRoutes) {
+            if (options.untilInputEnds) lastCheck = reportToRun(run, checkRoutes, options, io);
+            io.stderr.write(`quorate: ${startLine(run.targets, options)}\n`);
         },
         warn: (line) => io.stderr.write(`quorate: warning: ${printable(line)}\n`),
     }).finally(async () => (failure = await log.close()));
@@ -120,7 +119,7 @@ function onStdinClose(end: () => void, io: Io): void {
  * far may not show that a route has just broken
  */
 function reportToRun(
-    run: Pick<Measurement, "targets" | "samples">,
+    run: Pick<Measurement, "targets" | "tally">,
     checkRoutes: () => Promise<void>,
     options: ProbeOptions,
     io: Io,

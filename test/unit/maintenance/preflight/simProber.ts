@@ -8,7 +8,7 @@ import { parseEvents } from "../../../../maintenance/probe/maintenanceEvents";
 import { probeReport } from "../../../../maintenance/probe/probeReport";
 import { COUNTS_REPORT, requestCounter } from "../../../../maintenance/probe/requestCounts";
 import { Duration } from "../../../../model/duration";
-import { INGRESS, measurement, sample } from "../probe/probeSamples";
+import { INGRESS, measurement, sample, tallyOf } from "../probe/probeSamples";
 
 const TARGETS = {
     ingress: { ...INGRESS, namespaces: ["default"] },
@@ -34,7 +34,10 @@ export class SimProber {
         const { name } = TARGETS[kind];
         if (!this.current?.targets.includes(TARGETS[kind])) return;
         const one = sample({ planned: this.world.now, target: name, kind, ...change });
-        this.current.samples.push(...Array.from({ length: count }, () => one));
+        for (let sent = 0; sent < count; sent++) {
+            this.current.samples.push(one);
+            this.current.tally.add(one);
+        }
     }
 
     /** Exits as after an uncaught error. */
@@ -52,14 +55,15 @@ export class SimProber {
         const stdio = [stdin, stdout, stderr, new PassThrough()];
         const targets = [TARGETS["api-read"], ...(value("--ingress-url") ? [TARGETS.ingress] : [])];
         const [samples, start] = [[], this.world.now];
+        const tally = tallyOf([], targets, start);
         const outage = value("--budget-outage") && Duration.parse(value("--budget-outage"));
         const budget = { failed: +value("--budget-failed"), outage, minRate: 0.98, maxStall: Duration.seconds(1) };
         const events = () => parseEvents(readFileSync(value("--events"), { encoding: "utf8", flag: "a+" }));
-        const count = requestCounter({ targets, samples }, budget.failed, events);
+        const count = requestCounter({ targets, tally }, budget.failed, events);
         let isAlive = true;
         const kill = (signal) => {
             if (!isAlive || signal !== BUDGET_QUERY.signal) return isAlive;
-            const exceeded = exceededSoFar({ targets, samples, ...events(), end: this.world.now }, budget);
+            const exceeded = exceededSoFar({ targets, tally, ...events(), end: this.world.now }, budget);
             stderr.write(`${COUNTS_REPORT.prefix} ${JSON.stringify(count())}\n`);
             process.nextTick(() => stderr.write(`${BUDGET_QUERY.prefix} ${exceeded.join("; ")}\n`));
             return true;
@@ -75,7 +79,7 @@ export class SimProber {
             stdout.write(JSON.stringify(report));
             exit(["within budget", "over budget", "inconclusive"].indexOf(report.verdict));
         });
-        this.current = { targets, samples, exit };
+        this.current = { targets, samples, tally, exit };
         Object.keys(TARGETS).forEach((kind) => this.send(20, {}, kind));
         this.atStart();
         stderr.write("quorate: probing the simulation\n");

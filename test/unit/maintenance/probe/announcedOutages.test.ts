@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { acceptedFailures } from "../../../../maintenance/probe/acceptedDowntime";
 import { isRecovering } from "../../../../maintenance/probe/announcedOutages";
-import { INGRESS, sample } from "./probeSamples";
+import { INGRESS, sample, tallyOf } from "./probeSamples";
 
 describe("the failures that an announced outage excuses", () => {
     const event = (outage, time) => ({
@@ -15,7 +15,7 @@ describe("the failures that an announced outage excuses", () => {
     const outages = [event("expected", 10_000), event("down", 11_000), event("over", 20_000)];
     const runOf = (namespace, successes) => ({
         targets: [{ ...INGRESS, namespaces: [namespace] }],
-        samples: successes.map((planned) => sample({ planned })),
+        tally: tallyOf(successes.map((planned) => sample({ planned }))),
     });
     const excused = (run, times) =>
         times.filter((planned) => acceptedFailures(run, { phases: [], outages })(sample({ planned, ok: false })));

@@ -49,6 +49,24 @@ describe("acknowledged writes", () => {
         assert.equal(writes.missing(writtenData(first), 100), undefined);
     });
 
+    it("are reported missing from a state that is hours old, unless a write in it was never acknowledged", () => {
+        const writes = keptWrites();
+        for (let index = 1; index <= 100; index++) {
+            const [sequence, sent] = [3 + 64 * index, 100_000 * index];
+            if (index !== 7) writes.acknowledge({ sequence, sent, acknowledged: sent + 10 });
+        }
+        const missing = (index) => writes.missing(writtenData(3 + 64 * index), Infinity)?.sequence;
+        assert.deepEqual([1, 6, 7, 8, 99, 100, 101].map(missing), [
+            6403,
+            6403,
+            undefined,
+            6403,
+            6403,
+            undefined,
+            undefined,
+        ]);
+    });
+
     it("keep the ConfigMap small", () => {
         const { states } = acknowledgeWrites(5000);
         assert.ok(JSON.stringify(states[5000]).length < 2000);

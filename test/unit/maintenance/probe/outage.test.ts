@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { longestOutage } from "../../../../maintenance/probe/outage";
-import { percentiles } from "../../../../maintenance/probe/percentiles";
+import { Histogram } from "../../../../maintenance/probe/percentiles";
 
 const outcome = (planned: number, ok: boolean, channel = 0) => ({ planned, ok, channel });
 
@@ -48,6 +48,12 @@ describe("the longest outage", () => {
 });
 
 describe("percentiles", () => {
+    const percentiles = (values) => {
+        const histogram = new Histogram(3);
+        values.forEach((value) => histogram.add(value));
+        return histogram.percentiles();
+    };
+
     it("are values that occurred, by nearest rank", () => {
         const values = Array.from({ length: 100 }, (_, index) => index + 1);
         assert.deepEqual(percentiles(values), { p50: 50, p95: 95, p99: 99, max: 100 });
@@ -58,14 +64,14 @@ describe("percentiles", () => {
         assert.deepEqual(percentiles([]), { p50: 0, p95: 0, p99: 0, max: 0 });
     });
 
-    it("increase, and each has at least its share of the values at or below it", () => {
+    it("increase, and have three significant digits, except for the exact maximum", () => {
         fc.assert(
             fc.property(fc.array(fc.nat(100_000), { minLength: 1 }), (values) => {
                 const found = percentiles(values);
                 assert.ok(found.p50 <= found.p95 && found.p95 <= found.p99 && found.p99 <= found.max);
-                const below = values.filter((value) => value <= found.p95).length;
-                assert.ok(below >= 0.95 * values.length);
-                assert.ok(values.includes(found.p99));
+                const exact = values.toSorted((left, right) => left - right)[Math.ceil(0.95 * values.length) - 1];
+                assert.equal(found.p95, Number(String(exact).replace(/(?<=...)./g, "0")));
+                assert.equal(found.max, Math.max(...values));
             }),
         );
     });

@@ -1,5 +1,6 @@
 import type { Measurement } from "../../../../maintenance/probe/measurement";
 import type { Sample } from "../../../../maintenance/probe/sample";
+import { Tally } from "../../../../maintenance/probe/tally";
 import type { Target } from "../../../../maintenance/probe/target";
 
 /** A successful 2 ms request to `ingress/new`, with the given overrides. */
@@ -36,6 +37,12 @@ export const INGRESS: Target = {
 
 export const BACKEND: Target = { ...INGRESS, name: "backend/cp1", counted: false };
 
+export function tallyOf(samples: readonly Sample[], targets: readonly Target[] = [INGRESS], start = 0, timeout = 5000) {
+    const tally = new Tally(targets, start, timeout);
+    for (const each of samples) tally.add(each);
+    return tally;
+}
+
 /** A 10 s measurement that starts at time 0, and in which every scheduled request was sent. */
 export function measurement(samples: readonly Sample[], change: Partial<Measurement> = {}): Measurement {
     const targets = change.targets ?? [INGRESS];
@@ -47,7 +54,7 @@ export function measurement(samples: readonly Sample[], change: Partial<Measurem
         end: 10_000,
         targets,
         dispatch: new Map(targets.map(({ name }) => [name, { planned: sentCount(name), crowded: 0, missed: 0 }])),
-        samples,
+        tally: tallyOf(samples, targets, change.start),
         stalls: [],
         watch: null,
         cost: { cpuSeconds: 0.5, peakMemoryMiB: 100, waitedSeconds: null },

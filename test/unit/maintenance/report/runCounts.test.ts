@@ -6,18 +6,16 @@ import { countLines } from "../../../../maintenance/report/runCounts";
 import { liveReporter } from "../../../../maintenance/report/runReporters";
 import { emptyView } from "../../../../maintenance/report/runView";
 import { fakeClock } from "../../../fakes/fakeClock";
-import { BACKEND, INGRESS, sample } from "../probe/probeSamples";
+import { BACKEND, INGRESS, sample, tallyOf } from "../probe/probeSamples";
 
 describe("the counts of a run in progress", () => {
     it("cover every target of the error budget, and no inconclusive request", () => {
         const other = { ...INGRESS, name: "other", kind: "a new kind" };
-        const samples = [sample({ planned: 0 }), sample({ planned: 0, ok: false, target: BACKEND.name })];
-        const count = requestCounter({ targets: [INGRESS, BACKEND, other], samples }, 3, () => ({ phases: [] }));
+        const tally = tallyOf([sample({ planned: 0 }), sample({ planned: 0, ok: false, target: BACKEND.name })]);
+        const count = requestCounter({ targets: [INGRESS, BACKEND, other], tally }, 3, () => ({ phases: [] }));
         assert.deepEqual(count(), { requests: 1, failed: 0, accepted: 0, allowed: 3 });
-        samples.push(
-            sample({ planned: 1, ok: false, target: "other" }),
-            sample({ planned: 1, ok: false, judged: false }),
-        );
+        tally.add(sample({ planned: 1, ok: false, target: "other" }));
+        tally.add(sample({ planned: 1, ok: false, judged: false }));
         assert.deepEqual(count(), { requests: 2, failed: 1, accepted: 0, allowed: 3 });
     });
 
