@@ -24,12 +24,16 @@ const ERROR_LINES = 12;
 /** Runs a quorate command, and returns its result whatever the exit status. */
 export type Quorate = (command: string, args: readonly string[], options?: ProgramOptions) => Promise<ProgramResult>;
 
+/** Runs a script of the CLI on the lab's cluster. */
+export function quorateAt(program: string): Quorate {
+    return (command, args, options = {}) => {
+        const access = ["--outputs", outputsPath(), "--identity", privateKeyPath()];
+        return runProgram(process.execPath, [program, command, ...access, ...args], options);
+    };
+}
+
 /** Runs the compiled `quorate` on the lab's cluster. */
-export const quorate: Quorate = (command, args, options = {}) => {
-    const program = path.join(projectDirectory, "dist/maintenance/cli/main.js");
-    const access = ["--outputs", outputsPath(), "--identity", privateKeyPath()];
-    return runProgram(process.execPath, [program, command, ...access, ...args], options);
-};
+export const quorate: Quorate = quorateAt(path.join(projectDirectory, "dist/maintenance/cli/main.js"));
 
 /** A reboot by quorate. */
 export interface QuorateReboot {
