@@ -70,6 +70,20 @@ export const singlePods = liveRule("single-pods", ONLY_POD_MOVES, (resource) => 
     return [violation(resource, detail, fix, { pods, handled: surgeObstacle === "" ? MOVES_FIRST : undefined })];
 });
 
+/** Replicas that one host's failure would take down together. The scheduler never moves a running pod. */
+export const replicasTogether = liveRule(
+    "replicas-together",
+    { effect: "risk", heading: "Down if one host fails" },
+    (resource) => {
+        const pods = (resource.live?.pods ?? []).filter(({ serves }) => serves);
+        const [first] = pods;
+        if (first === undefined || pods.length < 2 || pods.some(({ node, bound }) => bound || node !== first.node))
+            return [];
+        const fix = "declare a spread over nodes; if it has one, delete one of these pods";
+        return [violation(resource, `its ${pods.length} ready pods are all on ${first.node}`, fix, { pods })];
+    },
+);
+
 /** A DaemonSet or static pod that a Service still uses when its host shuts down, because no drain evicts it. */
 export const nodePods: LiveRule = {
     name: "node-pods",

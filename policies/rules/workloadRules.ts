@@ -57,6 +57,7 @@ export const LIVE_RULES: readonly (Check & WorkloadText)[] = [
     live.singlePods,
     live.nodePods,
     live.boundReplicas,
+    live.replicasTogether,
     live.uncheckedReplacements,
 ];
 

@@ -30,9 +30,26 @@ const effects = (...given) => check(...given).map(({ rule, effect }) => `${rule}
 describe("workload rules with the facts of a cluster", () => {
     it("know that a drain takes down replicas that share a node and have no PDB", () => {
         const objects = [workload(), service()];
-        assert.deepEqual(effects(objects, running(["w1", "w1", "w1"])), ["budget-present: down"]);
+        assert.deepEqual(effects(objects, running(["w1", "w1", "w1"])), [
+            "budget-present: down",
+            "replicas-together: risk",
+        ]);
         assert.deepEqual(effects(objects, running(["w1", "w1", "w2"])), ["budget-present: risk"]);
-        assert.deepEqual(effects([...objects, budget()], running(["w1", "w1", "w1"])), []);
+    });
+
+    it("report ready replicas that all run on one node, whatever they declare", () => {
+        const objects = [workload(), service(), budget()];
+        const [{ rule, effect, detail }, ...others] = check(objects, running(["w1", "w1", "w1"]));
+        assert.deepEqual(
+            [rule, effect, detail, others],
+            ["replicas-together", "risk", "its 3 ready pods are all on w1", []],
+        );
+        assert.deepEqual(effects(objects, running(["w1", "w1", "w2"])), []);
+        const unready = running(["w1", "w1", "w2"]);
+        unready.pods[2].serves = false;
+        assert.deepEqual(effects(objects, unready), ["replicas-together: risk"]);
+        const pinned = running(["w1", "w1"], { bound: "is pinned", isLast: true });
+        assert.deepEqual(effects(objects, pinned), ["bound-pods: down"]);
     });
 
     it("promise nothing of a run on a cluster that quorate does not drain", () => {
