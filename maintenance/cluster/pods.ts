@@ -2,6 +2,7 @@ import type { Duration } from "../../model/duration";
 import { shortList } from "../base/shortList";
 import type { LocalState, PodRisks, ReplacementResult } from "./impact";
 import type { Resources } from "./nodes";
+import type { SpreadWorkload } from "./spread";
 
 /** A pod that a drain must evict: not a DaemonSet pod, a static pod or a finished pod. */
 export interface EvictablePod extends LocalState {
@@ -200,6 +201,8 @@ export interface PodReadings {
     risks(pods: readonly EvictablePod[]): Promise<Readonly<Record<string, PodRisks>>>;
     /** The workloads of these pods whose new pod did not pass a server-side dry run. */
     tryReplacements(pods: readonly EvictablePod[]): Promise<readonly ReplacementResult[]>;
+    /** Those of these workloads that declare a spread, and where their pods run. Lists all pods of the cluster. */
+    spreads(workloads: readonly Workload[]): Promise<readonly SpreadWorkload[]>;
     /** What is not healthy on these nodes. A pod that has only just restarted counts as not ready. */
     faults(nodes: readonly string[]): Promise<readonly PodFault[]>;
     /** Whether the pod exists, and has neither finished nor started to terminate. */

@@ -59,6 +59,8 @@ export interface Action<C extends Context = RollingContext> {
     readonly stuckHosts?: StuckHosts<C>;
     /** Describes what is wrong with the cluster after the last host; empty if it is healthy. */
     verify?(run: PlanRun<C>, hosts: readonly string[]): Promise<string>;
+    /** Optional work once the cluster is verified and no further host can start. It leaves nothing to roll back. */
+    afterHosts?(run: PlanRun<C>): Promise<AfterHosts>;
     /** Starts observing the outages that the plan has announced, if any. @param earlier the events of earlier attempts */
     watchOutages?(
         run: PlanRun<C>,
@@ -67,6 +69,14 @@ export interface Action<C extends Context = RollingContext> {
     ): OutageWatch | undefined;
     /** The last line that a run prints. If omitted, the cause of a rollback is thrown instead. */
     summary?(outcome: RunOutcome): string;
+}
+
+/** The result of {@link Action.afterHosts}. Either text may be empty. */
+export interface AfterHosts {
+    /** What was done, for the run's last line. */
+    readonly summary: string;
+    /** What has not recovered from it. */
+    readonly unhealthy: string;
 }
 
 /** Observes announced outages until it is closed. */
@@ -132,12 +142,19 @@ export interface Stopped {
     readonly cause?: Error;
     /** The error budget has stopped the run. The engine says how to continue. */
     readonly isForBudget?: true;
+    /** Every host that is left is deferred or refused. */
+    readonly isDeferred?: true;
 }
 
 /** The result of a run that has no host in progress. */
 export type RunOutcome =
     /** `unhealthy` says why the cluster is unhealthy afterwards; empty if it is healthy. */
-    | { readonly kind: "finished"; readonly skipped: readonly string[]; readonly unhealthy: string }
+    | {
+          readonly kind: "finished";
+          readonly skipped: readonly string[];
+          readonly unhealthy: string;
+          readonly afterHosts?: string;
+      }
     /** `left` are the hosts that were not changed. */
     | (Stopped & { readonly left: readonly string[] });
 

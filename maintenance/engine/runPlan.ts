@@ -31,11 +31,16 @@ export async function runPlan<C extends Context>(run: PlanRun<C>): Promise<RunOu
     for (const key of remainingKeys(run, committed)) await journal.append({ kind: "host", host: key, state: "back" });
     const stopped = await runSteps(run);
     if (stopped !== undefined) {
-        const outcome = { ...stopped, left: remainingKeys(run) };
+        const { isDeferred, ...reason } = stopped;
+        const outcome = { ...reason, left: remainingKeys(run) };
+        // A timer may leave the same host out of every run, so what follows the hosts must not wait for it.
+        if (isDeferred) await afterDeferral(run, outcome.left);
         await cleanUpRun(run, "stopped", outcome.why);
         return outcome;
     }
-    const unhealthy = (await action.verify?.(run, hostsIn(journal.entries, ["done"]))) ?? "";
+    const problems = (await action.verify?.(run, hostsIn(journal.entries, ["done"]))) ?? "";
+    const after = problems === "" ? await action.afterHosts?.(run) : undefined;
+    const unhealthy = after?.unhealthy ?? problems;
     if (unhealthy !== "" && run.stop.reason !== undefined) {
         // The cluster may only have needed more time, so this is no verdict on it.
         const why = `${run.stop.reason} ended the wait for a healthy cluster (${unhealthy})`;
@@ -43,7 +48,16 @@ export async function runPlan<C extends Context>(run: PlanRun<C>): Promise<RunOu
         return { kind: "interrupted", why, cause: new InterruptedError(why), left: [] };
     }
     await cleanUpRun(run, "finished");
-    return { kind: "finished", skipped: hostsIn(journal.entries, ["skipped"]), unhealthy };
+    const skipped = hostsIn(journal.entries, ["skipped"]);
+    return { kind: "finished", skipped, unhealthy, ...(after?.summary && { afterHosts: after.summary }) };
+}
+
+async function afterDeferral<C extends Context>(run: PlanRun<C>, left: readonly string[]): Promise<void> {
+    if (run.action.afterHosts === undefined || hostsIn(run.journal.entries, ["done"]).length === 0) return;
+    await run.action.markPending?.(run, left, false);
+    const { summary, unhealthy } = await run.action.afterHosts(run);
+    if (summary !== "") run.reporter.line(summary);
+    if (unhealthy !== "") run.reporter.warn(unhealthy);
 }
 
 /** The hosts that were in progress when a run was aborted. */
@@ -109,7 +123,7 @@ async function runSteps<C extends Context>(run: PlanRun<C>): Promise<Stopped | u
         }
         if (deferred.length === 0) return undefined;
         const why = await scheduler?.awaitDeferred(run, remainingKeys(run, deferred));
-        if (why) return run.stop.reason === undefined ? { kind: "refused", why } : reasonToStop(run);
+        if (why) return run.stop.reason === undefined ? { kind: "refused", why, isDeferred: true } : reasonToStop(run);
     }
 }
 

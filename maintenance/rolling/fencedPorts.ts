@@ -61,6 +61,7 @@ const READINGS: Record<
         hostPathClaims: true,
         risks: true,
         tryReplacements: true,
+        spreads: true,
         faults: true,
         isPresent: true,
         replicas: true,

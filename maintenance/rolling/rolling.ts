@@ -62,7 +62,8 @@ export function rollingAction(
             }
             const skipped = outcome.skipped.length === 0 ? "" : `; skipped: ${outcome.skipped.join(", ")}`;
             const unhealthy = `; the cluster is not healthy afterwards: ${outcome.unhealthy}; see \`quorate status\``;
-            return `${finished}${skipped}${outcome.unhealthy && unhealthy}`;
+            const after = outcome.afterHosts === undefined ? "" : `; ${outcome.afterHosts}`;
+            return `${finished}${skipped}${after}${outcome.unhealthy && unhealthy}`;
         },
         ...action,
     };

@@ -9,6 +9,7 @@ import { DRAINING, type DrainRequest, drainSettings, isSelectedWorker, selectedH
 import { declaredGates } from "../../preflight/gates";
 import { plannedHosts, type RunPlan } from "../../engine/plan";
 import { MOVE } from "../../rolling/planText";
+import { restoreSpread } from "../../rolling/restoreSpread";
 import { rollingJob } from "../../rolling/jobs";
 import { type RollingAction, rollingAction } from "../../rolling/rolling";
 import type { Job } from "../../engine/run";
@@ -70,6 +71,7 @@ export const REBOOT_SEQUENCES = {
 /** `quorate reboot`: a rolling reboot that fails no request. */
 export const REBOOT = rollingAction({
     ...DRAINING,
+    afterHosts: restoreSpread,
     name: "reboot",
     noun: "reboot",
     command: "quorate reboot",

@@ -25,6 +25,7 @@ import {
 import { alertFindings, declaredGates, podFindings } from "../../preflight/gates";
 import { leaseJob } from "../../rolling/jobs";
 import { type RollingAction, rollingAction } from "../../rolling/rolling";
+import { restoreSpread } from "../../rolling/restoreSpread";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import { writeSettings } from "../../phases/runSettings";
@@ -228,6 +229,7 @@ const STOPPED_IN_PLACE: Readonly<Record<string, readonly HostPart[]>> = {
 export const UPGRADE: RollingAction = {
     ...rollingAction({
         ...DRAINING,
+        afterHosts: restoreSpread,
         name: "upgrade",
         noun: "upgrade",
         command: "quorate upgrade",

@@ -30,6 +30,7 @@ import { podRisks } from "./podRisks";
 import { rookLayout } from "./rookLayout";
 import { markUnready, servingPods } from "./servingPods";
 import { spareReplicas } from "./spareReplicas";
+import { spreadWorkloads } from "./spreadWorkloads";
 import { tryReplacements } from "./tryReplacements";
 
 const UNAUTHORIZED = 401;
@@ -59,6 +60,7 @@ export function openPodControl(api: ApiCaller, reads: ClusterReads = freshReads(
         hostPathClaims: () => hostPathClaims(reads),
         risks: (pods) => podRisks(reads, pods),
         tryReplacements: (pods) => tryReplacements(api, reads, pods),
+        spreads: (workloads) => spreadWorkloads(reads, workloads, evictablePod),
         faults: (nodes) => podFaults(reads, nodes),
         async isPresent({ namespace, name, uid }) {
             const pod = await reads.read("v1/pods", name, namespace);

@@ -47,16 +47,19 @@ export class SigtermDelay {
     private readonly failure = new AbortController();
     private restUntil = 0;
     private canPause = true;
+    private readonly isRequired: boolean;
     private udpPods: Promise<ReadonlySet<string>> | undefined;
 
     /**
      * @param isInRotation whether the node still gets ingress traffic; its ingress pods must then keep running until
      * their connections have reached the age limit
+     * @param isRequired whether the evictions fail if kubelet cannot be paused; otherwise that is a warning
      */
     constructor(
         private readonly scope: HostScope,
-        { isInRotation = false } = {},
+        { isInRotation = false, isRequired = false } = {},
     ) {
+        this.isRequired = isRequired;
         this.usualDelay = scope.settings.sigtermDelay ?? Duration.seconds(0);
         this.delay = isInRotation && this.usualDelay.milliseconds > 0 ? LONGEST_SIGTERM_DELAY : this.usualDelay;
     }
@@ -193,6 +196,7 @@ export class SigtermDelay {
             report: (line) => progress.report(line),
         });
         if (result.kind === "paused") return start + result.milliseconds;
+        if (this.isRequired) throw new Error(`SIGTERM cannot be delayed on ${host.name}: ${result.reason}`);
         if (this.delay.isLongerThan(this.usualDelay)) {
             progress.warn(`HTTPS requests may fail, because SIGTERM is not delayed by ${this.delay}: ${result.reason}`);
             this.delay = this.usualDelay;

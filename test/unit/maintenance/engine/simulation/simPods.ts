@@ -102,6 +102,19 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
             return { kind: "evicted" } as const;
         }),
         delete: request(({ uid }: EvictablePod) => schedule(world, world.pods.get(uid)!)),
+        spreads: request((wanted) => {
+            settle(world);
+            const workers = [...world.hosts.values()].filter(({ host }) => host.role === "worker");
+            const nodes = workers.filter(({ cordonedBy }) => cordonedBy === undefined).map(({ host }) => host.name);
+            const domains = new Map(nodes.map((node) => [node, node]));
+            return [...(world.spread?.keys() ?? [])]
+                .filter((name) => wanted.some(({ owner }) => owner === `Deployment/${name}`))
+                .map((id) => {
+                    const own = [...world.pods.values()].filter(({ owner }) => owner === id);
+                    const spreads = [{ id, maxSkew: 1, domains, placed: own.map(({ node }) => node) }];
+                    return { namespace: "default", owner: `Deployment/${id}`, pods: own.map(view), spreads, nodes };
+                });
+        }),
         localClaims: request(() => []),
         hostPathClaims: request(() => ({})),
         risks: request(() => ({})),

@@ -12,6 +12,9 @@ export function schedule(world: World, pod: SimPod): void {
     const open = (pod.pinnedTo ? [world.hosts.get(pod.pinnedTo)!] : [...world.hosts.values()]).filter(
         (node) => node.host.role === "worker" && node.cordonedBy === undefined && isReady(world, node),
     );
+    const siblings = ({ host }) =>
+        podsOf(world, pod.owner).filter((one) => one !== pod && one.node === host.name).length;
+    if (world.spread?.get(pod.owner)) open.sort((one, other) => siblings(one) - siblings(other));
     pod.node = (open.find(({ avoided }) => !avoided) ?? open[0])?.host.name;
     pod.readyAt = world.now + POD_START_MILLISECONDS;
 }

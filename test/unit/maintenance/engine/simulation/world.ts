@@ -91,6 +91,8 @@ export interface World {
     readonly hosts: Map<string, SimHost>;
     readonly pods: Map<string, SimPod>;
     readonly budgets: readonly SimBudget[];
+    /** The workloads that declare a spread over nodes, each with whether the scheduler follows it. */
+    readonly spread?: ReadonlyMap<string, boolean>;
     /** Whether runs surge single-replica pods. */
     readonly surge: boolean;
     /** Whether each node runs a DaemonSet's pod behind one Service. */
