@@ -27,6 +27,8 @@ export interface PodRisks {
     readonly unprobed: readonly string[];
     /** It exits when its work is done, like a Job's pod. */
     readonly runsToCompletion: boolean;
+    /** A ResourceQuota of its namespace may have no room for its surge together with that of a pod on another node. */
+    readonly sharesQuota?: true;
     /** The pods on its node whose liveness probe rules out the SIGTERM delay, as `namespace/name`. */
     readonly pauseBlockers?: readonly string[] | undefined;
 }

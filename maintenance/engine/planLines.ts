@@ -30,7 +30,7 @@ export function roundLines(steps: readonly Step[]): string[] {
     if (workers.length < 2) return [];
     const largest = Math.max(...rounds.map(({ hosts }) => hosts.length));
     const first = rounds[0]?.hosts.length === 1 ? `${workers[0]} alone, then ` : "";
-    const pace = largest === 1 ? "one at a time" : `${first}up to ${largest} at a time`;
+    const pace = largest === 1 ? "one at a time" : `${first}up to ${largest} at a time (--max-parallel-workers)`;
     const limited = rounds.filter(({ limitedBy }) => limitedBy !== undefined);
     const reasons = [...groupBy(limited, ({ limitedBy }) => limitedBy)].map(([why, same]) => {
         const numbers = shortList(same.map((step) => String(steps.indexOf(step) + 1)));
@@ -38,7 +38,7 @@ export function roundLines(steps: readonly Step[]): string[] {
     });
     const more = reasons.length - FIRST_STEPS;
     return [
-        `${workers.length} workers in ${rounds.length} ${rounds.length === 1 ? "round" : "rounds"}: ${pace} (--max-parallel-workers)`,
+        `${workers.length} workers in ${rounds.length} ${rounds.length === 1 ? "round" : "rounds"}: ${pace}`,
         ...reasons.slice(0, FIRST_STEPS),
         ...(more > 0 ? [`  and ${more} more; --dry-run -o json lists them`] : []),
     ];

@@ -6,11 +6,12 @@ import { containersWithPorts, servedOf } from "../../../policies/graph/traffic";
 import { unprobedContainers } from "../../../policies/rules/readinessProbe";
 import type { PodRisks } from "../../cluster/impact";
 import type { EvictablePod } from "../../cluster/pods";
-import type { ClusterReads } from "./clusterReads";
+import { type ClusterReads, readEach } from "./clusterReads";
 import { orEmpty } from "./optionalList";
 import { eligibleNodes } from "./placement";
 import { ownerNames } from "./podOwners";
 import { serves } from "./podView";
+import { hasTightQuota } from "./quotas";
 
 /** The labels by which a Service can select one pod of a StatefulSet. */
 const MEMBER_LABELS = ["statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"];
@@ -31,6 +32,8 @@ export async function podRisks(reads: ClusterReads, pods: readonly EvictablePod[
     const readyOf = ({ namespace, owner }: EvictablePod): number => replicas.get(`${namespace}/${owner}`)?.length ?? 0;
     const unprobed = unprobedByPod(pods, byUid, services, readyOf);
     const fragile = groupBy([...byUid.values()].filter(restartsAfterOneTimeout), ({ spec }) => spec?.nodeName);
+    const singles = pods.filter((pod) => pod.owner.startsWith("Deployment/") && readyOf(pod) === 1);
+    const competing = await sharingQuotas(reads, singles);
     const risks: Record<string, PodRisks> = {};
     for (const evictable of pods) {
         const { uid, owner } = evictable;
@@ -41,12 +44,24 @@ export async function podRisks(reads: ClusterReads, pods: readonly EvictablePod[
             ...(nodes.length > 0 && { eligibleNodes: eligible(pod) }),
             unprobed: unprobed.get(uid) ?? [],
             runsToCompletion: owner.startsWith("Job/") || (pod.spec?.restartPolicy ?? "Always") !== "Always",
+            ...(competing.has(uid) && { sharesQuota: true }),
             pauseBlockers: fragile
                 .get(pod.spec?.nodeName)
                 ?.map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`),
         };
     }
     return risks;
+}
+
+/** The UIDs of those pods whose namespace has a tight quota, and such a pod on another node. */
+async function sharingQuotas(reads: ClusterReads, singles: readonly EvictablePod[]): Promise<ReadonlySet<string>> {
+    const spread = [...groupBy(singles, ({ namespace }) => namespace)].filter(
+        ([, own]) => new Set(own.map(({ node }) => node)).size > 1,
+    );
+    const found = await readEach(spread, async ([namespace, own]) =>
+        (await hasTightQuota(reads, namespace)) ? own : [],
+    );
+    return new Set(found.flat().map(({ uid }) => uid));
 }
 
 /** Whether a pause of kubelet could restart a container: a probe that is in flight then times out. */

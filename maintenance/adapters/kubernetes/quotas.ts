@@ -3,6 +3,7 @@ import { parseQuantity } from "../../../model/quantity";
 import type { EvictablePod } from "../../cluster/pods";
 import type { ClusterReads } from "./clusterReads";
 import type { LimitedContainer, TemplateSpec } from "./deployment";
+import { orEmpty } from "./optionalList";
 import { requestsOf } from "./podView";
 
 /** The quota resources that a pod consumes. A quota that is exceeded in any other resource does not block pods. */
@@ -44,6 +45,14 @@ export async function quotaObstacle(reads: ClusterReads, pod: EvictablePod, temp
         return `cannot fit a second pod in ResourceQuota ${quota.metadata?.name} (${lacks.join(", ")} used)`;
     }
     return "";
+}
+
+/** Whether the namespace's quotas would reject a second copy of all its pods. */
+export async function hasTightQuota(reads: ClusterReads, namespace: string): Promise<boolean> {
+    return (await orEmpty(reads.list("v1/resourcequotas", { namespace }))).some((quota) => {
+        const used = POD_RESOURCES.map((each) => [each, parseQuantity(quota.status?.used?.[each] ?? "0")] as const);
+        return exceededBy(quota, Object.fromEntries(used)).length > 0;
+    });
 }
 
 /** One pod's usage, by the resource names of a quota (kubernetes.io/docs/concepts/policy/resource-quotas). */

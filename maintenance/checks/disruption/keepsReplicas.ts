@@ -23,7 +23,7 @@ export const keepsReplicas: Check<DisruptionFacts> = {
     title: "no batch has all replicas of a workload",
 
     findings: (view) =>
-        [...workloadConflicts(view), ...daemonSetConflicts(view)].map((found) =>
+        [...workloadConflicts(view), ...daemonSetConflicts(view), ...quotaConflicts(view)].map((found) =>
             blocker(found, "take them down one at a time"),
         ),
 };
@@ -35,7 +35,7 @@ function workloadConflicts({ goingDown, pods, risks, budgets }: View): string[] 
     const hasBudget = ({ namespace, uid }: EvictablePod): boolean =>
         (budgetsByNamespace(budgets).get(namespace) ?? []).some((budget) => budget.pods.includes(uid));
     return [...groupBy(leaving, ownerKey).values()].flatMap((own) => {
-        const hosts = [...new Set(own.map(({ node }) => node))];
+        const hosts = hostsOf(own);
         const [pod] = own;
         if (pod === undefined || hosts.length < 2) return [];
         if (own.length >= (risks?.[pod.uid]?.readyReplicas ?? Infinity))
@@ -45,10 +45,26 @@ function workloadConflicts({ goingDown, pods, risks, budgets }: View): string[] 
     });
 }
 
+/** An only pod whose surge exceeds a quota is evicted instead. */
+function quotaConflicts({ goingDown, pods, risks }: View): string[] {
+    const surging = goingDown
+        .flatMap((host) => podsByNode(pods).get(host) ?? [])
+        .filter(({ uid }) => risks?.[uid]?.sharesQuota);
+    return [...groupBy(surging, ({ namespace }) => namespace)].flatMap(([namespace, own]) => {
+        const hosts = hostsOf(own);
+        if (hosts.length < 2) return [];
+        return `${joinWithAnd(hosts)} have single replicas, whose second pods may exceed a ResourceQuota in ${namespace}`;
+    });
+}
+
+function hostsOf(pods: readonly { readonly node: string }[]): string[] {
+    return [...new Set(pods.map(({ node }) => node))];
+}
+
 function daemonSetConflicts({ goingDown, serving = [] }: View): string[] {
     const leaving = goingDown.flatMap((host) => servingByNode(serving).get(host) ?? []);
     return [...groupBy(leaving, ({ nodeWorkload }) => nodeWorkload)].flatMap(([workload, own]) => {
-        const hosts = [...new Set(own.map(({ node }) => node))];
+        const hosts = hostsOf(own);
         if (workload === undefined || hosts.length < 2) return [];
         const isAll = own.length === servingByWorkload(serving).get(workload)?.length;
         return isAll ? `${joinWithAnd(hosts)} have all serving pods of ${workload}` : [];

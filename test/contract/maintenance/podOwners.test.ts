@@ -181,3 +181,34 @@ describe("the spare replicas of a workload with 40 pods", () => {
             assert.equal(await openPodControl(server.api).spareReplicas(evictable), expected);
         });
 });
+
+describe("single replicas of one namespace on two nodes", () => {
+    let server: RebootApi | undefined;
+    afterEach(() => server?.close());
+
+    for (const [hard, sharesQuota] of [
+        ["3", true],
+        ["4", undefined],
+    ] as const)
+        it(`${sharesQuota ? "compete" : "do not compete"} for a quota of ${hard} pods`, async () => {
+            const status = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] };
+            const pods = ["w1", "w2"].map((nodeName) => ({
+                ...pod(`on-${nodeName}`, ownedBy("Deployment", nodeName)),
+                spec: { nodeName, containers: [] },
+                status,
+            }));
+            server = await startRebootApi(({ path }) => {
+                if (path.endsWith("/resourcequotas"))
+                    return list({ status: { hard: { pods: hard }, used: { pods: "2" } } });
+                return list(...(path.endsWith("/pods") ? pods : []));
+            });
+            const asked = ["w1", "w2"].map((node) => ({
+                namespace: "shop",
+                uid: `uid-on-${node}`,
+                node,
+                owner: `Deployment/${node}`,
+            }));
+            const risks = await openPodControl(server.api).risks(asked);
+            assert.equal(risks["uid-on-w1"].sharesQuota, sharesQuota);
+        });
+});

@@ -139,6 +139,14 @@ describe("the rounds of workers, with default options", () => {
         assert.ok(!(await plan()).share("w4", "w5"));
     });
 
+    it("never have two single replicas whose surges compete for a quota", async () => {
+        withWorkers(15);
+        place("db-a", "w4");
+        place("db-b", "w5");
+        withRisks({ readyReplicas: 1, sharesQuota: true });
+        assert.ok(!(await plan()).share("w4", "w5"));
+    });
+
     it("never have all serving pods of a DaemonSet", async () => {
         withWorkers(15);
         const pod = (node: string) => ({ uid: node, node, nodeWorkload: "dns/DaemonSet/cache", isReplaceable: true });
