@@ -66,7 +66,10 @@ export const checkRecord: Phase<StartScope> = {
             await lackingAfter(scope, bootTimeout, [host], booting(scope));
             found = await readLocks();
         }
-        if (found.length === 0) throw new Error(`none of ${hosts.join(", ")} has come up; see \`quorate status\``);
+        if (found.length === 0) {
+            const next = `if another host is their SSH bastion, turn that on first; to skip this check, ${NAME_FENCED}`;
+            throw new RefusedError("start", [`none of ${hosts.join(", ")} has come up`], next);
+        }
         if (found.every(([host, { claim }]) => claim?.id === expected[host])) return;
         const seen = ["the cluster has run since this machine shut it down, so hosts may have been fenced"];
         for (const host of tried.filter((each) => power[each] === "off"))

@@ -365,6 +365,17 @@ describe("quorate start", () => {
                 cluster.assertStarted([host]);
             });
 
+    it("has a way forward if the hosts with the lock are reachable only through a load balancer", async () => {
+        const cluster = await shutDown();
+        const servers = ["cp1", "cp2", "cp3"].map((host) =>
+            Object.assign(cluster.host(host), { trouble: "never-back" }),
+        );
+        assert.match((await exits(cluster, 4, "start --boot-timeout 1m")).text, /SSH bastion.*--out-of-service none/);
+        cluster.cutPower(...ALL);
+        for (const host of servers) host.trouble = "none";
+        await exits(cluster, 0, "start --out-of-service none");
+    });
+
     it("checks its record on a host whose BMC works", async () => {
         const cluster = await shutDown();
         cluster.host("cp1").hasDeadBmc = true;
