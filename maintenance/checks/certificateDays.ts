@@ -1,8 +1,16 @@
 import { profileOf } from "../../steps/hostProfile";
-import { KUBECONFIG, LAST_DAYS, renewerOf, USER_CERTIFICATE, WARN_DAYS, type Renewer } from "../cluster/certificates";
+import {
+    KUBECONFIG,
+    LAST_DAYS,
+    renewerOf,
+    USER_CERTIFICATE,
+    WARN_DAYS,
+    warnDays,
+    type Renewer,
+} from "../cluster/certificates";
 import { isApiUp, memberHosts, type Observation } from "../facts/clusterFacts";
 import { certificateHolders, certificatesOf, expiredHosts } from "../facts/certificateExpiry";
-import { joinWithAnd, problem, warning, type Check, type Finding } from "./check";
+import { joinWithAnd, mergeSubjects, problem, warning, type Check, type Finding } from "./check";
 
 const NEW_KUBECONFIG = "get a new kubeconfig, such as /etc/kubernetes/admin.conf of a renewed control plane";
 
@@ -12,7 +20,8 @@ const NEXT: Readonly<Record<Renewer, string>> = {
     "quorate certs renew": "run `quorate certs renew --within 30d`",
     "pulumi up": "run `pulumi up`, which fetches a new certificate, then use the stack's output `kubeconfig`",
     unmanaged: "quorate does not renew this file: renew it with the tool that issued it",
-    "not renewable": "plan a CA rotation: every certificate that this CA signed must be reissued",
+    "not renewable":
+        "quorate cannot renew a CA, and the cluster stops working when one expires: replace the CA by hand, or move to a new cluster",
 };
 
 /**
@@ -21,11 +30,11 @@ const NEXT: Readonly<Record<Renewer, string>> = {
  */
 export const certificates: Check<Observation> = {
     name: "certificates",
-    title: `every certificate is good for ${WARN_DAYS} days`,
+    title: `every certificate is good for ${WARN_DAYS} days, and every CA for a year`,
 
     findings: (observation) => [
         ...observation.inventory.hosts.flatMap(({ name }) => unread(observation, name)),
-        ...certificateHolders(observation).flatMap((name) => expiringSoon(observation, name)),
+        ...expiring(observation),
     ],
 };
 
@@ -65,12 +74,19 @@ function unread({ facts }: Observation, host: string): Finding[] {
     ];
 }
 
+/** Every node has a copy of the cluster's CA, so a CA is reported once for all its hosts. */
+function expiring(observation: Observation): Finding[] {
+    const findings = certificateHolders(observation).flatMap((name) => expiringSoon(observation, name));
+    const isOfCa = ({ next }: Finding) => next === NEXT["not renewable"];
+    return [...mergeSubjects(findings.filter(isOfCa)), ...findings.filter((finding) => !isOfCa(finding))];
+}
+
 function expiringSoon(observation: Observation, host: string): Finding[] {
     // On a stock kubeadm node, kubelet's self-signed certificate expires after a year, and no client verifies it.
     const { keepsServingCertificate } = profileOf(observation.inventory.hosts.find(({ name }) => name === host));
     const isUnverified = (path: string) => keepsServingCertificate && path.endsWith("/kubelet.crt");
     return certificatesOf(observation, host)
-        .filter(({ path, daysLeft }) => daysLeft < WARN_DAYS && !isUnverified(path))
+        .filter(({ path, daysLeft }) => daysLeft < warnDays(path) && !isUnverified(path))
         .map(({ path, daysLeft, notAfter, isUnmanaged }) => {
             const expired = notAfter.getTime() <= observation.facts.observedAt.getTime();
             const day = notAfter.toISOString().slice(0, 10);
@@ -79,7 +95,7 @@ function expiringSoon(observation: Observation, host: string): Finding[] {
             return (isProblem ? problem : warning)({
                 subject: host,
                 found: expired ? `${path} expired on ${day}` : `${path} expires in ${daysLeft} days, on ${day}`,
-                expected: `at least ${WARN_DAYS} days`,
+                expected: `at least ${warnDays(path)} days`,
                 next: path === USER_CERTIFICATE ? NEW_KUBECONFIG : NEXT[renewerOf(path, isUnmanaged)],
             });
         });

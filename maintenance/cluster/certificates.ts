@@ -18,6 +18,8 @@ export interface CertificateFacts {
  * (TRAPS 52).
  */
 export const WARN_DAYS = 30;
+/** The same for a CA. Replacing one takes planning, because every host and client must trust the new one. */
+const CA_WARN_DAYS = 365;
 /** With fewer days left, it is reported as a problem: the certificate could expire over a long weekend. */
 export const LAST_DAYS = 7;
 
@@ -129,6 +131,11 @@ export function renewerOf(path: string, isUnmanaged = false): Renewer {
             path,
         ) || path.startsWith("https://");
     return isManaged && !isUnmanaged ? "quorate certs renew" : "unmanaged";
+}
+
+/** With fewer days left, quorate warns of the certificate at this path. */
+export function warnDays(path: string): number {
+    return renewerOf(path) === "not renewable" ? CA_WARN_DAYS : WARN_DAYS;
 }
 
 /** Whether `quorate certs renew` renews it. */

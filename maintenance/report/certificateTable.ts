@@ -1,4 +1,4 @@
-import { LAST_DAYS, WARN_DAYS } from "../cluster/certificates";
+import { LAST_DAYS, warnDays } from "../cluster/certificates";
 import type { CertificateList } from "./certificateList";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
@@ -8,7 +8,7 @@ const COLUMNS = ["host", "certificate", "expires", "days left", "renewed by"];
 /** The list as a table, without a final newline. */
 export function certificateTable({ cluster, certificates, unread }: CertificateList, paint: Paint): string {
     const rows = certificates.map(({ host, path, notAfter, daysLeft, renewedBy }) => {
-        const colour = daysLeft < LAST_DAYS ? paint.bad : daysLeft < WARN_DAYS ? paint.warn : String;
+        const colour = daysLeft < LAST_DAYS ? paint.bad : daysLeft < warnDays(path) ? paint.warn : String;
         return [host, path, notAfter.slice(0, 10), colour(String(daysLeft)), renewedBy];
     });
     const lines = unread.map(({ host, why }) => `${paint.bad("NOT READ")} ${host}: ${why}`);

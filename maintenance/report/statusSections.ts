@@ -1,5 +1,5 @@
 import { shortList } from "../base/shortList";
-import { WARN_DAYS } from "../cluster/certificates";
+import { warnDays } from "../cluster/certificates";
 import { mebibytes } from "../../model/mebibytes";
 import { plural } from "./availability/words";
 import type { Paint } from "./paint";
@@ -113,7 +113,7 @@ export const SECTIONS: readonly Section[] = [
                 const soonest = certificates.find(({ host }) => host === name);
                 if (soonest === undefined) return [];
                 const { daysLeft, path, renewedBy } = soonest;
-                return [[name, daysLeft < WARN_DAYS ? paint.warn(String(daysLeft)) : daysLeft, path, renewedBy]];
+                return [[name, daysLeft < warnDays(path) ? paint.warn(String(daysLeft)) : daysLeft, path, renewedBy]];
             }),
     },
     {

@@ -164,6 +164,21 @@ export const hostCases: readonly Case[] = [
     },
     {
         check: "certificates",
+        when: "a CA expires within a year, once for all hosts that have it",
+        change: ({ certificates }) => {
+            const files = querySucceeded([
+                { path: "/etc/kubernetes/pki/ca.crt", notAfter: days(364.5), serial: "01" },
+                { path: "/etc/kubernetes/pki/front-proxy-ca.crt", notAfter: days(365.5), serial: "02" },
+                { path: "/etc/kubernetes/admin.conf", notAfter: days(31), serial: "03" },
+            ]);
+            return { certificates: { ...certificates, cp1: files, w1: files } };
+        },
+        severity: "warning",
+        expected:
+            /^cp1, w1: \/etc\/kubernetes\/pki\/ca\.crt expires in 364 days, on 2027-11-21; expected at least 365 days(?!.*expires in)/s,
+    },
+    {
+        check: "certificates",
         when: "a certificate has expired",
         change: ({ certificates }) => ({
             certificates: {
