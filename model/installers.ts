@@ -46,6 +46,7 @@ export const SUPPORTED_COMMANDS: readonly string[] = [
     ...["certs list", "certs renew", "export", "import", "restore", ...MEMBER_COMMANDS],
     ...["etcd check", "etcd compact", "etcd defrag", "etcd move-leader", "etcd repair"],
     ...["snapshot create", "snapshot list", "snapshot verify", "snapshot pull", "snapshot prune"],
+    ...["users add", "users list", "users revoke"],
 ];
 
 const CONFIGURATION: Limit = {

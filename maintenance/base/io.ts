@@ -3,6 +3,8 @@ export interface Output {
     write(text: string): unknown;
     /** Writes cursor movements too, where `write` would escape them. The caller has made the rest of the text printable. */
     draw?(text: string): unknown;
+    /** If the output is a regular file, removes the permissions of its group and of others. @throws Error if that fails */
+    makePrivate?(): void;
     readonly isTTY?: boolean;
     /** The terminal's current size. */
     readonly columns?: number;

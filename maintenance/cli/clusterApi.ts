@@ -1,3 +1,4 @@
+import type { ClusterInventory } from "../../model/inventory";
 import { apiServers } from "../adapters/kubernetes/apiUrls";
 import { openApiCaller, type ApiCaller } from "../adapters/kubernetes/apiCaller";
 import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
@@ -14,6 +15,13 @@ export interface ClusterApi extends ApiCaller {
     readonly defaultNamespace?: string;
 }
 
+/** A {@link ClusterApi}, and what it was opened from. */
+export interface OpenedClusterApi extends ClusterApi {
+    readonly access: ClusterAccess;
+    /** Missing with only a kubeconfig. */
+    readonly inventory?: ClusterInventory;
+}
+
 /**
  * Runs `work` with the API of the cluster that the options select. A kubeconfig or context alone is enough, so it may
  * be any cluster. SSH is opened only for a tunnel.
@@ -22,7 +30,7 @@ export interface ClusterApi extends ApiCaller {
 export async function withClusterApi<T>(
     options: ClusterOptions,
     io: Io,
-    work: (api: ClusterApi) => Promise<T>,
+    work: (api: OpenedClusterApi) => Promise<T>,
 ): Promise<T> {
     const { environment } = io;
     const described = options.cluster ?? options.outputs ?? options.stack;
@@ -31,21 +39,22 @@ export async function withClusterApi<T>(
         return work(open(access, [access.server], options));
     }
     const outputs = await readStackOutputs(outputsSource(options));
+    const { inventory } = outputs;
     let remote: Promise<Remote & Tunnels> | undefined;
     // Drop the sudo options: a tunnel needs no root.
     const { askSudoPassword, sudoPasswordFile, ...login } = options;
     const tunnels: Tunnels = {
-        connect: async (...target) => (await (remote ??= openRemote(login, io, outputs.inventory))).connect(...target),
+        connect: async (...target) => (await (remote ??= openRemote(login, io, inventory))).connect(...target),
     };
     const access = accessTo(outputs, options, environment, tunnels, (line) => io.stderr.write(`quorate: ${line}\n`));
     try {
-        return await work(open(access, apiServers(access, outputs.inventory), options));
+        return await work({ ...open(access, apiServers(access, inventory), options), inventory });
     } finally {
         (await remote?.catch(() => undefined))?.close();
     }
 }
 
-function open(access: ClusterAccess, servers: readonly string[], { timeout }: ClusterOptions): ClusterApi {
+function open(access: ClusterAccess, servers: readonly string[], { timeout }: ClusterOptions): OpenedClusterApi {
     const defaultNamespace = access.namespace;
-    return { ...openApiCaller(access, servers, timeout), ...(defaultNamespace && { defaultNamespace }) };
+    return { ...openApiCaller(access, servers, timeout), access, ...(defaultNamespace && { defaultNamespace }) };
 }

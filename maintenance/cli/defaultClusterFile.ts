@@ -23,6 +23,9 @@ const NEEDS_NONE: Readonly<Record<string, (options: Options, args: readonly stri
     drill: ({ list }) => list === true,
     export: hasKubeconfig,
     import: hasKubeconfig,
+    "users add": hasKubeconfig,
+    "users list": hasKubeconfig,
+    "users revoke": hasKubeconfig,
 };
 
 /**

@@ -32,6 +32,7 @@ import { shutdownCommand, startCommand } from "./commands/shutdownCommand";
 import { snapshotCommand } from "./commands/snapshot/snapshotCommand";
 import { statusCommand } from "./commands/statusCommand";
 import { upgradeCommand } from "./commands/upgradeCommand";
+import { usersCommand } from "./commands/usersCommand";
 import { versionCommand } from "./commands/versionCommand";
 import { versionsCommand } from "./commands/versionsCommand";
 import { useDefaultClusterFile } from "./defaultClusterFile";
@@ -66,6 +67,7 @@ export function program(io: Io): Command {
     for (const [heading, commands] of [
         ["Create a cluster:", [initCommand(io), versionsCommand(io), bundleCommand(io), kubeconfigCommand(io)]],
         ["Use an existing cluster:", [discoverCommand(io)]],
+        ["Give people access:", [usersCommand(io)]],
         ["Inspect a cluster:", [statusCommand(io), doctorCommand(io), diffCommand(io), probeCommand(io)]],
         [
             "Maintain hosts:",

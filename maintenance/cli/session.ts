@@ -75,6 +75,7 @@ export async function withCluster<T>(
             chooseRoutes: (request) => chooseRoutes(inventory, openRouteReader(access(), inventory), request),
             faults: () => openFaultControl(remote, access(), inventory, timeout),
             ownCertificates: () => ownCertificates(access(), inventory),
+            tokenExpiry: () => access().tokenExpiry,
         });
     } finally {
         ssh.close();

@@ -1,4 +1,4 @@
-import { writeFileSync } from "node:fs";
+import { fchmodSync, fstatSync, writeFileSync } from "node:fs";
 import { Socket } from "node:net";
 import type { Output } from "../base/io";
 
@@ -19,7 +19,11 @@ export function watchedOutput(stream: typeof process.stdout): WatchedOutput {
             failure ??= error as Error;
         }
     };
+    const makePrivate = () => {
+        const stats = fstatSync(stream.fd);
+        if (stats.isFile() && (stats.mode & 0o077) !== 0) fchmodSync(stream.fd, stats.mode & 0o700);
+    };
     // Not by fstat: after one of a pipe, Node.js resolves the symbolic links of the next module wrongly.
     const isPipeOrTerminal: boolean = stream instanceof Socket;
-    return { output: isPipeOrTerminal ? stream : { write }, failure: () => failure };
+    return { output: isPipeOrTerminal ? stream : { write, makePrivate }, failure: () => failure };
 }

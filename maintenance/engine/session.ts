@@ -70,4 +70,6 @@ export interface MaintenanceCluster extends SshCluster {
     faults(): FaultControl;
     /** The client certificate of the kubeconfig in use. */
     ownCertificates(): readonly CertificateFacts[];
+    /** When the ServiceAccount token of the kubeconfig in use expires; undefined for other credentials. */
+    tokenExpiry?(): Date | undefined;
 }

@@ -2,6 +2,7 @@ import { INVENTORY_RECORD } from "../../model/inventory";
 import { PROXY_SERVER } from "../../steps/localBalancer/localBalancerScripts";
 import { ABORTED_NAME, DRAINED_NAME, FAULTS_NAME, MIRROR_NAME, POWER_NAME } from "../adapters/kubernetes/runRecords";
 import { UNATTENDED_NAME } from "../adapters/kubernetes/unattendedStore";
+import { isUserObject } from "../adapters/users/userObjects";
 import { groupKind, isRecord, objectKey, type ApiObject } from "./apiObject";
 
 // Decides which objects `quorate export` leaves out, because the cluster creates them itself or they are valid only in
@@ -108,6 +109,11 @@ export const OBJECTS_LEFT_OUT: readonly ObjectRule[] = [
         key: "they are being deleted",
         why: "being deleted",
         isNotable: true,
+    },
+    {
+        applies: isUserObject,
+        key: "they belong to personal kubeconfigs",
+        why: "accounts and role bindings of personal kubeconfigs; an import would bring back revoked roles",
     },
     {
         applies: isWrittenByCluster,

@@ -15,6 +15,7 @@ import { gates } from "./gates";
 import { losses } from "./losses";
 import { nodeProxies } from "./nodeProxies";
 import { nodeRemediation } from "./nodeRemediation";
+import { tokenLifetime } from "./tokenLifetime";
 
 /** Every safeguard, in the order in which findings are printed. */
 export const PREFLIGHT: readonly PreflightCheck[] = [
@@ -26,6 +27,7 @@ export const PREFLIGHT: readonly PreflightCheck[] = [
     downtime,
     nodeProxies,
     earlierFaults,
+    tokenLifetime,
     etcdZones,
     gates,
     losses,

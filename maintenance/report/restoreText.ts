@@ -28,6 +28,9 @@ export interface ObjectCount {
 /** Kinds whose loss does not matter: Leases are renewed constantly, and Events expire after an hour. */
 const EPHEMERAL_KINDS = ["leases", "events", "masterleases", "peerserverleases"];
 
+const REVOKED_USERS =
+    "Personal kubeconfigs that were revoked since then work again, and newer ones do not: check `quorate users list` afterwards.";
+
 /**
  * Compares a snapshot with the cluster. Pure.
  * @param before the snapshot's objects by kind
@@ -77,7 +80,7 @@ export function restorePlanText(
         `  ${kind.padEnd(width)} ${cells.map((count) => String(count).padStart(12)).join("")}`;
     return [
         `Would restore ${name} on ${hosts.join(", ")}: taken at ${takenAt}, ${age} ago, at revision ${database.revision}.`,
-        ...(other === undefined ? [lostText(changesLost)] : otherText(other)),
+        ...(other === undefined ? [lostText(changesLost), REVOKED_USERS] : otherText(other)),
         ...(objects.length === 0 ? [] : [line("kind", "snapshot", "now", ...(other === undefined ? ["newer"] : []))]),
         ...objects.map(({ kind, before, now: today, newer }) =>
             line(kind, before, today, ...(newer === undefined ? [] : [newer])),
@@ -101,6 +104,6 @@ function otherText({ cluster, sameNodes, lostNodes }: OtherCluster): readonly st
         ...(lostNodes.length === 0
             ? []
             : [`${lostNodes.join(", ")} are gone; their pods are recreated on other nodes.`]),
-        "Tokens in Secrets are reissued: clients outside the cluster need the new ones.",
+        "Tokens in Secrets are reissued: clients outside the cluster need the new ones, and users need new personal kubeconfigs.",
     ];
 }

@@ -170,6 +170,7 @@ export function leaseJob(
                 declared,
                 acceptedFaults: request.acceptFaults ?? [],
                 isUnattended: request.unattended === true,
+                tokenExpiry: fullCluster.tokenExpiry?.(),
                 remaining: ({ milliseconds }) =>
                     Duration.milliseconds(Math.max(0, Math.round(milliseconds - (clock.monotonic() - start)))),
             };

@@ -7,6 +7,7 @@ import { rebootUnderLoadCases } from "./cluster/rebooted";
 import { renewalCases } from "./cluster/renewed";
 import { restoreCases } from "./cluster/restored";
 import { upgradeCases } from "./cluster/upgraded";
+import { personalKubeconfigCases } from "./cluster/users";
 import { COLD_BUILD_MS, ClusterLab, orSkip } from "./clusterLab";
 import { RATE } from "./probing";
 
@@ -32,6 +33,7 @@ describe("a cluster on the lab", function () {
     describe("by default", () => {
         cisBenchmark(lab);
         hardenedPresetCases(lab);
+        personalKubeconfigCases(lab);
     });
     describe("when quorate reboots its hosts", () => rebootUnderLoadCases(lab, RATE.light));
     describe("when its certificates are renewed", () => renewalCases(lab, RATE.light));

@@ -8,6 +8,7 @@ import type { ClusterAccess } from "./kubeconfig";
 import type { Credentials } from "./kubeconfigUser";
 import { expiredCertificateHint } from "./ownCertificates";
 import { type Patience, RetryPauses } from "./retryPauses";
+import { rejectedTokenHint } from "./tokenExpiry";
 
 /** One entry of an error's `details.causes`. */
 export interface ApiCause {
@@ -210,7 +211,9 @@ async function send(
 }
 
 function unauthorized(access: ClusterAccess): ApiError {
-    return new ApiError(UNAUTHORIZED, `Unauthorized${expiredCertificateHint(access, new Date())}`, []);
+    const now = new Date();
+    const hint = expiredCertificateHint(access, now) || rejectedTokenHint(access.tokenExpiry, now);
+    return new ApiError(UNAUTHORIZED, `Unauthorized${hint}`, []);
 }
 
 interface StatusBody {

@@ -5,6 +5,7 @@ import { readTextFile } from "../../base/textFile";
 import { trusting } from "../../base/trust";
 import { credentialPlugin, type Secrets } from "./credentialPlugin";
 import { invalid, pemOf, refuseRedacted, SAVE_AGAIN, type UserSettings } from "./kubeconfigContext";
+import { serviceAccountTokenExpiry } from "./tokenExpiry";
 
 /** What a request presents to an API server. */
 export interface Credentials {
@@ -18,6 +19,8 @@ export interface Credentials {
 export interface KubeconfigUser {
     /** The client certificate in PEM; undefined for other credentials, such as a token. */
     readonly clientCertificate: string | undefined;
+    /** Only for a ServiceAccount's token in the kubeconfig itself, which nothing renews. */
+    readonly tokenExpiry?: Date | undefined;
     /** The current credentials. Waits for a credential plugin. @throws Error if that has failed */
     credentials(): Promise<Credentials>;
     /** Only if a plugin or a file supplies the credentials: makes the next request get them again. */
@@ -47,6 +50,7 @@ export function openUser(user: UserSettings, { subject, ca, clusterInfo }: UserC
     let tls: { readonly cert: string | undefined; readonly secureContext: SecureContext } | undefined;
     return {
         clientCertificate: cert,
+        tokenExpiry: (cert ?? user.tokenFile) ? undefined : serviceAccountTokenExpiry(user.token),
         ...(isRenewable && { dropCredential: () => secrets.drop() }),
         async credentials() {
             const now = await secrets.current();

@@ -19,7 +19,7 @@ export function kubeconfigCommand(io: Io): Command {
     const command = new Command("kubeconfig")
         .summary("print the admin kubeconfig, or merge it into yours")
         .description(
-            "Prints the cluster's admin kubeconfig from the stack. It contains a private key. No host is contacted.\nWith --merge it adds or updates the cluster NAME, the user admin@NAME and the context NAME in your kubeconfig instead, and keeps all other entries. The file is replaced atomically and gets mode 0600. If one of these names belongs to another cluster, nothing is written (exit status 4).",
+            "Prints the cluster's admin kubeconfig from the stack. It contains a private key. No host is contacted. It cannot be revoked, so give people their own with `quorate users add`.\nWith --merge it adds or updates the cluster NAME, the user admin@NAME and the context NAME in your kubeconfig instead, and keeps all other entries. The file is replaced atomically and gets mode 0600. If one of these names belongs to another cluster, nothing is written (exit status 4).",
         );
     addSourceOptions(command);
     inGroup("Merging (each option implies --merge):", [

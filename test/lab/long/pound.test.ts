@@ -5,6 +5,7 @@ import { labNetwork } from "../../../lab/topology";
 import { BackgroundProcess } from "../cluster/backgroundProcess";
 import { kubectlOk } from "../cluster/pods";
 import { renewalCases } from "../cluster/renewed";
+import { personalKubeconfigCases } from "../cluster/users";
 import { RATE } from "../probing";
 import { profileCluster } from "../profileCluster";
 
@@ -72,6 +73,7 @@ describe("a cluster behind Pound", function () {
             }
         });
 
+        personalKubeconfigCases(lab);
         renewalCases(lab, RATE.full);
 
         const running: BackgroundProcess[] = [];

@@ -46,6 +46,8 @@ const JSON_OUTPUTS: Readonly<Record<string, Location>> = {
     "snapshot verify": ["runSnapshotVerify.ts", "dataText"],
     status: ["runStatus.ts", "dataText"],
     "upgrade --dry-run": "UpgradePlan",
+    "users list": "UserList",
+    "users revoke": "RevokedUser",
     versions: ["runVersions.ts", "dataText", 2],
     version: ["versionCommand.ts", "dataText"],
 };

@@ -37,6 +37,9 @@ export class Operator {
     private readonly faults = [];
     private readonly home = mkdtempSync(join(tmpdir(), "quorate-operator-"));
 
+    /** When the token in the kubeconfig expires, if it has one. */
+    tokenExpiry?: Date;
+
     /** Sends the current command a signal. */
     interrupt = () => undefined;
 
@@ -75,7 +78,7 @@ export class Operator {
             this.faults.forEach((fault) => fault(opened));
             return opened;
         };
-        const cluster = { ...simCluster(this.world, ports()), ports };
+        const cluster = { ...simCluster(this.world, ports()), ports, tokenExpiry: () => this.tokenExpiry };
         const start = this.world.now;
         let error = "";
         const code = await COMMANDS[verb](cluster, command.opts(), io, host).catch((thrown: unknown) => {

@@ -1,0 +1,156 @@
+import type { Duration } from "../../../model/duration";
+import { RefusedError } from "../../base/refusedError";
+import { accountName } from "../../base/userName";
+import { type ApiCaller, ApiError, CONFLICT, orUndefined } from "../kubernetes/apiCaller";
+import { applyBody, createBody, patchBody, readJson, writeJson } from "../kubernetes/apiRead";
+import { listBindings, ownerOf, type UserRole } from "./listUsers";
+import { deleteUser, readAccount, type UserBindings } from "./revokeUser";
+import {
+    accountObject,
+    ACCOUNTS_PATH,
+    bindingObject,
+    bindingsPath,
+    EXPIRY_ANNOTATION,
+    isUserObject,
+    NAMESPACE_OBJECT,
+    NAMESPACE_PATH,
+    NO_PODS_QUOTA,
+    rbacPath,
+    type RoleRef,
+    usernameOf,
+    USERS_LABEL,
+    USERS_NAMESPACE,
+    type UserObject,
+} from "./userObjects";
+
+/** What a personal kubeconfig allows, and for how long. */
+export interface UserRequest extends UserRole {
+    readonly user: string;
+    readonly lifetime: Duration;
+}
+
+/** A new token, and the bindings that named its user before. */
+export interface IssuedToken extends UserBindings {
+    readonly token: string;
+    /** As the API server has set it, which may be earlier than requested. */
+    readonly expires: Date;
+    /** Whether the user existed, and its earlier token is revoked. */
+    readonly isReplacement: boolean;
+}
+
+/**
+ * Creates a user with exactly this role, and returns its only valid token. An existing user is deleted first, so an
+ * earlier token never gets the new role, nor the new token an earlier role. The role is bound last: an interrupted call
+ * leaves no more access than there was, and can be repeated.
+ * @throws RefusedError before any change
+ */
+export async function addUser(api: ApiCaller, request: UserRequest): Promise<IssuedToken> {
+    const { user, namespace, lifetime } = request;
+    const account = accountName(user);
+    const hasNamespace = await checkUsersNamespace(api);
+    const isReplacement = await checkAccount(api, account, user);
+    if (isReplacement) await refuseOwnAccount(api, account, user);
+    const binding = {
+        path: bindingsPath(namespace),
+        object: bindingObject(account, await findRole(api, request), namespace),
+    };
+    // Find out now if these credentials may not bind the role or list bindings, while an existing user still has access.
+    await createBody(api, { ...binding, query: { dryRun: "All" } }).catch(unlessExisting);
+    await listBindings(api);
+
+    if (!hasNamespace) await createBody(api, { path: "/api/v1/namespaces", object: NAMESPACE_OBJECT });
+    await applyBody(api, {
+        path: `${NAMESPACE_PATH}/resourcequotas/${NO_PODS_QUOTA.metadata.name}`,
+        query: { fieldManager: "quorate", force: "true" },
+        object: NO_PODS_QUOTA,
+    });
+    const earlier = await deleteUser(api, account);
+    await createBody(api, { path: ACCOUNTS_PATH, object: accountObject(account, user) });
+    const { token, expires } = await requestToken(api, account, lifetime);
+    await patchBody(api, "merge", {
+        path: `${ACCOUNTS_PATH}/${account}`,
+        object: { metadata: { annotations: { [EXPIRY_ANNOTATION]: expires.toISOString() } } },
+    });
+    await createBody(api, binding);
+    return { ...earlier, token, expires, isReplacement };
+}
+
+function unlessExisting(error: unknown): void {
+    if (!(error instanceof ApiError && error.code === CONFLICT && !error.isDenial)) throw error;
+}
+
+function refusal(reason: string, next: string): RefusedError {
+    return new RefusedError("users add", [reason], `nothing was changed; ${next}`);
+}
+
+/** Returns whether the namespace exists. Its writers can act as any user, and its quota would stop their pods. */
+async function checkUsersNamespace(api: ApiCaller): Promise<boolean> {
+    const found = await orUndefined(readJson<UserObject>(api, NAMESPACE_PATH));
+    if (found === undefined || isUserObject(found)) return found !== undefined;
+    throw refusal(
+        `the namespace ${USERS_NAMESPACE} exists, but quorate has not created it`,
+        `if it needs no pods and only administrators can write to it, run \`kubectl label namespace ${USERS_NAMESPACE} ${USERS_LABEL}=true\``,
+    );
+}
+
+/** Returns whether the user exists. Different names, such as `a_b` and `a+b`, can share a ServiceAccount's name. */
+async function checkAccount(api: ApiCaller, account: string, user: string): Promise<boolean> {
+    const found = await readAccount(api, account);
+    if (found === undefined) return false;
+    if (isUserObject(found) && ownerOf(found) === user) return true;
+    const owner = isUserObject(found) ? `the user ${ownerOf(found)}` : "another tool";
+    throw refusal(`the ServiceAccount ${USERS_NAMESPACE}/${account} belongs to ${owner}`, "choose another name");
+}
+
+/** A user who deleted their own ServiceAccount could not create the next one. */
+async function refuseOwnAccount(api: ApiCaller, account: string, user: string): Promise<void> {
+    const review = await orUndefined(
+        writeJson<{ readonly status?: { readonly userInfo?: { readonly username?: string } } }>(api, "POST", {
+            path: "/apis/authentication.k8s.io/v1/selfsubjectreviews",
+            object: { apiVersion: "authentication.k8s.io/v1", kind: "SelfSubjectReview" },
+        }),
+    );
+    if (review?.status?.userInfo?.username !== usernameOf(account)) return;
+    throw refusal(
+        `you are using the kubeconfig of ${user}, which would be revoked before the new one is issued`,
+        "use another administrator's kubeconfig, or add yourself under another name and then revoke this one",
+    );
+}
+
+/** Kubernetes accepts a binding to a missing role, which takes effect when anyone creates a role of that name. */
+async function findRole(api: ApiCaller, { role: name, namespace }: UserRole): Promise<RoleRef> {
+    const exists = async (path: string) => (await orUndefined(readJson(api, path))) !== undefined;
+    const hasRole = (path: string) => exists(`${path}/${encodeURIComponent(name)}`);
+    if (namespace === USERS_NAMESPACE)
+        throw refusal(`a role in ${USERS_NAMESPACE} could act as any user`, "choose another namespace");
+    if (namespace !== undefined && !(await exists(`/api/v1/namespaces/${namespace}`)))
+        throw refusal(`there is no namespace ${namespace}`, `create it with \`kubectl create namespace ${namespace}\``);
+    if (await hasRole(rbacPath("clusterroles"))) return { kind: "ClusterRole", name };
+    if (namespace !== undefined && (await hasRole(rbacPath("roles", namespace)))) return { kind: "Role", name };
+    throw refusal(
+        `there is no ClusterRole ${name}${namespace === undefined ? "" : `, and no such Role in ${namespace}`}`,
+        "pass view, edit, admin, cluster-admin, or another name from `kubectl get clusterroles`",
+    );
+}
+
+interface TokenResponse {
+    readonly status?: { readonly token?: string; readonly expirationTimestamp?: string };
+}
+
+/** No error quotes the response, as that of `JSON.parse` would. */
+async function requestToken(
+    api: ApiCaller,
+    account: string,
+    lifetime: Duration,
+): Promise<Pick<IssuedToken, "token" | "expires">> {
+    const spec = { expirationSeconds: lifetime.wholeSeconds };
+    const object = { apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest", spec };
+    const body = await createBody(api, { path: `${ACCOUNTS_PATH}/${account}/token`, object });
+    try {
+        const { token, expirationTimestamp = "" } = (JSON.parse(body.toString()) as TokenResponse).status ?? {};
+        if (token && Date.parse(expirationTimestamp)) return { token, expires: new Date(expirationTimestamp) };
+    } catch {
+        // Reported below.
+    }
+    throw new Error("the API server's response to a token request has no token; run the command again");
+}

@@ -1,0 +1,112 @@
+import { Duration } from "../../../model/duration";
+import { addUser } from "../../adapters/users/addUser";
+import { listUsers, roleOf, type User, type UserRole } from "../../adapters/users/listUsers";
+import { clusterEntry, personalKubeconfig } from "../../adapters/users/personalKubeconfig";
+import { revokeUser, type UserBindings } from "../../adapters/users/revokeUser";
+import { errorLine } from "../../base/errorLine";
+import type { Io } from "../../base/io";
+import { RefusedError } from "../../base/refusedError";
+import { verbatim } from "../../base/verbatim";
+import { dataText } from "../../report/dataText";
+import { type Paint, paintFor } from "../../report/paint";
+import { plainTable } from "../../report/plainTable";
+import { withClusterApi } from "../clusterApi";
+import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+import type { AddUserOptions } from "./usersCommand";
+
+/** `quorate users list -o json` */
+export interface UserList {
+    readonly users: readonly User[];
+}
+
+/** `quorate users revoke -o json` */
+export interface RevokedUser {
+    readonly revoked: string;
+}
+
+/** A smaller difference from the requested expiry may be due to this machine's clock. */
+const CLOCK_SKEW = Duration.seconds(300);
+
+/** Prints a personal kubeconfig. Nothing else contains its token. @throws ConfigError, RefusedError */
+export function runAddUser(user: string, options: AddUserOptions, io: Io): Promise<void> {
+    const { role, namespace, expires: lifetime } = options;
+    const grant = { user, role, ...(namespace !== undefined && { namespace }) };
+    return withClusterApi(options, io, async (api) => {
+        const cluster = clusterEntry(api.access, api.inventory);
+        makeOutputPrivate(io);
+        const wanted = Date.now() + lifetime.milliseconds;
+        const issued = await addUser(api, { ...grant, lifetime });
+        const { token, expires } = issued;
+        io.stdout.write(personalKubeconfig(cluster, { ...grant, token }, dataFormat(options) === "json"));
+        io.stderr.write(`quorate: ${user} has the role ${roleText(grant)} until ${timeText(expires.toISOString())}\n`);
+        if (issued.isReplacement) {
+            const roles = issued.managed.map((binding) => ` (${roleText(roleOf(binding))})`).join("");
+            io.stderr.write(`quorate: the user's earlier kubeconfig${roles} is revoked\n`);
+        }
+        if (expires.getTime() < wanted - CLOCK_SKEW.milliseconds)
+            io.stderr.write(
+                "quorate: warning: that is earlier than --expires, because the API server has a shorter --service-account-max-token-expiration\n",
+            );
+        warnOfExternal(issued, `also gives ${user}`, io);
+    });
+}
+
+/** Prints every user. @throws ConfigError */
+export async function runListUsers(options: ClusterOptions, io: Io): Promise<void> {
+    const list: UserList = { users: await withClusterApi(options, io, listUsers) };
+    const format = dataFormat(options);
+    io.stdout.write(format ? dataText(list, format) : `${userTable(list, paintFor(io.stdout, io.environment))}\n`);
+}
+
+/** Revokes a user's kubeconfig. @throws ConfigError, RefusedError */
+export async function runRevokeUser(user: string, options: ClusterOptions, io: Io): Promise<void> {
+    const bindings = await withClusterApi(options, io, (api) => revokeUser(api, user));
+    const result: RevokedUser = { revoked: user };
+    const format = dataFormat(options);
+    io.stdout.write(
+        format ? dataText(result, format) : `Revoked ${user}. API servers reject the token within ten seconds.\n`,
+    );
+    warnOfExternal(bindings, `would give a later user ${user}`, io);
+}
+
+function makeOutputPrivate({ stdout }: Io): void {
+    try {
+        stdout.makePrivate?.();
+    } catch (error) {
+        throw new RefusedError(
+            "users add",
+            [`other users could read the output file, and its mode cannot be changed (${errorLine(error)})`],
+            "nothing was changed; write to a file that you own, or to a pipe",
+        );
+    }
+}
+
+function warnOfExternal({ external }: UserBindings, effect: string, { stderr }: Io): void {
+    for (const binding of external) {
+        const { name, namespace } = binding.metadata;
+        const kind = namespace === undefined ? "ClusterRoleBinding" : "RoleBinding";
+        stderr.write(
+            `quorate: warning: the ${kind} ${verbatim(name)}, which quorate does not manage, ${effect} the role ${roleText(roleOf(binding))}\n`,
+        );
+    }
+}
+
+function userTable({ users }: UserList, paint: Paint): string {
+    if (users.length === 0) return "There are no users. Add one with `quorate users add NAME --role view`.";
+    const expiry = (expires: string) =>
+        Date.parse(expires) > Date.now() ? timeText(expires) : paint.warn(`${timeText(expires)} (expired)`);
+    const rows = users.map(({ name, roles, expires }) => [
+        name,
+        roles.map(roleText).join(", ") || "none",
+        expires === undefined ? "no token" : expiry(expires),
+    ]);
+    return plainTable(["user", "role", "expires"], rows, paint);
+}
+
+function roleText({ role, namespace }: UserRole): string {
+    return `${role} in ${namespace ?? "all namespaces"}`;
+}
+
+function timeText(iso: string): string {
+    return `${iso.slice(0, 16).replace("T", " ")} UTC`;
+}
