@@ -28,6 +28,14 @@ export type Applied =
       }
     | { readonly result: "conflict"; readonly conflicts: readonly FieldConflict[] };
 
+/** What a list can show of a manifest's object. */
+export type Listed = "absent" | "unchanged";
+
+/** Whether an export of the stored object would be this manifest. */
+export function isUnchanged(stored: ApiObject, manifest: ApiObject): boolean {
+    return isDeepStrictEqual(declared(stored), withoutDebugContainers(withoutServerMetadata(manifest)));
+}
+
 /**
  * Valid objects that server-side apply cannot write: duplicate keys in a list (kubernetes/kubernetes#113482), a size that leaves no
  * room for managedFields (only other requests drop them and retry), and keys that are too long for its YAML parser.
@@ -38,7 +46,7 @@ const CANNOT_APPLY =
 /**
  * Creates or updates an object atomically. An object that would not change is not written, because even that would make the import
  * an owner of its fields.
- * @param wasAbsent whether a recent list lacked the object, which saves reading it
+ * @param listed what a recent list has shown of the object, which saves reading it
  * @throws ApiError for any refusal except a conflict
  */
 export async function applyObject(
@@ -46,8 +54,9 @@ export async function applyObject(
     resource: ApiResource,
     manifest: ApiObject,
     { force, dryRun }: ApplyOptions,
-    wasAbsent = false,
+    listed?: Listed,
 ): Promise<Applied> {
+    if (listed === "unchanged") return { result: listed };
     const wanted = withoutServerMetadata(manifest);
     const object = withoutDebugContainers(wanted);
     const collection = collectionPath(resource, object.metadata.namespace);
@@ -56,7 +65,7 @@ export async function applyObject(
         const differs = differences(wanted, stored);
         return { result, ...(differs.length > 0 && { differs }) };
     };
-    const fresh = wasAbsent ? await createIfAbsent(api, path, object, dryRun) : undefined;
+    const fresh = listed === "absent" ? await createIfAbsent(api, path, object, dryRun) : undefined;
     if (fresh !== undefined) return outcome("created", fresh);
     const before = await orUndefined(
         readBody(api, { path }).then((body) => objectIn<ApiObject>(body, path, parseObject)),
@@ -68,7 +77,7 @@ export async function applyObject(
         });
         return outcome("created", parseObject(created));
     }
-    if (isDeepStrictEqual(declared(before), object)) return { result: "unchanged" };
+    if (isUnchanged(before, manifest)) return { result: "unchanged" };
     const preview = await update(api, path, object, before, { force, dryRun: true });
     if ("conflicts" in preview) return { result: "conflict", conflicts: preview.conflicts };
     // A controller can update the status between the two requests.

@@ -170,7 +170,7 @@ async function listChosen(api: ApiCaller, kind: ApiResource, choice: ExportChoic
 }
 
 /** Lists objects with their `managedFields`, and sets `kind` on each, which lists of built-in kinds omit. */
-async function listObjects(
+export async function listObjects(
     api: ApiCaller,
     kind: ApiResource,
     query: Readonly<Record<string, string>>,

@@ -4,10 +4,10 @@ import { readApis, type ApiResource } from "../adapters/kubernetes/apiResources"
 import { readEach } from "../adapters/kubernetes/clusterReads";
 import type { Clock } from "../base/clock";
 import { untilOrLast } from "../base/until";
-import { absentObjects } from "./absentObjects";
 import { DEFINITION, groupKind, objectLabel, type ApiObject, type Definition } from "./apiObject";
-import { applyObject, type Applied, type ApplyOptions } from "./applyObject";
+import { applyObject, type Applied, type ApplyOptions, type Listed } from "./applyObject";
 import { inStages } from "./importOrder";
+import { surveyObjects } from "./surveyObjects";
 
 /** An object, and the outcome of its import. */
 export type Imported = { readonly object: string } & (Applied | { readonly result: "failed"; readonly why: string });
@@ -36,10 +36,10 @@ export async function importObjects(
     const coming = new DryRunCreations(options.dryRun ? objects : []);
     let { resources } = await readApis(api);
     for (const stage of inStages(objects)) {
-        const absent = await absentObjects(api, resources, stage);
+        const listed = await surveyObjects(api, resources, stage);
         const done = await readEach(stage, (object) => {
             watch.begin(objectLabel(object));
-            return importObject(api, object, { resources, coming, options, absent });
+            return importObject(api, object, { resources, coming, options, listed });
         });
         imported.push(...done);
         const taken = stage.filter((_, index) => ["created", "changed"].includes(done[index]?.result ?? ""));
@@ -52,13 +52,13 @@ interface Target {
     readonly resources: readonly ApiResource[];
     readonly coming: DryRunCreations;
     readonly options: ApplyOptions;
-    readonly absent: ReadonlySet<ApiObject>;
+    readonly listed: ReadonlyMap<ApiObject, Listed>;
 }
 
 async function importObject(
     api: ApiCaller,
     object: ApiObject,
-    { resources, coming, options, absent }: Target,
+    { resources, coming, options, listed }: Target,
 ): Promise<Imported> {
     const named = { object: objectLabel(object) };
     const { apiVersion, kind, metadata } = object;
@@ -68,7 +68,7 @@ async function importObject(
         return { ...named, result: "failed", why: `the cluster does not serve ${kind} in ${apiVersion}` };
     }
     try {
-        return { ...named, ...(await applyObject(api, resource, object, options, absent.has(object))) };
+        return { ...named, ...(await applyObject(api, resource, object, options, listed.get(object))) };
     } catch (error) {
         if (error instanceof ApiError && error.code === NOT_FOUND && coming.has(metadata.namespace))
             return { ...named, result: "created" };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { ApiError } from "../../maintenance/adapters/kubernetes/apiCaller";
-import { createBody, readJson } from "../../maintenance/adapters/kubernetes/apiRead";
+import { createBody, patchBody, readJson } from "../../maintenance/adapters/kubernetes/apiRead";
 import { systemClock } from "../../maintenance/base/clock";
 import { importObjects } from "../../maintenance/objects/importObjects";
 import { startApiServer } from "./startApiServer";
@@ -38,9 +38,13 @@ describe("an import of many objects of one kind, on a real API server", function
     }
     const all = (value, count = COUNT) => Array.from({ length: count }, () => value);
 
-    it("sends one request for each object, and no write for one that is unchanged", async () => {
+    it("sends one request for each new object, and none for one that is unchanged", async () => {
         assert.deepEqual(await importMaps("new"), { methods: all("PATCH"), results: all("created") });
-        assert.deepEqual(await importMaps("new"), { methods: all("GET"), results: all("unchanged") });
+        assert.deepEqual(await importMaps("new"), { methods: [], results: all("unchanged") });
+        const edit = { path: `${MAPS}/new-0`, query: { fieldManager: "operator" }, object: { data: { a: "theirs" } } };
+        await patchBody(server.api, "merge", edit);
+        const results = ["conflict", ...all("unchanged", COUNT - 1)];
+        assert.deepEqual(await importMaps("new"), { methods: ["GET", "PATCH"], results });
     });
 
     it("treats an object that appears after the list as existing", async () => {

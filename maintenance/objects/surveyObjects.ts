@@ -4,17 +4,19 @@ import { type ApiResource, collectionPath } from "../adapters/kubernetes/apiReso
 import { METADATA_ONLY, type MetadataOnly } from "../adapters/kubernetes/clusterReads";
 import { listPages } from "../adapters/kubernetes/listPages";
 import type { ApiObject } from "./apiObject";
+import { isUnchanged, type Listed } from "./applyObject";
+import { listObjects } from "./exportObjects";
 
-/** From this many objects of a kind, one list of all their names costs less than a request for each. */
+/** From this many objects of a kind, one list costs less than a request for each. */
 const MANY = 100;
 
-/** Those of the objects that are known not to exist at present. Nothing is known of a kind that is rare, or cannot be listed. */
-export async function absentObjects(
+/** Those of the objects that are absent or unchanged at present. Nothing is known of a kind that is rare, or cannot be listed. */
+export async function surveyObjects(
     api: ApiCaller,
     resources: readonly ApiResource[],
     objects: readonly ApiObject[],
-): Promise<ReadonlySet<ApiObject>> {
-    const absent = new Set<ApiObject>();
+): Promise<ReadonlyMap<ApiObject, Listed>> {
+    const known = new Map<ApiObject, Listed>();
     const kinds = groupBy(objects, ({ apiVersion, kind }) => `${apiVersion} ${kind}`);
     for (const resource of resources) {
         const wanted = kinds.get(`${resource.apiVersion} ${resource.kind}`) ?? [];
@@ -25,12 +27,20 @@ export async function absentObjects(
                 accept: METADATA_ONLY,
             });
             const present = new Set(listed.map(nameOf));
-            for (const object of wanted) if (!present.has(nameOf(object))) absent.add(object);
+            const absent = wanted.filter((object) => !present.has(nameOf(object)));
+            for (const object of absent) known.set(object, "absent");
+            // Whole objects are listed only if most of them are needed.
+            if (wanted.length - absent.length < Math.max(MANY, present.size / 2)) continue;
+            const stored = new Map((await listObjects(api, resource, {})).map((object) => [nameOf(object), object]));
+            for (const object of wanted) {
+                const found = stored.get(nameOf(object));
+                if (found !== undefined && isUnchanged(found, object)) known.set(object, "unchanged");
+            }
         } catch (error) {
             if (!(error instanceof ApiError || error instanceof NoAnswerError)) throw error;
         }
     }
-    return absent;
+    return known;
 }
 
 function nameOf({ metadata }: MetadataOnly | ApiObject): string {
