@@ -1,4 +1,4 @@
-import { suspectPhases } from "./suspectPhases";
+import { suspectFinder } from "./suspectPhases";
 import { exceeded, invalidReasons, type Budget, type Spending } from "./budget";
 import { acceptedFailures } from "./acceptedDowntime";
 import { announcedOutages } from "./announcedOutages";
@@ -79,16 +79,16 @@ function closedLoops(run: Measurement) {
 }
 
 function failures(run: Measurement, phases: readonly PhaseSpan[], counted: ReadonlySet<string>): ReportedFailure[] {
+    const suspectsOf = suspectFinder(phases);
     return run.targets
         .flatMap(({ name }) => run.tally.of(name).samples.filter(isFailure))
         .toSorted((left, right) => left.planned - right.planned)
         .map((sample) => {
             const { target, planned, end, status, error, detail, connection } = sample;
-            const phasesOf = suspectPhases(sample, phases);
             return {
                 ...{ target, planned, end, status, error, detail, connection },
                 counted: counted.has(target),
-                phases: phasesOf,
+                phases: suspectsOf(sample),
             };
         });
 }

@@ -49,3 +49,20 @@ export function suspectPhases(
             milliseconds: Math.round(planned - ended),
         }));
 }
+
+/**
+ * Returns {@link suspectPhases} for failures that come in the order of their planned times. It checks only the phases
+ * near each, because a run of hundreds of hosts has thousands of both.
+ * @param phases by their start
+ */
+export function suspectFinder(phases: readonly PhaseSpan[]): (failure: Pick<Sample, "planned" | "end">) => Suspect[] {
+    let near: PhaseSpan[] = [];
+    let next = 0;
+    return (failure) => {
+        const until = Math.max(failure.planned, failure.end);
+        for (let phase = phases[next]; phase !== undefined && phase.start <= until; phase = phases[++next])
+            near.push(phase);
+        near = near.filter(({ end }) => failure.planned - end <= AFTER_PHASE_MS);
+        return suspectPhases(failure, near);
+    };
+}

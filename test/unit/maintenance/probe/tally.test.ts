@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { exceededSoFar } from "../../../../maintenance/probe/interimBudget";
 import { probeReport } from "../../../../maintenance/probe/probeReport";
+import { suspectFinder, suspectPhases } from "../../../../maintenance/probe/suspectPhases";
 import { Duration } from "../../../../model/duration";
 import { INGRESS, measurement, sample, tallyOf } from "./probeSamples";
 
@@ -52,5 +53,21 @@ describe("the tally of a long measurement", () => {
             assert.deepEqual(pruned, whole);
         });
         fc.assert(found, { numRuns: 40, seed: 1 });
+    });
+});
+
+describe("the phases near each failure", () => {
+    it("give the same suspects as all phases", () => {
+        const spans = fc
+            .array(fc.tuple(fc.nat(100), fc.nat(20)))
+            .map((all) => all.map(([at, length]) => ({ start: at * 1000, end: (at + length) * 1000 })))
+            .map((all) => all.toSorted((left, right) => left.start - right.start));
+        const same = fc.property(spans, spans, (running, failing) => {
+            const phases = running.map((span, index) => ({ ...span, host: "w1", phase: `${index}` }));
+            const failures = failing.map(({ start, end }) => ({ planned: start, end }));
+            const expected = failures.map((failure) => suspectPhases(failure, phases));
+            assert.deepEqual(failures.map(suspectFinder(phases)), expected);
+        });
+        fc.assert(same, { seed: 1 });
     });
 });
