@@ -200,7 +200,6 @@ describe("the rounds of workers, with default options", () => {
         let most = 0;
         operator.inject(({ pods }) => {
             const { evict } = pods;
-            pods.spareReplicas = async ({ owner }) => (owner === "Deployment/db" ? 10 - missing().length : 0);
             const missing = () =>
                 [...world.pods.values()].filter((pod) => pod.owner === "db" && pod.readyAt > world.now);
             pods.evict = (...args) => evict(...args).finally(() => (most = Math.max(most, missing().length)));

@@ -145,6 +145,11 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
         ),
         isPresent: request(({ uid }) => world.pods.get(uid)?.node !== undefined),
         lacking: request(lacking),
+        spareReplicas: request(({ owner }) => {
+            settle(world);
+            const name = owner.replace("Deployment/", "");
+            return budgetOf(name) ? Math.min(allowedDisruptions(name), healthyPods(world, name) - 1) : 0;
+        }),
         unsettled: request((evicted) => [...evicted.flatMap(terminating), ...evicted.flatMap(lacking)]),
     };
 }
