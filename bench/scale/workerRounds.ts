@@ -13,8 +13,8 @@ const CLUSTERS = [
     { workers: 300, hasZones: true },
 ];
 
-/** Each worker has two pods on average, of Deployments with a PDB that allows one disruption. */
-async function reboot({ workers, hasZones }: (typeof CLUSTERS)[number], limit: BatchLimit) {
+/** Each worker has two pods on average, of Deployments. @param hasBudgets each has a PDB that allows one disruption */
+async function reboot({ workers, hasZones }: (typeof CLUSTERS)[number], limit: BatchLimit, hasBudgets = false) {
     const world = Object.assign(zonedWorld(workers), { bootMilliseconds: BOOT_MILLISECONDS });
     if (!hasZones) for (const host of world.hosts.values()) delete host.zone;
     const rng = random(1);
@@ -23,7 +23,7 @@ async function reboot({ workers, hasZones }: (typeof CLUSTERS)[number], limit: B
         const [uid, node] = [`pod${index}`, `w${rng.between(1, workers)}`];
         world.pods.set(uid, { uid, owner, node, storage: false, readyAt: 0 });
     }
-    Object.assign(world, { budgets: owners.map((owner) => ({ owner, minAvailable: REPLICAS - 1 })) });
+    if (hasBudgets) Object.assign(world, { budgets: owners.map((owner) => ({ owner, minAvailable: REPLICAS - 1 })) });
     const start = world.now;
     const all = await planAll(world, rng, limit);
     const plan = { ...all, steps: all.steps.filter(({ role }) => role === "worker") };
@@ -38,12 +38,16 @@ async function reboot({ workers, hasZones }: (typeof CLUSTERS)[number], limit: B
 async function main(): Promise<void> {
     const rows: string[][] = [];
     for (const cluster of CLUSTERS) {
-        const [{ rounds, minutes }, single] = [await reboot(cluster, DEFAULT_BATCH_LIMIT), await reboot(cluster, 1)];
         const name = `${cluster.workers}${cluster.hasZones ? " in three zones" : ""}`;
-        const ratio = minutes / single.minutes;
-        rows.push([name, String(rounds), minutes.toFixed(1), single.minutes.toFixed(1), ratio.toFixed(3)]);
+        // PDBs do not slow this run: such small Deployments lose one pod at a time anyway.
+        const single = await reboot(cluster, 1);
+        for (const hasBudgets of [false, true]) {
+            const { rounds, minutes } = await reboot(cluster, DEFAULT_BATCH_LIMIT, hasBudgets);
+            const figures = [minutes.toFixed(1), single.minutes.toFixed(1), (minutes / single.minutes).toFixed(3)];
+            rows.push([name, hasBudgets ? "yes" : "no", String(rounds), ...figures]);
+        }
     }
-    process.stdout.write(`${table(["workers", "rounds", "minutes", "one at a time", "ratio"], rows)}\n`);
+    process.stdout.write(`${table(["workers", "PDBs", "rounds", "minutes", "one at a time", "ratio"], rows)}\n`);
 }
 
 void main();
