@@ -82,12 +82,13 @@ export const QUORATE_REMEDIES = {
 /** Each installer must provide every remedy. */
 export type Remedies = Readonly<typeof QUORATE_REMEDIES>;
 
+/** Lines to paste into a shell, so without backquotes. The CLI knows its own commands by this indentation. */
 const commands = (...lines: readonly string[]) => lines.map((line) => `\n       ${line}`).join("");
 
 /** What follows a recovery on another installer's cluster. */
 function replacementSteps({ lost, drained, knowsBalancers }: Recovered, ...steps: readonly string[]): string {
     const balancers = knowsBalancers ? "" : ", with --balancer HOST for each load balancer that is not a node";
-    const undrain = drained.map((host) => `\n       \`quorate undrain ${host}\``).join("");
+    const undrain = commands(...drained.map((host) => `quorate undrain ${host}`));
     const all = [
         `Keep ${namesOf(lost)} off until reinstalled. With their old disks, lost members can form the old cluster again.`,
         ...steps,

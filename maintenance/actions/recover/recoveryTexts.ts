@@ -22,11 +22,15 @@ export function recoveryTexts(
     const corrupt = `${survivor} has the alarm CORRUPT, and no intact member survives: the recovered data may be wrong. Once the lost hosts are replaced, restore a snapshot with \`quorate restore\`.`;
     const warnings = isCorrupt ? [corrupt] : [];
     const givenUp = `${gone.join(", ")} would be given up permanently. Writes that only they had are lost, and they must never start again with their disks.`;
+    // The member of a host that misses a restore is removed while the host is off, so nothing on its disk shows that.
+    const isAlone = members.every(({ host, data }) => host === survivor || data === undefined);
+    const outdated = `No other member's data is left to compare. If ${survivor} has been out of service, as during a restore, its data is from before that: then restore a newer snapshot afterwards with \`quorate restore\`.`;
     const text = [
         `Would create a new etcd cluster from the data of ${survivor}.`,
         ...(others.length === 0 ? [] : [`${others.join(", ")} would join it as new members.`]),
         ...(gone.length === 0 ? [] : [givenUp]),
         ...members.flatMap(({ host, whyGone }) => (gone.includes(host) ? `  ${host}: ${whyGone}` : [])),
+        ...(isAlone ? [outdated] : []),
         ...warnings,
     ].join("\n");
     const directory = layoutOf(inventoryHost(inventory, survivor)).etcdDataDirectory;

@@ -117,6 +117,13 @@ describe("quorate recover", () => {
         world.assertHealthy("recovered");
     });
 
+    it("says in its plan that the data of a lone survivor may predate a restore", async () => {
+        const world = new EtcdWorld();
+        world.lose("cp2", "cp3");
+        const { out } = await world.run(recover, { options: { dryRun: true } });
+        assert.match(out, /If cp1 has been out of service, as during a restore, its data is from before that/);
+    });
+
     it("abandons a host whose commands fail only if --gone names it", async () => {
         const world = new EtcdWorld();
         world.lose("cp2", "cp3");
@@ -201,6 +208,7 @@ describe("etcd of another installer", () => {
         world.lose("cp2", "cp3");
         const { err } = await world.run(recover);
         const result = err.slice(err.indexOf("quorate: etcd is recovered")).replace(/before-\w+/, "before-ID");
+        assert.doesNotMatch(result, /^ {7}.*`/m);
         assert.equal(result, fenced("docs/operations/disaster-recovery.md", "recovered kubeadm cluster"));
     });
 
