@@ -108,8 +108,13 @@ export async function baselineFor(
     const baseline = before
         ? { ...baselineOf([]), unready: { [host]: before.unready } }
         : baselineOf(await ports.pods.faults([host]));
-    if (!distributionOf(inventory).hasAvailabilityGaps) return baseline;
-    const down = await readDownServers(await ports.balancers.observe(), ports);
+    const balancers = await ports.balancers.observe();
+    const otherOut = balancers
+        .flatMap(({ servers }) => servers)
+        .filter((server) => server.host !== host && server.administrative !== "ready")
+        .map((server) => ({ backend: server.backend, host: server.host }));
+    if (!distributionOf(inventory).hasAvailabilityGaps) return { ...baseline, downServers: otherOut };
+    const down = [...otherOut, ...(await readDownServers(balancers, ports))];
     if (before === undefined) return { ...baseline, downServers: down };
     const own = before.downIn.map((backend) => ({ backend, host }));
     return { ...baseline, downServers: [...down.filter((server) => server.host !== host), ...own] };

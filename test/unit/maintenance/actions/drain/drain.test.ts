@@ -314,6 +314,14 @@ describe("quorate drain and undrain", function () {
         assert.deepEqual([world.ingress.get("lb2/w1"), world.ingress.get("lb2/w2")], ["ready", "maint"]);
     });
 
+    it("returns two hosts that a recovery has left out of rotation, one after the other", async () => {
+        world.apiDrained.add("cp2").add("cp3");
+        await succeeds("undrain cp2");
+        assert.deepEqual([...world.apiDrained], ["cp3"]);
+        await succeeds("undrain cp3");
+        assertInService();
+    });
+
     it("drains a host again that has booted and become the leader", async () => {
         await succeeds("drain cp1 --reason disk");
         await succeeds("drain cp1");
