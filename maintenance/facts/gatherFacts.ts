@@ -55,6 +55,8 @@ export async function gatherFacts(
     const queryServices = (hosts: readonly InventoryHost[]) =>
         queryHosts(hosts, ({ name }) => ports.hosts.services(name));
     const firstServices = queryServices(inventory.hosts);
+    // It waits for etcd's next write, so it must not also wait for one of its host's SSH sessions.
+    const etcdDisks = queryHosts(members, ({ name }) => ports.hosts.etcdDisk(name));
     const certificates = queryHosts(certifiedHosts(inventory), ({ name }) => ports.certificates.onHost(name));
     const packages = queryHosts(inventory.hosts, ({ name }) => ports.hosts.packageState(name));
     // This query decides whether a host is reachable, so it is repeated on a busy host that has responded to another.
@@ -75,7 +77,7 @@ export async function gatherFacts(
         hostnames: partOf(services, "hostnames"),
         certificates,
         etcd: etcdFacts(inventory, ports.etcd, timeout),
-        etcdDisks: queryHosts(members, ({ name }) => ports.hosts.etcdDisk(name)),
+        etcdDisks,
         hostLocks: queryHosts([...new Set([...controlPlanes, ...members])], ({ name }) =>
             ports.hosts.hostLock(name).catch(whyUnreadable),
         ),

@@ -31,6 +31,15 @@ describe("gathering facts", () => {
         assert.deepEqual(await gather(observationPorts(inventory, facts)), facts);
     });
 
+    it("starts to watch etcd's disk before other queries take a member's SSH sessions", async () => {
+        const ports = observationPorts(inventory, healthyFacts(inventory));
+        const started = [];
+        for (const [name, query] of Object.entries(ports.hosts))
+            ports.hosts[name] = (host) => (host === "cp1" && started.push(name), query(host));
+        await gather(ports);
+        assert.deepEqual(started.slice(0, 2), ["services", "etcdDisk"]);
+    });
+
     it("excuses an ingress server that is down only if its node is known to have no pod", async () => {
         const ports = observationPorts(inventory, healthyFacts(inventory));
         const { servers } = ports.balancers;
