@@ -3,7 +3,7 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { DOCUMENTS, USERS_PAGES, read, root, sources } from "./manualText";
 
-const README_LIMIT = 12 * 1024;
+const README_LIMIT = 10_000;
 const SOURCE_DIRECTORIES = [
     "model",
     "steps",
@@ -51,7 +51,7 @@ function isBroken({ file, anchor }: ReturnType<typeof links>[number]): boolean {
 }
 
 describe("the manual", () => {
-    it("starts with a README of at most 12 KB", () => {
+    it("starts with a README of at most 10 KB", () => {
         assert.ok(statSync(path.join(root, "README.md")).size <= README_LIMIT);
     });
 
