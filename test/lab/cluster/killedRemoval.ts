@@ -32,7 +32,7 @@ export async function startSingleOn(lab: ClusterLab, node: string): Promise<void
 
 /** Deletes what {@link startSingleOn} has started. */
 export async function removeSingle(lab: ClusterLab): Promise<void> {
-    await kubectlOk(lab, "delete", "namespace/single", "--ignore-not-found", "--wait=false");
+    await kubectlOk(lab, "delete", "namespace/single", "--ignore-not-found", "--timeout=120s");
 }
 
 /** Asserts that the cluster is healthy, and that no run has left its lock, its status, a cordon, a label or a taint. */
