@@ -133,6 +133,8 @@ export type PlanRun<C extends Context = RollingContext> = HostRunContext<C> & {
     readonly beforeHosts?: () => Promise<void>;
     /** Why no further host may start: the error budget, or the supervisor of an unattended run. */
     readonly stopReason?: () => Promise<Stopped | undefined>;
+    /** Why the error budget rules out optional work, also where it stops no host. */
+    readonly overBudget?: () => Promise<string | undefined>;
 };
 
 /** Why a run has stopped early: a host was rolled back, or the next one was not started. */

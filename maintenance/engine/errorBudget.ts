@@ -20,16 +20,25 @@ const CONSEQUENCE = ", so no further host starts";
 export async function stopForBudget<C extends Context>(
     run: PlanRun<C>,
     prober: Prober | undefined,
-    { supervisor }: Session,
+    session: Session,
 ): Promise<Stopped | undefined> {
-    if ((supervisor === undefined && expectsFailures(run)) || hostsLeft(run).length === 0) return undefined;
-    const stopped = (reason: string): Stopped => ({ kind: "refused", why: reason + CONSEQUENCE, isForBudget: true });
+    if ((session.supervisor === undefined && expectsFailures(run)) || hostsLeft(run).length === 0) return undefined;
+    const reason = await whyOverBudget(run.runId, prober, session);
+    return reason === undefined ? undefined : { kind: "refused", why: reason + CONSEQUENCE, isForBudget: true };
+}
+
+/** What has exceeded the error budget, or why the prober cannot say. Undefined if the run is within it. */
+export async function whyOverBudget(
+    runId: string,
+    prober: Prober | undefined,
+    { supervisor }: Session,
+): Promise<string | undefined> {
     try {
         const exceeded = await prober?.exceededSoFar?.();
-        if (exceeded) supervisor?.fail(run.runId, exceeded);
-        return exceeded ? stopped(exceeded) : undefined;
+        if (exceeded) supervisor?.fail(runId, exceeded);
+        return exceeded || undefined;
     } catch (error) {
-        return stopped(`could not check the error budget: ${errorLine(error)}`);
+        return `could not check the error budget: ${errorLine(error)}`;
     }
 }
 

@@ -12,7 +12,7 @@ import type { RequestCounts } from "../probe/requestCounts";
 import { outageLines } from "../report/runVerdict";
 import { type Action, type Guard, type PlanRun, RESUME, type RunOutcome } from "./action";
 import { currentOutages } from "./downtime";
-import { budgetAdvice, stopForBudget } from "./errorBudget";
+import { budgetAdvice, stopForBudget, whyOverBudget } from "./errorBudget";
 import { HostRunFailed } from "./hostRun";
 import type { JournalFile } from "./journal/journalFile";
 import { hostsIn, runState } from "./journal/runState";
@@ -145,13 +145,17 @@ async function execute<C extends Context>(
         await outages?.poll();
         return (await stopForBudget(run, prober, session)) ?? supervisor?.stopReason();
     };
+    const overBudget = async () => {
+        await outages?.poll();
+        return whyOverBudget(runId, prober, session);
+    };
     let unmeasured: string | undefined;
     try {
         await measure();
         const started = `run ${runId} on ${inventory.clusterName}${folder ? `, in ${folder}` : ""}`;
         reporter.line(started);
         await notifier?.started(runId, started, reporter.warn);
-        ended = await work({ ...run, beforeHosts: measure, stopReason });
+        ended = await work({ ...run, beforeHosts: measure, stopReason, overBudget });
         await outages?.finish();
         const failure = supervisor && failedChange(run);
         if (failure) supervisor.fail(runId, failure);

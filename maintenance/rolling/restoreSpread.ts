@@ -147,9 +147,9 @@ class Rounds {
 
     /** What would keep a host from starting also stops the moves. */
     private async whyStop(): Promise<string> {
-        const { inventory, ports, settings, stopReason } = this.context;
-        const stopped = reasonToStop(this.context) ?? (await stopReason?.());
-        if (stopped !== undefined) return stopped.why;
+        const { inventory, ports, settings, stopReason, overBudget } = this.context;
+        const why = reasonToStop(this.context)?.why ?? (await overBudget?.()) ?? (await stopReason?.())?.why;
+        if (why !== undefined) return why;
         const alerts = (await alertFindings(this.context)).map(({ found }) => found);
         return summary([...alerts, ...(await currentHealthProblems(inventory, ports, settings.baseline))]);
     }

@@ -40,6 +40,20 @@ describe("a run that measures @slow", () => {
         return text;
     }
 
+    for (const hosts of ["--role worker", "--host w1"])
+        it(`moves no further pod for the spread after a move has failed requests, with ${hosts}`, async () => {
+            const { world } = operator;
+            world.spread = new Map([["many", true]]);
+            for (const [uid, node] of ["w1", ...Array(8).fill("w2")].entries())
+                world.pods.set(`many-${uid}`, { uid: `many-${uid}`, owner: "many", storage: false, node, readyAt: 0 });
+            let isSpreading = false;
+            before("pods", "spreads", () => (isSpreading = true));
+            before("pods", "evict", (_, { dryRun }) => isSpreading && !dryRun && prober.send(1, FAILED));
+            const text = await exits(5, `reboot ${hosts} ${APPLICATION}`);
+            assert.match(text, /default\/many is not restored: .*failed.*budget is 0\n/);
+            assert.match(text, /moved 1 pod; 1 workload not spread as declared/);
+        });
+
     describe("over its error budget", () => {
         let fix: () => void;
         beforeEach(() => (fix = atReboot(() => prober.send(188, FAILED))));
