@@ -51,7 +51,7 @@ export class EvictionQueues {
     }
 
     /** The UIDs that {@link noteLeaving} has recorded for this pod's owner. */
-    leftBefore(pod: EvictablePod): ReadonlySet<string> {
+    leftBefore(pod: Workload): ReadonlySet<string> {
         return this.leaving.get(ownerKey(pod)) ?? new Set();
     }
 }

@@ -111,6 +111,13 @@ export function workloadOf(scope: HostScope, { namespace, owner }: Workload): Wo
 }
 
 /** UIDs of the pods that had no node before the cordon. They do not wait for this one. */
-export function unscheduledBefore({ notes }: HostScope): ReadonlySet<string> {
-    return new Set(JSON.parse(notes.read(UNSCHEDULED_NOTE) ?? "[]") as string[]);
+export function unscheduledBefore({ notes }: HostScope, host?: string): ReadonlySet<string> {
+    return new Set(JSON.parse(notes.read(UNSCHEDULED_NOTE, host) ?? "[]") as string[]);
+}
+
+/** Those that had no node before the batch's first cordon. A later host also finds the replacements of an earlier one. */
+export function unscheduledBeforeBatch(scope: HostScope): ReadonlySet<string> {
+    const recorded = scope.batch.filter((name) => scope.notes.read(WORKLOADS_NOTE, name) !== undefined);
+    const lists = recorded.map((name) => unscheduledBefore(scope, name));
+    return new Set([...unscheduledBefore(scope)].filter((uid) => lists.every((list) => list.has(uid))));
 }

@@ -123,22 +123,31 @@ async function awaitGone(scope: HostScope, pods: readonly EvictablePod[]): Promi
     );
 }
 
-/** Waits until the owners of evicted pods have their pods again, apart from those that are bound to the node. */
+/**
+ * Waits until the owners of evicted pods have their pods again, apart from those that are bound to the node. The timeout
+ * restarts while other hosts of the batch evict pods of these owners, which keeps them short.
+ */
 export async function awaitReplacements(scope: HostScope, pods: readonly EvictedPod[]): Promise<void> {
-    const { host, ports, settings } = scope;
+    const { host, ports, settings, owners } = scope;
     const evicted = pods.map((pod) => {
         const { readyBefore, bound } = workloadOf(scope, pod);
         return { ...pod, readyBefore, waiting: bound.length };
     });
     if (evicted.length === 0) return;
     const next = "check why the replacements are not ready (`kubectl get pods -A -o wide`), and fix that first";
-    await orBlocked(scope, next, () =>
-        awaitNonePending(scope, {
+    const evictions = (): number => evicted.reduce((sum, pod) => sum + owners.leftBefore(pod).size, 0);
+    const wait = async (): Promise<void> => {
+        const before = evictions();
+        await awaitNonePending(scope, {
             what: `the pods evicted from ${host.name} to be replaced`,
             deadline: settings.deadlines.drain,
             missing: () => ports.pods.unsettled(evicted),
-        }),
-    );
+        }).catch((error: unknown) => {
+            if (error instanceof DeadlineError && evictions() > before) return wait();
+            throw error;
+        });
+    };
+    await orBlocked(scope, next, wait);
 }
 
 /**

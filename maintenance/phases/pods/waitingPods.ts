@@ -4,7 +4,7 @@ import { ownerKey } from "../../cluster/evictionQueues";
 import type { Workload } from "../../cluster/pods";
 import type { UnschedulablePod } from "../../cluster/replacementPods";
 import type { HostScope } from "../hostScope";
-import { parseWorkloads, unscheduledBefore, WORKLOADS_NOTE } from "../workloadRecord";
+import { parseWorkloads, unscheduledBeforeBatch, WORKLOADS_NOTE } from "../workloadRecord";
 
 /**
  * The scheduler's longest back-off. A pod that stays unschedulable for longer was retried after the evicted pod left.
@@ -60,7 +60,7 @@ export class WaitingPods {
         const { host, ports, settings, runId } = this.scope;
         // Runs without a baseline, that is, strict runs and host removals, tolerate no waiting pod.
         if (settings.baseline === undefined) return [];
-        const before = unscheduledBefore(this.scope);
+        const before = unscheduledBeforeBatch(this.scope);
         const pods = (await ports.replacementPods.unschedulable()).filter(({ uid }) => !before.has(uid));
         const now = ports.clock.monotonic();
         this.since = new Map(pods.map(({ uid }) => [uid, this.since.get(uid) ?? now]));

@@ -193,6 +193,51 @@ describe("the rounds of workers, with default options", () => {
         assert.match((await plan("certs renew")).text, /10 rounds[^]*the pods could not be checked \(forbidden\)/);
     });
 
+    it("do not time out on one host while the others of its batch keep moving the same workload", async () => {
+        const world = withWorkers(15);
+        place("db", "w5", ...Array(16).fill("w6"), "w14");
+        operator.inject(({ pods }) => {
+            const { evict } = pods;
+            const missing = () =>
+                [...world.pods.values()].filter((pod) => pod.owner === "db" && pod.readyAt > world.now).length;
+            pods.spareReplicas = async () => 2 - missing();
+            let evicted = 0;
+            pods.evict = async (pod, options) => {
+                const result = await evict(pod, options);
+                if (!options.dryRun) world.pods.get(pod.uid).readyAt = world.now + (evicted++ === 0 ? 20_000 : 40_000);
+                return result;
+            };
+        });
+        const { code, text } = await operator.quorate("reboot --host w4,w5,w6 --yes --drain-timeout 60s");
+        assert.equal(code, 0, text);
+    });
+
+    it("let a replacement wait for the uncordon, also on a host that is cordoned after it has appeared", async () => {
+        const world = withWorkers(15);
+        place("db", "w5", "w6", "w13", "w14");
+        const waiting = world.pods.get("db-0");
+        const pod = { namespace: "default", name: "db-0", uid: "db-0", owner: "Deployment/db", verdict: "no node" };
+        operator.inject(({ pods, replacementPods, hosts }) => {
+            const [{ evict }, { reboot }] = [pods, hosts];
+            replacementPods.unschedulable = async () => (waiting.readyAt === Infinity ? [pod] : []);
+            let onEvicted;
+            const afterEviction = new Promise((resolve) => (onEvicted = resolve));
+            const answers = [[], afterEviction];
+            replacementPods.unscheduled = async () => answers.shift();
+            pods.evict = async (evicted, options) => {
+                const result = await evict(evicted, options);
+                if (options.dryRun || evicted.uid !== pod.uid) return result;
+                waiting.readyAt = Infinity;
+                onEvicted([pod.uid]);
+                return result;
+            };
+            hosts.reboot = (host, ...rest) => (host === "w6" && (waiting.readyAt = 0), reboot(host, ...rest));
+        });
+        const { code, text } = await operator.quorate("reboot --host w4,w5,w6 --yes --drain-timeout 60s");
+        assert.equal(code, 0, text);
+        assert.match(text, /db-0 fits on no other node, so it waits for w6/);
+    });
+
     it("never miss more than 10 of 40 replicas with a PDB of 25%", async () => {
         const world = withWorkers(3);
         place("db", ...Array.from({ length: 40 }, (_, index) => `w${(index % 3) + 1}`));
