@@ -1,7 +1,7 @@
 import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
 import { shortList } from "../base/shortList";
 import { isSingleNode, needsEveryMember } from "../cluster/outages";
-import type { RunPlan } from "../engine/plan";
+import { drainedHosts, type RunPlan, type Step } from "../engine/plan";
 import { hostLines, hostsText, roundLines, skippedLines, stepLines } from "../engine/planLines";
 
 /** A step that hands something over to another host. */
@@ -45,7 +45,7 @@ export function planHeading({ words }: { readonly words: ActionWords }): string 
 /** The plan as text, without its heading or a final newline. */
 export function planText(
     { steps, skipped, surged = [] }: RunPlan,
-    { words }: { readonly words: ActionWords },
+    { words, afterHosts }: { readonly words: ActionWords; readonly afterHosts?: unknown },
     inventory?: ClusterInventory,
 ): string {
     if (steps.length === 0) return [words.nothing, ...skippedLines(skipped)].join("\n");
@@ -53,9 +53,16 @@ export function planText(
         ...stepLines(steps, (step) => hostsText(step, step.role ?? "")),
         ...roundLines(steps),
         ...hostLines(steps, possibleSteps(words.sequences, inventory)),
+        ...(afterHosts === undefined ? [] : spreadLines(steps, inventory)),
         ...surgeLines(surged),
         ...skippedLines(skipped),
     ].join("\n");
+}
+
+/** Announces the moves that restore the spread of pods, which follow only a drain. */
+export function spreadLines(steps: readonly Step[], inventory?: ClusterInventory): string[] {
+    if (drainedHosts({ steps }).length === 0 || (inventory !== undefined && isSingleNode(inventory))) return [];
+    return ["Afterwards, evict pods without state from any node, if that restores their declared spread."];
 }
 
 /** Names the surged Deployments, and announces their outage in case a surge fails. */

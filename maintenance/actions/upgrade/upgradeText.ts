@@ -3,7 +3,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { shortList } from "../../base/shortList";
 import type { Step } from "../../engine/plan";
 import { stepLines, hostLines, hostsText, roundLines } from "../../engine/planLines";
-import { type ActionWords, MOVE, possibleSteps, surgeLines } from "../../rolling/planText";
+import { type ActionWords, MOVE, possibleSteps, spreadLines, surgeLines } from "../../rolling/planText";
 import type { UpgradePlan, VersionChange } from "./planUpgrade";
 
 /** The text of an upgrade's plan and summary. */
@@ -55,6 +55,7 @@ export function upgradeText(
         ...stepLines(steps, stepText),
         ...roundLines(steps),
         ...hostLines(steps, possibleSteps(WORDS.sequences, inventory), hostKind),
+        ...spreadLines(steps, inventory),
         ...[...changes].map(([lines, same]) => `${shortList(same.map(({ host }) => host))}:\n${lines}`),
         ...(cluster.length === 0 ? [] : ["The cluster:", indented(cluster.map(changeText))]),
         ...(manifestDiff.length === 0 ? [] : ["Static pod manifests:", indented(manifestDiff)]),

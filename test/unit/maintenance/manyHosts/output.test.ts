@@ -85,7 +85,7 @@ describe("the plan for many workers", () => {
         const same = { changes: [], kubeletFields: [], packages: [], staleServices: [], reboot: "always" };
         const hosts = names(300).map((host) => ({ host, ...same }));
         const text = upgradeText({ steps: steps(300), hosts, cluster: [], manifestDiff: [], surged: [] });
-        assert.equal(text.split("\n").length, 10);
+        assert.equal(text.split("\n").length, 11);
         assert.match(text, /^w1, .*w10 and 290 more:$/m);
     });
 

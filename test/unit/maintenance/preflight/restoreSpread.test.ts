@@ -62,6 +62,16 @@ describe("the spread of pods after a run, through the commands @simulation", () 
             assertNothingLeft(world);
         });
 
+    it("is announced by a plan that drains a node", async () => {
+        const announces = async (command) =>
+            /^Afterwards, .* spread/m.test((await operator.quorate(`${command} --dry-run`)).text);
+        for (const command of ["reboot", "upgrade --packages all --reboot always"]) {
+            assert.ok(await announces(command), command);
+            assert.ok(!(await announces(`${command} --role load-balancer`)), command);
+        }
+        for (const command of ["certs renew", "drain w1"]) assert.ok(!(await announces(command)), command);
+    });
+
     it("is left alone for a workload that the run has not drained", async () => {
         deploy("other", ["w2", "w2"], true);
         assert.equal((await operator.quorate("reboot --host w1 --yes")).code, 0);
