@@ -11,7 +11,7 @@ const OWN_SERVER =
     "kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://127.0.0.1:6443 --tls-server-name kubernetes --request-timeout 2s";
 /** What an API server logs after a failed request to its etcd member. */
 const HAS_GIVEN_UP =
-    'find /var/log/pods/kube-system_kube-apiserver-*/ -name "*.log" -newermt "@$SINCE" -exec grep -h "^[^ ]* stderr F F" {} + | grep -c "deadline exceeded"';
+    'find /var/log/pods/kube-system_kube-apiserver-*/ -name "*.log" -newermt "@$SINCE" -exec cat {} + | grep -c "error creating storage factory"';
 
 /**
  * Restores a snapshot while cp3 is fenced, turns cp3 on by hand with its old disk, and returns it with one command.
