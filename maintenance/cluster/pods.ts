@@ -159,6 +159,8 @@ export interface PodObstacle {
     readonly isBound?: true;
     /** It has a volume that no other node can reach. */
     readonly hasLocalData?: true;
+    /** A drain waits for it until a controller removes its finalizer. */
+    readonly mayBlock?: true;
     /** Its eviction fails its Job. */
     readonly failsJob?: true;
     /** Completes a sentence about the pod. */

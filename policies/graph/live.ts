@@ -4,6 +4,8 @@ export interface Cause {
     readonly fix: string;
     /** The eviction succeeds, but the replacement is not created or stays Pending. */
     readonly isAfterEviction?: boolean;
+    /** The drain is blocked only if a controller does not do its part. */
+    readonly mayBlock?: boolean;
 }
 
 /** What a cluster knows about one pod that a drain evicts. */

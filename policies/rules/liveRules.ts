@@ -11,6 +11,7 @@ import { MOVES_FIRST, ONLY_POD_MOVES, singleReplicaFix } from "./tooFewReplicas"
 type LiveRule = Check & WorkloadText;
 
 const BLOCKS: Consequence = { effect: "blocks-drain", heading: "Blocks a drain" };
+const MAY_BLOCK: Consequence = { effect: "blocks-drain", heading: "May block a drain", isGuess: true };
 const NO_PLACE: Consequence = { effect: "not-replaced", heading: "Evicted pods would not be replaced" };
 
 /** A PDB that allows no disruption now, although its spec may. */
@@ -116,8 +117,11 @@ function liveRule(name: string, consequence: Consequence, check: (resource: Grap
 function podRule(name: string, consequence: Consequence, causesOf: (pod: LivePod) => readonly Cause[]): LiveRule {
     return liveRule(name, consequence, (resource) =>
         (resource.live?.pods ?? []).flatMap((pod) =>
-            causesOf(pod).map(({ detail, fix, isAfterEviction }) =>
-                violation(resource, detail, fix, { pods: [pod], consequence: isAfterEviction ? NO_PLACE : undefined }),
+            causesOf(pod).map(({ detail, fix, isAfterEviction, mayBlock }) =>
+                violation(resource, detail, fix, {
+                    pods: [pod],
+                    consequence: isAfterEviction ? NO_PLACE : mayBlock ? MAY_BLOCK : undefined,
+                }),
             ),
         ),
     );

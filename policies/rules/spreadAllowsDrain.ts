@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { allowanceOf, evictable } from "../graph/budgets";
 import { type Counted, countedOf, mayScale } from "../graph/replicas";
 import type { GraphResource } from "../graph/resource";
@@ -62,10 +61,8 @@ function verdictOn(
         `drain unless it can run on ${Math.ceil(most / skew) + 1} nodes or more`;
     const stuck = resource.live?.pods.filter(({ obstacles }) => obstacles?.some((one) => one.detail.includes(POLICY)));
     const isHarmless = stuck?.length === 0;
-    const pending = stuck
-        ? Math.max(...[...groupBy(stuck, ({ node }) => node).values()].map(({ length }) => length))
-        : most - skew * (nodes - 1);
-    const blocks = budget !== undefined && pending > (evictable(allowanceOf(budget), most) ?? 0);
+    const pending = most - skew * (nodes - 1);
+    const blocks = stuck !== undefined || (budget && pending > (evictable(allowanceOf(budget), most) ?? 0));
     const consequence = isHarmless ? ON_FEWER_NODES : blocks ? undefined : PENDING;
     const explains = isHarmless ? [] : undefined;
     return [violation(resource, detail, `write ${POLICY} in the constraint`, { consequence, explains })];

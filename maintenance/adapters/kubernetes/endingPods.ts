@@ -42,7 +42,7 @@ export function mayBeHeld(pod: Pod): PartialObstacle[] {
     const finalizers = foreignFinalizers(pod);
     if (finalizers === "") return [];
     const why = `leaves its node only when its finalizer ${finalizers} is removed`;
-    return [{ isPermanent: false, why, next: "check that its controller is running" }];
+    return [{ isPermanent: false, mayBlock: true, why, next: "check that its controller is running" }];
 }
 
 function foreignFinalizers({ metadata }: Pod): string {

@@ -24,15 +24,17 @@ export function liveFactsOf(gathered: DrainFacts): LiveFacts {
     const facts = applicable(gathered);
     const nodes = [...new Set(facts.pods.map(({ node }) => node))];
     const refusals = budgetRefusals(facts);
-    const obstacles = groupBy(decisiveObstacles({ ...facts, goingDown: nodes, runId: "" }), ({ pod }) => pod);
+    const decisive = decisiveObstacles({ ...facts, goingDown: nodes, runId: "" });
+    const obstacles = groupBy([...decisive, ...facts.obstacles.filter(({ mayBlock }) => mayBlock)], ({ pod }) => pod);
     const running = new Set(
         facts.pods.flatMap(({ namespace, name, ending }) => (ending ? [] : `${namespace}/${name}`)),
     );
     const obstaclesOf = (pod: string): Cause[] =>
-        (obstacles.get(pod) ?? []).map(({ why, next, isBound }) => ({
+        (obstacles.get(pod) ?? []).map(({ why, next, isBound, mayBlock }) => ({
             detail: why,
             fix: next,
-            isAfterEviction: running.has(pod) && !isBound,
+            isAfterEviction: running.has(pod) && !isBound && !mayBlock,
+            ...(mayBlock && { mayBlock }),
         }));
     const evicted = liveWorkloads(facts, nodes).map((workload) => ({
         ...workload,

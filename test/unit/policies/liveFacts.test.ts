@@ -37,6 +37,23 @@ describe("workload rules with the facts of a cluster", () => {
         assert.deepEqual(effects(objects, running(["w1", "w1", "w2"])), ["budget-present: risk"]);
     });
 
+    it("say that a running pod's finalizer may block a drain", () => {
+        const obstacles = [{ detail: "has a finalizer", fix: "check its controller", mayBlock: true }];
+        const [{ effect, isGuess }] = check([workload(), service(), budget()], running(["w1", "w2"], { obstacles }));
+        assert.deepEqual([effect, isGuess], ["blocks-drain", true]);
+    });
+
+    it("say that a strict spread blocks a drain if the cluster has a pod that it keeps from leaving", () => {
+        const constraint = {
+            ...{ maxSkew: 2, topologyKey: "kubernetes.io/hostname", whenUnsatisfiable: "DoNotSchedule" },
+            labelSelector: { matchLabels: { app: "web" } },
+        };
+        const spread = workload({ spec: { replicas: 6 }, pod: { topologySpreadConstraints: [constraint] } });
+        const state = running(["w1", "w1", "w2", "w2", "w3", "w3"]);
+        state.pods[0].obstacles = [{ detail: "lacks `nodeTaintsPolicy: Honor`", fix: "add it" }];
+        assert.deepEqual(effects([spread, service(), budget()], state), ["spread-allows-drain: blocks-drain"]);
+    });
+
     it("report ready replicas that all run on one node, whatever they declare", () => {
         const objects = [workload(), service(), budget()];
         const [{ rule, effect, detail }, ...others] = check(objects, running(["w1", "w1", "w1"]));

@@ -41,7 +41,7 @@ describe("the table of a run", () => {
             "  w1    ############  gate        30 s done",
             "  w2    ###.........  evict-rest  12 s of 300 s, 13 s in all  pod shop/a is held by PodDisruptio...",
             "  w3    ............              waiting",
-            "  1 done, 1 working, 1 waiting",
+            "  1 done, 1 working, 1 waiting; about 1 min left",
         ]);
     });
 
