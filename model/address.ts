@@ -1,3 +1,4 @@
+import { isIP } from "node:net";
 import * as ipaddr from "ipaddr.js";
 import { z } from "zod";
 
@@ -70,6 +71,23 @@ export const cidrSchema = networkSchema.transform((text, context) => {
         return z.NEVER;
     }
 });
+
+/** An IPv4 or IPv6 address or network, in the notation that nft reads the same way. */
+export const sourceSchema = z.string().superRefine((text, context) => {
+    const message = sourceProblem(text);
+    if (message !== undefined) context.addIssue({ code: "custom", message });
+});
+
+function sourceProblem(text: string): string | undefined {
+    const [, address = "", prefix] = /^([\da-fA-F:]+|[\d.]+)(?:\/(0|[1-9]\d*))?$/.exec(text) ?? [];
+    const family = address.includes(":") ? ipaddr.IPv6 : ipaddr.IPv4;
+    if (isIP(address) === 0 || (prefix !== undefined && !family.isValidCIDR(text)))
+        return `${JSON.stringify(text)} is not an IP address or network; write for example 192.0.2.7, 192.0.2.0/24 or 2001:db8::/64`;
+    if (prefix === undefined) return undefined;
+    const network = family.networkAddressFromCIDR(text).toString();
+    if (network === family.parse(address).toString()) return undefined;
+    return `"${text}" has host bits set; write ${network}/${prefix}, or ${address} for one address`;
+}
 
 /** A network setting that may be left out. */
 export const cidrWithDefault = (text: string) => networkSchema.default(text).pipe(cidrSchema);

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { ClusterConfig, HostConfig } from "../model/clusterConfig";
-import { isInService } from "../model/hosts";
+import { hostNetworks, isInService } from "../model/hosts";
 import type { ClusterInventory, InventoryHost } from "../model/inventory";
 
 /**
@@ -19,6 +19,17 @@ export function isRecordedMachine(recorded: ClusterInventory | undefined, host: 
     const before = recorded?.hosts.find(({ name }) => name === host.name);
     if (before?.address !== host.address || keyOf(before.ssh.hostKey ?? "") !== keyOf(host.hostKey)) return false;
     return before.instanceId === undefined || host.instanceId === undefined || before.instanceId === host.instanceId;
+}
+
+/** The recorded hosts whose firewalls must trust a host's network before it joins; none if a recorded host is in that network. */
+export function mustTrustFirst(
+    config: ClusterConfig,
+    recorded: ClusterInventory | undefined,
+    host: HostConfig,
+): readonly HostConfig[] {
+    const network = hostNetworks(config).find((cidr) => cidr.contains(host.address));
+    if (recorded === undefined || recorded.hosts.some(({ address }) => network?.contains(address))) return [];
+    return config.hosts.filter((other) => isInService(other) && isRecordedMachine(recorded, other));
 }
 
 /** A recorded machine, and the configured one that has its name or, failing that, its address. */

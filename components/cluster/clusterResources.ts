@@ -11,7 +11,7 @@ import { servingSteps } from "../../steps/cluster/servingSteps";
 import { renderNodes } from "../../steps/cluster/nodesScript";
 import { renderVerify, renderVerifyNode, verifiedConfig } from "../../steps/cluster/verifyScript";
 import { onlyFields } from "../../steps/controlPlane/handedOut";
-import { formedCluster, isRecordedMachine } from "../../steps/machines";
+import { formedCluster, isRecordedMachine, mustTrustFirst } from "../../steps/machines";
 import { populatedPools } from "../../steps/workers/pools";
 import type { HostScript } from "../../steps/hostScript";
 import { answer, hostCommand } from "../command/hostCommand";
@@ -76,9 +76,15 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
     );
     const { admitted } = replacing;
     const isServing = (host: HostConfig) => host.role !== "worker" && isRecordedMachine(formed, host);
+    // Resolved once all hosts exist.
+    const prepared = (host: HostConfig): Promise<pulumi.Resource> =>
+        Promise.resolve().then(() => hosts.get(host.name)?.prepared ?? admitted);
     const hosts: ReadonlyMap<string, Host> = new Map(
         config.hosts.filter(isInService).map((host) => {
-            const after = isServing(host) ? [admitted] : replacing.before(host.name);
+            const after = [
+                ...(isServing(host) ? [admitted] : replacing.before(host.name)),
+                ...mustTrustFirst(config, formed, host).map(prepared),
+            ];
             const hostArgs = { host, access, config, founding: foundingId, recorded, after, removals };
             return [host.name, new Host(host.name, hostArgs, childOptions)];
         }),

@@ -8,6 +8,7 @@ import { comparedNodes, recordedHost, renderAccept } from "../../steps/host/acce
 import { renderPrepare } from "../../steps/host/prepareScript";
 import { type HostScript, renderSettings } from "../../steps/hostScript";
 import { formedCluster, isRecordedMachine } from "../../steps/machines";
+import { renderFirewall } from "../../steps/packetFilter/firewallScript";
 import { renderEtcdInstall, renderInstall } from "../../steps/release/installScript";
 import { sharedScriptsDigest } from "../../steps/shared/sharedScripts";
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";
@@ -34,7 +35,7 @@ export interface HostArgs {
     /** The step that ends interrupted removals, which may reset a host that is not recorded. */
     readonly removals: pulumi.Resource;
     /** Resources that must finish before the host is prepared. */
-    readonly after?: readonly pulumi.Resource[];
+    readonly after?: readonly pulumi.Input<pulumi.Resource>[];
 }
 
 /**
@@ -46,7 +47,7 @@ export class Host extends pulumi.ComponentResource {
      * waits for it.
      */
     readonly accepted: pulumi.Resource;
-    /** Done when the host has its packages and binaries. */
+    /** Done when the host has its packages, its firewall and its binaries. */
     readonly prepared: pulumi.Resource;
 
     constructor(name: string, args: HostArgs, options?: pulumi.ComponentResourceOptions) {
@@ -55,7 +56,15 @@ export class Host extends pulumi.ComponentResource {
         this.accepted = accept(`${name}-accept`, args, { parent: this });
         this.prepared = hostCommand(
             `${name}-prepare`,
-            { host, access, script: () => [renderPrepare(host, config), ...installation(host, config)] },
+            {
+                host,
+                access,
+                script: () => [
+                    renderPrepare(host, config),
+                    renderFirewall(host, config),
+                    ...installation(host, config),
+                ],
+            },
             { parent: this, dependsOn: [this.accepted, ...after] },
         );
         this.registerOutputs({});

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { sourceSchema } from "../address";
 import type { ClusterConfig } from "../clusterConfig";
 import type { ConfigProblem } from "../configError";
 import { nameSchema } from "../fields";
@@ -114,7 +115,31 @@ export const securitySchema = z.strictObject({
         "trustForwardedFor",
         "The load balancers keep a client's own `X-Forwarded-For` header, as needed behind a CDN.",
     ),
+    firewall: z
+        .literal([true, false, "force"], { error: "write true, false or force" })
+        .optional()
+        .meta({
+            description:
+                "Closes the cluster's own ports to sources outside the hosts' networks, the pod network and " +
+                "`allowFrom`. `true` with either preset: `pulumi up` refuses to cut off a client that uses them. " +
+                "`force` cuts it off, and `false` removes the firewall.",
+            later: "yes",
+        }),
+    allowFrom: z
+        .array(sourceSchema)
+        .optional()
+        .meta({
+            description:
+                "IPv4 and IPv6 addresses and networks that the firewall also trusts, such as those of an outside " +
+                "Prometheus, or of a load balancer that checks port 10256.",
+            later: "yes",
+        }),
 });
+
+/** Whether the hosts close the cluster's own ports. No preset changes it. */
+export function hasFirewall({ security }: Pick<ClusterConfig, "security">): boolean {
+    return security?.firewall !== false;
+}
 
 /** The keys that decide the security settings and the optional add-ons. */
 export type SecurityConfig = Pick<ClusterConfig, "security" | "metricsServer"> & {
@@ -137,7 +162,7 @@ export function withPresetOf(
 
 /** The preset, overridden by each key that is set. */
 export function securityOf(config: SecurityConfig): Security {
-    const { preset: _, ...keys } = config.security ?? {};
+    const { preset: _, firewall: _firewall, allowFrom: _allowFrom, ...keys } = config.security ?? {};
     return {
         ...PRESETS[securityPreset(config)],
         ...(hasOwnCni(config) && { networkPolicy: false }),

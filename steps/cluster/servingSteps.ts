@@ -26,6 +26,7 @@ import { renderKubelet } from "../kubelet/kubeletScript";
 import { renderMakeCertificates, renderTakeCertificates } from "../loadBalancer/balancerCertificates";
 import { renderKubeletServer, renderLocalBalancer } from "../localBalancer/localBalancerScripts";
 import { renderLoadBalancer } from "../loadBalancer/loadBalancerScript";
+import { renderFirewall } from "../packetFilter/firewallScript";
 
 /**
  * A digest of all steps on load balancers, control planes and etcd hosts, without secrets. It changes when any of them
@@ -41,6 +42,7 @@ export function servingSteps(config: ClusterConfig, first: HostConfig, kubeconfi
             renderBootstrap(config, host),
             renderMember(config, host),
         ]),
+        ...config.hosts.filter(({ role }) => role !== "worker").map((host) => renderFirewall(host, config)),
         renderInstall("control-plane", config),
         ...(hasRegistries(config) ? [renderRegistries(config)] : []),
         renderRuntime("control-plane", config),

@@ -7,6 +7,8 @@ import { ACTIVE_FAULT } from "../drill/faultScripts";
 import { loadScript } from "../hostScript";
 import { maintenanceScript, RETRY } from "../maintenanceScript";
 import { dnsAddress } from "../network/coredns";
+import { FIREWALL_TABLE } from "../packetFilter/firewallRules";
+import { BLOCKED_SOURCES } from "../packetFilter/firewallScript";
 import { PREVIOUS_BOOT, PREVIOUS_BOOT_SETTINGS } from "../power/powerScripts";
 
 const DNS = [loadScript(path.join(__dirname, "../cluster"), "dnsAnswers.sh"), loadScript(__dirname, "resolves.sh")];
@@ -44,7 +46,7 @@ export function examineScript(
     inventory: ClusterInventory,
     { isNode, units, layout = layoutOf({}) }: ExaminedHost,
 ): string {
-    const settings = { ...dnsSettings(inventory), is_node: isNode, units };
+    const settings = { ...dnsSettings(inventory), is_node: isNode, units, firewall_table: FIREWALL_TABLE };
     const activeFault = `active_fault() { ${ACTIVE_FAULT}; }`;
     const paths = { runtime_query: runtimeQuery(layout), etcd_data: layout.etcdDataDirectory };
     return maintenanceScript(
@@ -54,6 +56,7 @@ export function examineScript(
         ...DNS,
         activeFault,
         PREVIOUS_BOOT,
+        BLOCKED_SOURCES,
         loadScript(__dirname, "examine.sh"),
     );
 }

@@ -1,4 +1,4 @@
-# Prints what `quorate doctor` reads from a host, as lines of a key, a tab and a value. Changes nothing. Needs retry.sh, resolves.sh, previousBoot.sh and active_fault.
+# Prints what `quorate doctor` reads from a host, as lines of a key, a tab and a value. Changes nothing. Needs retry.sh, resolves.sh, previousBoot.sh, blockedSources.sh and active_fault.
 say() { sed -n "s|^.|$1\t&|p" | cut -c1-600; }
 
 # A stat on a mount whose server is gone may not even end on SIGKILL, so nothing waits for it.
@@ -41,6 +41,7 @@ if [ "$is_node" = true ]; then
     find /etc/cni/net.d -name '*.conf*' 2>/dev/null | say cni
 fi
 active_fault | say drill
+blocked_sources "$firewall_table" 2>/dev/null | head -n 50 | say blocked
 for unit in "${units[@]}"; do
     pid=$(timeout 5 systemctl show --property=MainPID --value "$unit")
     state=$(timeout 5 systemctl is-active "$unit")

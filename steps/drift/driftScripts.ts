@@ -10,6 +10,7 @@ const load = (name: string) => loadScript(__dirname, name);
 /** The steps that record a baseline, in the order of `pulumi up`, and the repair of the pod network, which needs the add-ons. */
 const STEPS = [
     "prepare",
+    "firewall",
     "container-runtime",
     "approver",
     "local-balancer",

@@ -1,4 +1,5 @@
 import { nodeSettingsOf } from "../../model/cluster/nodeSettings";
+import { hasFirewall } from "../../model/cluster/security";
 import { takesSnapshots } from "../../model/cluster/snapshots";
 import { type ClusterConfig, type HostConfig, balancerHosts, etcdHosts } from "../../model/clusterConfig";
 import { isNode } from "../../model/hosts";
@@ -30,6 +31,7 @@ export function packageSettings(config: ClusterConfig, host: HostConfig): ShellS
         ...(balances && endpoint.kind === "pound" ? ["pound", "openssl"] : []),
         ...(isNode(host) && endpoint.localBalancer ? ["haproxy"] : []),
         ...(etcdHosts(config).includes(host) ? ETCD_PACKAGES : []),
+        ...(hasFirewall(config) ? ["nftables"] : []),
         ...(host.role !== "load-balancer" && artifacts.source !== "bundle" ? ["ca-certificates"] : []),
         ...snapshotPackages(config, host),
         ...(nodeSettingsOf(config, host).packages ?? []),

@@ -19,9 +19,14 @@ export const RESET_SCRIPT = ["#!/bin/bash", PACKAGE_MANAGER, loadScript(__dirnam
 
 const PARTS = ["prepare.sh", "automaticUpdates.sh", "networkManagers.sh"];
 
-/** The interfaces that NetworkManager must leave alone: flannel's, and those of Calico and Cilium. */
+/** flannel's interfaces, and those of Calico and Cilium. */
 const POD_INTERFACES = ["cni0", "flannel.1"];
 const OTHER_POD_INTERFACES = ["cali*", "tunl*", "vxlan.calico", "wireguard.cali", "cilium_*", "lxc*"];
+
+/** A node's interfaces to pods, which NetworkManager must leave alone and the firewall trusts. A name may end in `*`. */
+export function podInterfaces(config: ClusterConfig): readonly string[] {
+    return [...POD_INTERFACES, ...(hasOwnCni(config) ? OTHER_POD_INTERFACES : [])];
+}
 
 /** By minor version, the first kube-proxy known to have an nft that reads the sets of nft 1.1.3 (kubernetes#140405). */
 const NFT_FIXED_IN: Readonly<Record<number, string>> = { 34: "1.34.10", 35: "1.35.8", 36: "1.36.3" };
@@ -70,7 +75,7 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
             keeps_etcd: keepsEtcd,
             proxy: proxyEnvironment(config),
             is_node: node,
-            unmanaged: [...POD_INTERFACES, ...(runsOwnCni ? OTHER_POD_INTERFACES : [])]
+            unmanaged: (node ? podInterfaces(config) : POD_INTERFACES)
                 .map((name) => `interface-name:${name}`)
                 .join(","),
             address: host.address,

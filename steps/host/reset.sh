@@ -31,7 +31,7 @@ take_turn() {
 # One by one: a unit that is not there must not keep the others running.
 stop_services() {
     local unit
-    for unit in pound keepalived haproxy quorate-local-balancer quorate-approver quorate-etcd-watchdog kubelet quorate-etcd quorate-cni.path quorate-cni-changed.path quorate-firewall quorate-snapshot.timer; do
+    for unit in pound keepalived haproxy quorate-local-balancer quorate-approver quorate-etcd-watchdog kubelet quorate-etcd quorate-cni.path quorate-cni-changed.path quorate-firewall quorate-ports quorate-snapshot.timer; do
         timeout 60 systemctl disable --now "$unit"
     done
     timeout 30 systemctl stop quorate-cni.service quorate-snapshot.service
@@ -104,7 +104,7 @@ clear_network() {
     for link in cni0 flannel.1; do timeout 10 ip link delete "$link" 2>/dev/null; done
     [ -z "$pods" ] || timeout 10 ip route flush root "$pods" 2>/dev/null
     timeout 30 nft list tables 2>/dev/null | while read -r _ family table; do
-        case $table in kube-proxy | flannel-* | cni_hostport | kube-network-policies | quorate | quorate-etcd-watchdog) timeout 30 nft delete table "$family" "$table" ;; esac
+        case $table in kube-proxy | flannel-* | cni_hostport | kube-network-policies | quorate | quorate-ports* | quorate-etcd-watchdog) timeout 30 nft delete table "$family" "$table" ;; esac
     done
     # kubelet and the CNI plugins keep chains in tables that may hold the owner's rules too.
     for program in iptables ip6tables; do

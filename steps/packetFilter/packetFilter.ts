@@ -123,8 +123,9 @@ ${rules.map((rule) => `        ${rule}\n`).join("")}    }\n`,
  * or reloads, so the rules are loaded after it and again each time: `PartOf` propagates a stop or restart, and
  * `WantedBy` a start.
  */
-export const PACKET_FILTER_UNIT = `[Unit]
-Description=quorate's packet filter
+function unit(description: string, rulesFile: string): string {
+    return `[Unit]
+Description=${description}
 DefaultDependencies=no
 Wants=network-pre.target
 After=local-fs.target systemd-modules-load.service nftables.service
@@ -136,9 +137,18 @@ ReloadPropagatedFrom=nftables.service
 [Service]
 Type=oneshot
 RemainAfterExit=yes
-ExecStart=nft -f ${RULES_FILE}
-ExecReload=nft -f ${RULES_FILE}
+ExecStart=nft -f ${rulesFile}
+ExecReload=nft -f ${rulesFile}
 
 [Install]
 WantedBy=multi-user.target nftables.service
 `;
+}
+
+/** The unit that loads the rules of {@link packetFilterFiles}. */
+export const PACKET_FILTER_UNIT = unit("quorate's packet filter", RULES_FILE);
+
+/** Where a host keeps the rules of firewallRules.ts. */
+export const FIREWALL_RULES_FILE = `${LIBRARY_DIRECTORY}/ports.nft`;
+/** The unit that loads them. */
+export const FIREWALL_UNIT = unit("quorate's firewall for the cluster's own ports", FIREWALL_RULES_FILE);

@@ -13,7 +13,7 @@ import { groupBy } from "../../model/groupBy";
 import { CONTAINERD_UNIT, KUBELET_DROP_IN, KUBELET_UNIT } from "../containerRuntime/containerdConfig";
 import { loadScript } from "../hostScript";
 import { podNetworkFiles } from "../network/podNetworkFiles";
-import { PACKET_FILTER_UNIT } from "../packetFilter/packetFilter";
+import { FIREWALL_UNIT, PACKET_FILTER_UNIT } from "../packetFilter/packetFilter";
 
 interface SharedScript {
     readonly name: string;
@@ -40,6 +40,7 @@ function sharedScripts(): readonly SharedScript[] {
         "kubelet.service": KUBELET_UNIT,
         "10-kubeadm.conf": KUBELET_DROP_IN,
         "quorate-firewall.service": PACKET_FILTER_UNIT,
+        "quorate-ports.service": FIREWALL_UNIT,
         ...Object.fromEntries(names.sort().map((name) => [name.replaceAll(path.sep, "/"), loadScript(root, name)])),
     };
     const scripts = Object.entries(texts).map(([name, whole]) => {

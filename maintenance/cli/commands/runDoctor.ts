@@ -7,6 +7,7 @@ import { markDrained } from "../../cluster/drains";
 import { describeHost } from "../../discover/hostDescription";
 import { distributionOf } from "../../distributions/distribution";
 import { automaticRebootWarnings } from "../../doctor/automaticReboots";
+import { blockedSourceWarnings } from "../../doctor/blockedSources";
 import type { Diagnosis } from "../../doctor/diagnosis";
 import { bootstrapWarnings } from "../../doctor/etcdBootstrap";
 import { availabilityGaps } from "../../endpoints/gaps/availabilityGaps";
@@ -62,6 +63,7 @@ export async function runDoctor(
                       ...cpuRequestWarnings(impact),
                       ...automaticRebootWarnings(status.findings),
                       ...previousBootWarnings(cluster),
+                      ...blockedSourceWarnings(cluster),
                   ]
                 : previousBootWarnings(cluster).filter(
                       ({ subject }) => focus.kind === "node" && subject === `host ${focus.name}`,

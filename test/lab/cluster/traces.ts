@@ -59,7 +59,7 @@ export async function assertNoLeftovers(lab: ClusterLab): Promise<void> {
     assert.equal(nodes.stdout.trim().split(" ").length, NODES.length);
     for (const balancer of BALANCERS) {
         assert.equal(
-            await lab.on(balancer, "nft list tables | grep quorate | grep -vx 'table inet quorate' || true"),
+            await lab.on(balancer, "nft list tables | grep quorate | grep -vxE 'table inet quorate(-ports)?' || true"),
             "",
         );
         assert.equal(await lab.on(balancer, `ip -o addr show lo | grep ${labNetwork.virtualAddress} || true`), "");

@@ -23,6 +23,7 @@ import {
 import { renderEtcdBootstrap, renderEtcdRollingUpdate } from "../../../steps/etcd/etcdHostScripts";
 import { renderAccept } from "../../../steps/host/acceptScript";
 import { renderPrepare } from "../../../steps/host/prepareScript";
+import { renderFirewall } from "../../../steps/packetFilter/firewallScript";
 import type { HostScript } from "../../../steps/hostScript";
 import { renderKernel } from "../../../steps/kernel/kernelScript";
 import { renderApprover } from "../../../steps/kubelet/approverScript";
@@ -81,6 +82,7 @@ const firstAs =
 export const CLUSTER_STEPS: Readonly<Record<string, Render>> = {
     ...onEachRole("acceptance", (host, config) => renderAccept(host, config, { founding: "0a" })),
     ...onEachRole("preparation", renderPrepare),
+    ...onEachRole("firewall", renderFirewall),
     artifacts: (config) => renderInstall("control-plane", config),
     runtime: (config) => renderRuntime("control-plane", config, config.pools[0]),
     images: (config) => renderImages("control-plane", config),

@@ -172,7 +172,13 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
         // Not in the cluster that tests a pool's fields, because the same name in both would render as one field.
         ...(index === 1 && { kubelet: { extraConfig: { topologyManagerPolicy: "none" } }, containerd: CONTAINERD }),
         ...(index === 2 && DEFAULT_RUNTIME),
-        security: { preset: "hardened", podSecurity: "restricted", privilegedNamespaces: ["storage"] },
+        security: {
+            preset: "hardened",
+            podSecurity: "restricted",
+            privilegedNamespaces: ["storage"],
+            firewall: "force",
+            allowFrom: ["192.0.2.0/24", "2001:db8::7"],
+        },
         leaderElection: { leaseDuration: "15s", renewDeadline: "10s", retryPeriod: "2s" },
         artifacts,
     };

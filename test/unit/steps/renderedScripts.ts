@@ -51,6 +51,7 @@ import { showDiskScript, showFillScript } from "../../../steps/etcd/etcdScripts"
 import { defragmentScript } from "../../../steps/members/defragmentScript";
 import { renderAccept } from "../../../steps/host/acceptScript";
 import { renderPrepare } from "../../../steps/host/prepareScript";
+import { renderFirewall } from "../../../steps/packetFilter/firewallScript";
 import type { HostScript } from "../../../steps/hostScript";
 import { renderEtcdWatchdog } from "../../../steps/etcd/watchdogScript";
 import { renderKernel } from "../../../steps/kernel/kernelScript";
@@ -135,6 +136,8 @@ export function steps(): readonly HostScript[] {
         renderMember(withExternal, cp1),
         ...[lb1, cp1, w1].map((host) => renderAccept(host, config, { founding: "0a" })),
         ...[lb1, cp1, w1].map((host) => renderPrepare(host, config)),
+        renderFirewall(w1, config),
+        renderFirewall(w1, { ...config, security: { firewall: false } }),
         renderInstall("control-plane", config),
         renderInstall("worker", bundle),
         renderRuntime("control-plane", config),

@@ -1,0 +1,41 @@
+import { hasFirewall } from "../../model/cluster/security";
+import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
+import { programPorts } from "../../model/ports";
+import { type HostScript, loadScript } from "../hostScript";
+import { FIREWALL_TABLE, firewallRules, TRIAL_TABLE } from "./firewallRules";
+import { FIREWALL_RULES_FILE, FIREWALL_UNIT } from "./packetFilter";
+
+/** Longer than Prometheus' default scrape interval, and than the period of TCP keep-alives in Go's servers. */
+const TRIAL_SECONDS = 65;
+
+/** The function `blocked_sources`. */
+export const BLOCKED_SOURCES = loadScript(__dirname, "blockedSources.sh");
+
+/**
+ * The step that turns the firewall on or off. Before it closes anything on a host that is in use, it watches the
+ * traffic, and refuses if a client would be cut off. It restarts nothing.
+ */
+export function renderFirewall(host: HostConfig, config: ClusterConfig): HostScript {
+    const isOn = hasFirewall(config);
+    return {
+        step: "firewall",
+        hasBaseline: true,
+        settings: {
+            table: FIREWALL_TABLE,
+            trial_table: TRIAL_TABLE,
+            rules_file: FIREWALL_RULES_FILE,
+            ...(isOn && {
+                rules: firewallRules(host, config, "enforce"),
+                trial: config.security?.firewall === "force" ? "" : firewallRules(host, config, "trial"),
+                trial_seconds: TRIAL_SECONDS,
+                ports: programPorts(config, host).map(String),
+                allow_from: config.security?.allowFrom ?? [],
+            }),
+        },
+        ...(isOn && {
+            prelude: BLOCKED_SOURCES + loadScript(__dirname, "beforeFirewall.sh"),
+            files: [{ path: "/etc/systemd/system/quorate-ports.service", mode: "0644", content: FIREWALL_UNIT }],
+        }),
+        body: loadScript(__dirname, isOn ? "firewall.sh" : "removeFirewall.sh"),
+    };
+}
