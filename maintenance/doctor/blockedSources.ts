@@ -6,7 +6,7 @@ import type { Diagnosis } from "./diagnosis";
 import type { Examination } from "./examination";
 
 /** A host with a public address is scanned all the time. A scraper or a health check sends more, so it is listed first. */
-const MAX_SOURCES = 8;
+const MAX_SOURCES = 6;
 const MAX_HOSTS = 5;
 
 /** One warning with the sources that the hosts' firewalls have blocked within the last hour; none if there are none. Pure. */

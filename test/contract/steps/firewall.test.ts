@@ -17,9 +17,10 @@ const VXLAN = 8472;
 /** The host's addresses as the outside, another host and a pod see them. */
 const [PUBLIC, PUBLIC6, OWN, BRIDGE] = ["203.0.113.1", "2001:db8::1", "192.0.2.21", "10.244.0.1"];
 const [CLIENT, CLIENT6, POD, SERVICE] = ["203.0.113.9", "2001:db8::9", "10.244.0.5", "10.96.0.50"];
-/** What kube-proxy does for a Service and for two NodePorts, one of them to a pod on the host network. */
+/** What kube-proxy does for Services and NodePorts, with a pod or the host itself as their endpoint. */
 const PROXY = `table ip proxy { chain services { type nat hook prerouting priority -100;
-    ip daddr ${SERVICE} dnat to ${POD}; tcp dport 30081 dnat to ${POD}:80; tcp dport 30082 dnat to ${OWN}:10250; }; }`;
+    ip daddr ${SERVICE} dnat to ${POD}; ip daddr 10.96.0.1 dnat to ${OWN};
+    tcp dport 30081 dnat to ${POD}:80; tcp dport 30082 dnat to ${OWN}:10250; }; }`;
 
 const at = (address, ports) => ports.map((port) => `${address} ${port}`);
 const config = (security = {}, change = (_input) => {}) =>
@@ -53,7 +54,7 @@ describe("the firewall, with nft and real connections", function () {
     after(() => [host, outside, peer, pod].forEach((namespace) => namespace?.stop()));
 
     const PORTS = [...at(PUBLIC, OF_NODE), ...at(PUBLIC6, OF_NODE), `${OWN} 10250`, `${BRIDGE} 10250`];
-    const ROUTES = [`${POD} 80`, `${SERVICE} 80`, `${OWN} ${VXLAN} udp`];
+    const ROUTES = [`${POD} 80`, `${SERVICE} 80`, "10.96.0.1 10250", `${OWN} ${VXLAN} udp`];
 
     it("closes a node's ports, VXLAN, pods and Services to the outside", async () => {
         await assertAll("open", outside, [...PORTS, ...ROUTES]);
