@@ -71,7 +71,7 @@ export async function assertClean(lab: ClusterLab, host: string): Promise<void> 
     const left = await lab.on(
         host,
         `ls -d ${directories} 2>/dev/null; find /var/lib/etcd /var/lib/kubelet /var/lib/containerd -mindepth 1 2>/dev/null | head -n 3;` +
-            "pgrep -l 'kube|etcd|containerd|haproxy|keepalived'; ip -o link show cni0 2>/dev/null; ip route show root 10.244.0.0/16; find /usr/local/bin -type f; true",
+            "pgrep -l 'kube|etcd|containerd|haproxy|keepalived'; ip -o link show cni0 2>/dev/null; ip route show root 10.244.0.0/16; find /usr/local/bin -type f; nft list tables 2>/dev/null | grep quorate-ports; true",
     );
     assert.equal(left, "", `${host} still has:\n${left}`);
 }
