@@ -43,7 +43,7 @@ export const SUPPORTED_COMMANDS: readonly string[] = [
         "unpause",
         "notify",
     ],
-    ...["certs list", "certs renew", "export", "import", "restore", ...MEMBER_COMMANDS],
+    ...["certs list", "certs renew", "rotate", "export", "import", "restore", ...MEMBER_COMMANDS],
     ...["etcd check", "etcd compact", "etcd defrag", "etcd move-leader", "etcd repair"],
     ...["snapshot create", "snapshot list", "snapshot verify", "snapshot pull", "snapshot prune"],
     ...["users add", "users list", "users revoke"],
@@ -64,6 +64,11 @@ const CREDENTIALS: Limit = {
 const KUBESPRAY_UPGRADE = {
     reason: "Kubespray's inventory declares the version, and its next run would revert an upgrade by another tool",
     instead: "change the Kubernetes version with Kubespray's upgrade-cluster.yml",
+};
+
+const KUBESPRAY_ROTATION = {
+    reason: "Kubespray keeps its own copies of the keys, and its next run would mix them with the new ones",
+    instead: "create a new cluster, and move the objects with `quorate export` and `quorate import`",
 };
 
 /** Why the others are refused. */
@@ -90,6 +95,7 @@ const DIFFERENCES: Readonly<Record<string, string>> = {
         "it needs --kubernetes, which works on kubeadm clusters, or --packages, which skips the packages of Kubernetes, etcd and the container runtime",
     "certs renew":
         "it needs the CA keys on the control planes, and skips etcd's certificates unless kubeadm manages them there",
+    rotate: "it works on kubeadm clusters with stacked etcd, and changes one flag of kube-controller-manager until --finish",
     "snapshot create":
         "it needs snapshots.recipients in the cluster file, and keeps the only copy on one control plane",
     "snapshot prune": "only this command applies the policy, and snapshots without a label count as scheduled ones",
@@ -107,6 +113,7 @@ export function clusterFileNote(command: string): string | undefined {
 /** Why a command is refused on another installer's cluster, and what to do instead; undefined if it works. */
 export function limitOf(command: string, installer: Installer): { reason: string; instead: string } | undefined {
     if (command === "upgrade --kubernetes") return installer === "kubeadm" ? undefined : KUBESPRAY_UPGRADE;
+    if (command === "rotate" && installer === "kubespray") return KUBESPRAY_ROTATION;
     if (SUPPORTED_COMMANDS.includes(command)) return undefined;
     const { reason, instead } = LIMITS.find(({ commands }) => commands.includes(command)) ?? CONFIGURATION;
     return { reason, instead: typeof instead === "string" ? instead : instead[installer] };

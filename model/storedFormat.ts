@@ -38,6 +38,7 @@ export const STORED_FORMATS = {
     ownerFile: { field: "format", version: 1 },
     /** A host's active, staged and previous release. The host script stage.sh checks it, too. */
     release: { field: "format", version: 1 },
+    rotation: { field: "format", version: 1 },
     snapshot: { field: "format", version: 1 },
     snapshotStatus: { field: "format", version: 1 },
     export: { field: "formatVersion", version: 1 },

@@ -190,8 +190,9 @@ function joinWorkers(
         },
     );
     const joinSecret = pulumi
-        .all([answer(token), controlPlane.authority])
-        .apply(([text, authority]) => `${onlyFields(text, ["token"])}${authority}`);
+        // The hash is awaited because it fails for a PKI that must not be distributed.
+        .all([answer(token), controlPlane.caHash])
+        .apply(([text]) => onlyFields(text, ["token", "authority"]));
     const pools = populatedPools(config).map(
         ({ pool, hosts: members }) =>
             new WorkerPool(

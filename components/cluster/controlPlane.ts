@@ -9,7 +9,7 @@ import {
     renderMember,
     renderPki,
 } from "../../steps/controlPlane/controlPlaneScripts";
-import { caHashOf, identityOf, onlyFields } from "../../steps/controlPlane/handedOut";
+import { caHashOf, identityOf } from "../../steps/controlPlane/handedOut";
 import { operatorKubeconfig } from "../../steps/controlPlane/operatorKubeconfig";
 import { renderEtcdWatchdog } from "../../steps/etcd/watchdogScript";
 import { renderMakeCertificates } from "../../steps/loadBalancer/balancerCertificates";
@@ -53,8 +53,6 @@ type Steps = ReadonlyMap<string, remote.Command>;
  * cluster. Control planes that are added later use the same resources, and join one at a time as learners.
  */
 export class ControlPlane extends pulumi.ComponentResource {
-    /** The CA certificate, in the form that the workers' join step reads. */
-    readonly authority: pulumi.Output<string>;
     /** `sha256:...` of the CA's public key. */
     readonly caHash: pulumi.Output<string>;
     /** The administrator's kubeconfig; secret. */
@@ -75,7 +73,6 @@ export class ControlPlane extends pulumi.ComponentResource {
         );
         const verifiedPki = answer(pki).apply((text) => ({ text, caHash: caHashOf(text, recordedCaHash, first.name) }));
         this.caHash = pulumi.unsecret(verifiedPki.caHash);
-        this.authority = pulumi.secret(verifiedPki.apply(({ text }) => onlyFields(text, ["authority"])));
 
         const identity = pulumi.secret(verifiedPki.apply(({ text }) => identityOf(text, recordedCaHash)));
         const etcdIdentity = verifiedPki.apply(({ text }) => identityOf(text, recordedCaHash, "etcd-identity"));

@@ -1,4 +1,5 @@
 import { Duration } from "../../model/duration";
+import type { ClusterInventory } from "../../model/inventory";
 import { StoredFormatError } from "../../model/storedFormat";
 import { lockedCommand, type RestoreLock } from "../cluster/restore";
 import { isShutdownLock } from "../cluster/wholeCluster";
@@ -8,7 +9,8 @@ import type { RollingAction } from "../rolling/rolling";
 import { hostJob, type Job } from "../engine/run";
 import type { SshCluster } from "../engine/session";
 import type { Context } from "../phases/hostScope";
-import { CERTS, CERTS_IN_PLACE } from "./certs/certs";
+import { CERTS, CERTS_IN_PLACE, type CertsRequest, renewalPlanner, renewalSettings } from "./certs/certs";
+import { onlyControlPlane } from "./certs/planCerts";
 import { CERTS_DRAINED } from "./certs/renewDrained";
 import { expiredCertificatesJob, RENEW_EXPIRED } from "./certs/renewExpired";
 import { DRAIN_HOST } from "./drain/drain";
@@ -32,6 +34,7 @@ import { RECOVER } from "./recover/phases";
 import { recoverJob } from "./recover/recover";
 import { RESTORE } from "./restore/phases";
 import { restoreJob, type RestoreKeys, undoRestoreJob } from "./restore/restore";
+import { type Renewal, rotationAction } from "./rotate/rotate";
 import { UPGRADE } from "./upgrade/upgrade";
 
 export { certsJob } from "./certs/certs";
@@ -45,6 +48,21 @@ export { recoverJob } from "./recover/recover";
 export { restoreFileJob, restoreJob, undoRestoreJob } from "./restore/restore";
 export { upgradeJob } from "./upgrade/upgrade";
 
+/** A stage of `quorate rotate`, with the sequences of a certificate renewal. */
+export const ROTATE = rotationAction(CERTS);
+/** The variant for a single control plane. */
+export const ROTATE_IN_PLACE = rotationAction(CERTS_IN_PLACE);
+
+/** What `quorate rotate` takes from `quorate certs renew`. */
+export function renewalForRotation(inventory: ClusterInventory, request: CertsRequest): Renewal {
+    const action = onlyControlPlane(inventory) === undefined ? ROTATE : ROTATE_IN_PLACE;
+    return {
+        action,
+        settings: renewalSettings(request),
+        planner: (host) => renewalPlanner(action, { ...request, host }),
+    };
+}
+
 /** The actions that are resumed from a journal, which names them. */
 export const ROLLING_ACTIONS: readonly RollingAction[] = [
     REBOOT,
@@ -53,6 +71,8 @@ export const ROLLING_ACTIONS: readonly RollingAction[] = [
     CERTS,
     CERTS_IN_PLACE,
     CERTS_DRAINED,
+    ROTATE,
+    ROTATE_IN_PLACE,
     DRAIN_HOST,
     UNDRAIN_HOST,
 ];

@@ -20,8 +20,7 @@ const NEXT: Readonly<Record<Renewer, string>> = {
     "quorate certs renew": "run `quorate certs renew --within 30d`",
     "pulumi up": "run `pulumi up`, which fetches a new certificate, then use the stack's output `kubeconfig`",
     unmanaged: "quorate does not renew this file: renew it with the tool that issued it",
-    "not renewable":
-        "quorate cannot renew a CA, and the cluster stops working when one expires: replace the CA by hand, or move to a new cluster",
+    "not renewable": "the cluster stops working when a CA expires: before that, replace it with `quorate rotate`",
 };
 
 /**

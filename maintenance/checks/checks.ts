@@ -32,6 +32,7 @@ import { nodesGoingDown, nodes } from "./nodesReady";
 import { outOfService } from "./outOfService";
 import { deletedLibraries, packageInstallation } from "./packages";
 import { podStartup } from "./podStartup";
+import { rotation } from "./rotation";
 import { snapshots } from "./snapshotAge";
 import { availabilityGaps } from "./disruption/availabilityGaps";
 import { batchFitsBudgets, capacity } from "./disruption/capacity";
@@ -88,6 +89,7 @@ export const STATUS: readonly Check<SharedFacts & Observation & { readonly unfil
     automaticReboots,
     expiredCertificates,
     certificates,
+    rotation,
     daemonSets,
     deployments,
     healthChecks,

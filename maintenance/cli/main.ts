@@ -28,6 +28,7 @@ import { rebootCommand } from "./commands/rebootCommand";
 import { recoverCommand } from "./commands/recoverCommand";
 import { restoreCommand } from "./commands/restoreCommand";
 import { abortCommand, resumeCommand, unlockCommand } from "./commands/resumeCommand";
+import { rotateCommand } from "./commands/rotateCommand";
 import { shutdownCommand, startCommand } from "./commands/shutdownCommand";
 import { snapshotCommand } from "./commands/snapshot/snapshotCommand";
 import { statusCommand } from "./commands/statusCommand";
@@ -80,6 +81,7 @@ export function program(io: Io): Command {
                 upgradeCommand(io),
                 reconcileCommand(io),
                 certsCommand(io),
+                rotateCommand(io),
                 etcdCommand(io),
             ],
         ],

@@ -153,7 +153,8 @@ export async function probedSession(cluster: MaintenanceCluster, options: Sessio
     };
 }
 
-async function newRunSession(cluster: MaintenanceCluster, options: RunOptions, io: Io): Promise<Session> {
+/** The session of a new rolling run. @throws ConfigError for a CA file of the prober that cannot be read */
+export async function newRunSession(cluster: MaintenanceCluster, options: RunOptions, io: Io): Promise<Session> {
     await checkCertificates(options, io);
     return probedSession(cluster, options, io);
 }

@@ -118,8 +118,8 @@ export function isAmong(paths: readonly string[], path: string): boolean {
 }
 
 /**
- * What renews a certificate, by its path or by the URL at which an API server presents it. Nothing renews a CA: with a
- * new CA, every client would see another cluster.
+ * What renews a certificate, by its path or by the URL at which an API server presents it. Nothing renews a CA: only a
+ * rotation replaces it.
  */
 export function renewerOf(path: string, isUnmanaged = false): Renewer {
     if (path.endsWith("/ca.crt") || path.endsWith("/front-proxy-ca.crt")) return "not renewable";

@@ -21,6 +21,7 @@ import type { ProxyControl } from "./proxies";
 import type { AddonControl, PackageControl, ReleaseControl } from "./releases";
 import type { ReplacementPodReadings } from "./replacementPods";
 import type { RolloutControl } from "./rollouts";
+import type { RotationControl } from "./rotation";
 import type { ServiceReadings } from "./services";
 import type { UnattendedStore } from "./unattended";
 
@@ -46,6 +47,7 @@ export interface ClusterPorts {
     readonly power: PowerControl;
     readonly kubelets: KubeletControl;
     readonly certificates: CertificateControl;
+    readonly rotation: RotationControl;
     readonly packages: PackageControl;
     readonly releases: ReleaseControl;
     readonly addons: AddonControl;

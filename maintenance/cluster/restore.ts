@@ -56,6 +56,8 @@ export interface StoredRestoreState {
     readonly adopting?: string;
     /** The holder of the lock has drained the host's API server on the load balancers. */
     readonly isDrained?: true;
+    /** The host takes part in a key rotation. */
+    readonly isRotating?: true;
 }
 
 /** The cluster's current objects, compared with a snapshot's revision. */
@@ -102,14 +104,17 @@ export interface RestoreReadings {
 
 /** The additional steps for restoring the snapshot of another cluster, which had other keys and other hosts. */
 export interface AdoptionChanges {
-    /** Saves this cluster's own objects from etcd, before the other cluster's state replaces them. */
-    saveOwnObjects(host: string, id: string): Promise<void>;
+    /**
+     * Saves this cluster's own objects from etcd, before the other cluster's state replaces them.
+     * @param keysOnly the snapshot is this cluster's, with retired keys: no object is saved or written, and no token is emptied
+     */
+    saveOwnObjects(host: string, id: string, keysOnly?: boolean): Promise<void>;
     /** External etcd: gives a stopped API server the staged keys, and keeps it stopped until `start`. */
     installKeys(host: string, id: string): Promise<void>;
     /** Writes the objects that `saveOwnObjects` saved on that host into the restored state, before an API server reads it. */
     writeOwnObjects(host: string, id: string, revision: number): Promise<void>;
     /** Re-encrypts the Secrets and reissues the tokens that depend on the other cluster's keys. */
-    renewSecrets(host: string, revision: number): Promise<void>;
+    renewSecrets(host: string, revision: number, id: string): Promise<void>;
     /** Waits for the new service account tokens. @returns the Secrets that still have none, as `namespace/name` */
     waitForTokens(host: string): Promise<readonly string[]>;
     /** Stops the host's API server, but not its etcd member. */
@@ -171,8 +176,10 @@ export interface RestoreSource {
     readonly identities: string;
     /** The new etcd cluster's token, which differs from all earlier ones. */
     readonly token: string;
-    /** Whether the snapshot may be another cluster's, with other keys. */
+    /** Whether the snapshot has other encryption keys: those of another cluster, or retired ones. */
     readonly fromOther: boolean;
+    /** It is this cluster's snapshot all the same. */
+    readonly hasRetiredKeys?: boolean;
     /** Hosts whose members the new etcd cluster does not have. */
     readonly absent?: readonly string[];
 }

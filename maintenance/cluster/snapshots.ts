@@ -170,6 +170,8 @@ export interface OpenedSnapshot {
     readonly uids: Readonly<Record<string, string>>;
     /** Which control planes lack one of the snapshot's encryption keys, and what to add. */
     readonly encryptionProblems?: readonly string[];
+    /** Its Secrets may be encrypted with a key that a rotation has retired since. */
+    readonly hasRetiredKeys?: boolean;
 }
 
 export interface FilePart {

@@ -17,6 +17,7 @@ import type { FileDifference } from "../cluster/fileDifference";
 import type { HealthResult } from "../cluster/health";
 import type { MovableIngress } from "../cluster/services";
 import type { BalancerServer } from "../cluster/balancers";
+import type { RotationProgress } from "../cluster/rotation";
 
 /** By the host's name in the inventory. */
 export type ByHost<T> = Readonly<Record<string, QueryResult<T>>>;
@@ -58,6 +59,8 @@ export interface ClusterFacts {
     readonly snapshots: ByHost<SnapshotCheck | undefined>;
     /** The host lock of each control plane and etcd host. A string is the reason why a lock file cannot be parsed. */
     readonly hostLocks: ByHost<RestoreLock | string | undefined>;
+    /** How far each control plane is in a key rotation. */
+    readonly rotation?: ByHost<RotationProgress | undefined>;
     /** The cluster lock's Lease. */
     readonly lease: QueryResult<LeaseRecord | undefined>;
     readonly unattended: QueryResult<UnattendedState>;

@@ -81,6 +81,7 @@ export async function gatherFacts(
         hostLocks: queryHosts([...new Set([...controlPlanes, ...members])], ({ name }) =>
             ports.hosts.hostLock(name).catch(whyUnreadable),
         ),
+        rotation: queryHosts(controlPlanes, ({ name }) => ports.rotation.progress(name)),
         etcdData: queryHosts(members, ({ name }) => ports.hosts.hasEtcdData(name)),
         snapshots: queryHosts(takingSnapshots, ({ name }) => ports.hosts.snapshotStatus(name)),
         podBridges: queryHosts(bridged, ({ name }) => ports.hosts.podBridge(name)),

@@ -11,6 +11,7 @@ import { openKubeletControl } from "../adapters/host/kubeletControl";
 import { openPackageControl } from "../adapters/host/packageControl";
 import { openProxyControl } from "../adapters/host/proxyControl";
 import { openSigner } from "../adapters/host/signer";
+import { openRotationControl } from "../adapters/host/rotationControl";
 import { openUpgradePorts } from "./openUpgradePorts";
 import { readReadiness } from "../adapters/kubernetes/apiServer";
 import { freshReads } from "../adapters/kubernetes/clusterReads";
@@ -76,6 +77,7 @@ export function openClusterPorts(
         power: openPowerControl(remote, inventory, openPowerStore(api)),
         kubelets: openKubeletControl(remote, inventory, api),
         certificates: openCertificateControl(remote, { inventory, api, clock }),
+        rotation: openRotationControl(remote, inventory, access),
         packages: openPackageControl(remote, inventory),
         ...openUpgradePorts(remote, { inventory, clock, timeout }, api),
         lease: openRunLease(api),

@@ -17,6 +17,7 @@ import type { ProxyReadings } from "../cluster/proxies";
 import type { AddonControl, PackageControl, ReleaseReadings } from "../cluster/releases";
 import type { ReplacementPodReadings } from "../cluster/replacementPods";
 import type { RolloutReadings } from "../cluster/rollouts";
+import type { RotationReadings } from "../cluster/rotation";
 import type { RunMirror } from "../cluster/runStore";
 import type { ServiceReadings } from "../cluster/services";
 import type { Guard } from "../engine/action";
@@ -118,6 +119,12 @@ const READINGS: Record<
     } satisfies Names<PowerReadings>,
     kubelets: {},
     certificates: { onHost: true } satisfies Names<CertificateReadings>,
+    rotation: {
+        progress: true,
+        inspect: true,
+        encryptionProblems: true,
+        isOwnCredentialOld: true,
+    } satisfies Names<RotationReadings>,
     packages: { updates: true } satisfies Names<Pick<PackageControl, "updates">>,
     addons: { cluster: true } satisfies Names<Pick<AddonControl, "cluster">>,
     releases: { inspect: true, running: true, apiObstacles: true } satisfies Names<ReleaseReadings>,

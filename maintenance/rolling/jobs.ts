@@ -85,6 +85,9 @@ interface NewRun {
 /** Plans for the hosts in service. */
 type Planner<Result> = (context: RollingContext, runId: string, report: Report) => Promise<Result & Scope>;
 
+/** Makes a plan whose steps are named by role. */
+export type RolePlanner = Planner<Planned<RunPlan>>;
+
 /** What the preflight needs to know about a plan. */
 interface Scope {
     /**
@@ -107,7 +110,7 @@ export function rollingJob(
     cluster: MaintenanceCluster,
     wanted: NewRun,
     io: Io,
-    makePlan: Planner<Planned<RunPlan>>,
+    makePlan: RolePlanner,
 ): Job<RollingContext> {
     return leaseJob(cluster, wanted, io, async (context, runId, report) => {
         const planned = await makePlan(context, runId, report);

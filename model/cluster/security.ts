@@ -69,6 +69,17 @@ export const securitySchema = z.strictObject({
                 "cluster gets `hardened` and an existing cluster keeps its preset.",
             later: "yes",
         }),
+    keyGeneration: z
+        .number()
+        .int()
+        .nonnegative()
+        .optional()
+        .meta({
+            description:
+                "How often the CAs were rotated; 0 if omitted. `quorate rotate` prints the value to set, with which " +
+                "`pulumi up` fetches the new keys and kubeconfig. It rotates nothing itself.",
+            later: "yes",
+        }),
     verifyKubelets: flag(
         "verifyKubelets",
         "The cluster's CA signs the kubelets' serving certificates, and the API servers verify them.",
@@ -151,6 +162,11 @@ export function securityPreset({ security }: Pick<ClusterConfig, "security">): S
     return security?.preset ?? "hardened";
 }
 
+/** The generation of keys that the configuration expects on the hosts. */
+export function keyGenerationOf({ security }: Pick<ClusterConfig, "security">): number {
+    return security?.keyGeneration ?? 0;
+}
+
 /** An existing cluster keeps its preset unless its configuration names another one. */
 export function withPresetOf(
     recorded: { readonly securityPreset?: SecurityPreset | undefined } | undefined,
@@ -162,7 +178,7 @@ export function withPresetOf(
 
 /** The preset, overridden by each key that is set. */
 export function securityOf(config: SecurityConfig): Security {
-    const { preset: _, firewall: _firewall, allowFrom: _allowFrom, ...keys } = config.security ?? {};
+    const { preset: _, firewall: _on, allowFrom: _from, keyGeneration: _count, ...keys } = config.security ?? {};
     return {
         ...PRESETS[securityPreset(config)],
         ...(hasOwnCni(config) && { networkPolicy: false }),

@@ -13,11 +13,14 @@ import { profileOf } from "../hostProfile";
 import { loadScript } from "../hostScript";
 import { HOST_LOCK, maintenanceScript, RETRY } from "../maintenanceScript";
 import { AS_OTHER_POD, AS_POD, AS_UNIT, type EtcdTopology } from "../members/memberProcess";
+import { APPEND_CHAIN, EMBED_AUTHORITIES } from "../keys/keyFunctions";
 
 const load = (name: string) => loadScript(__dirname, name);
 
 /** The paths of kubelet's certificates. The new certificate and key are `prepared` until kubelet uses them. */
 const KUBELET = { pki: "/var/lib/kubelet/pki", prepared: "quorate-renewal" };
+
+const RENEW_ALL = [APPEND_CHAIN, EMBED_AUTHORITIES, load("renewAll.sh")];
 
 const OWN_PKI = { ca_directory: layoutOf({}).pkiDirectory };
 
@@ -164,7 +167,7 @@ export function renewControlPlaneScript(inventory: EtcdTopology, other?: Kubeadm
         HOST_LOCK,
         ...AS_POD.functions,
         ...(configuration?.texts ?? []),
-        load("renewAll.sh"),
+        ...RENEW_ALL,
         load("renewControlPlane.sh"),
         ...(other ? [load("reloadKubeVip.sh")] : []),
     );
@@ -172,7 +175,7 @@ export function renewControlPlaneScript(inventory: EtcdTopology, other?: Kubeadm
 
 /** Renews the certificates of an external etcd member, and restarts it. */
 export function renewMemberScript(inventory: EtcdTopology): string {
-    const texts = [HOST_LOCK, ...AS_UNIT.functions, load("renewAll.sh"), load("renewMember.sh")];
+    const texts = [HOST_LOCK, ...AS_UNIT.functions, ...RENEW_ALL, load("renewMember.sh")];
     return maintenanceScript("renew-member", { ...AS_UNIT.settings, ...renewalOf(inventory) }, ...texts);
 }
 

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { hasKubeProxy } from "../../model/cluster/kubeProxy";
-import { securityOf } from "../../model/cluster/security";
+import { keyGenerationOf, securityOf } from "../../model/cluster/security";
 import { takesSnapshots } from "../../model/cluster/snapshots";
 import { type ClusterConfig, type HostConfig, etcdHosts, hostsWithRole } from "../../model/clusterConfig";
 import { ETCD_CONFIG, MAKE_ETCD_CERTIFICATES, etcdConfigFile } from "./etcdCertificates";
@@ -12,6 +12,7 @@ import { proxyEnvironment } from "../proxy";
 import { SETTINGS_DIRECTORY } from "./componentFiles";
 import { renderBootstrapConfig, renderInitialiseConfig, renderJoinConfig } from "./kubeadmConfig";
 import { settingsFiles } from "./settingsFiles";
+import { APPEND_CHAIN, KEY_GENERATION } from "../keys/keyFunctions";
 
 /** kubeadm's phases, by whether they change the host or the cluster. */
 const HOST_PHASES = ["certs", "kubeconfig", "etcd", "kubelet-start"];
@@ -52,6 +53,7 @@ export function renderPki(config: ClusterConfig, first: HostConfig): HostScript 
         step: "pki",
         settings: {
             cluster: config.name,
+            key_generation: keyGenerationOf(config),
             members: members.map(peerUrl).join(","),
             others: controlPlanes.filter(({ name }) => name !== first.name).map(({ address }) => address),
             // Reruns the step for a new machine, because what it receives depends on whether the cluster has been
@@ -59,7 +61,7 @@ export function renderPki(config: ClusterConfig, first: HostConfig): HostScript 
             machines: machines([...new Set([...controlPlanes, ...members])]),
         },
         files: [...settingsFiles(config, first), ...(external ? [etcdConfigFile(config, first)] : [])],
-        body: scripts("identityFiles.sh", "pki.sh", ...(external ? ["etcdIdentity.sh"] : [])).replace(
+        body: `${KEY_GENERATION}\n${scripts("identityFiles.sh", "pki.sh", ...(external ? ["etcdIdentity.sh"] : []))}`.replace(
             "@CONFIG@",
             external ? ETCD_CONFIG : "quorate/cluster.yaml",
         ),
@@ -139,6 +141,7 @@ export function renderMember(config: ClusterConfig, host: HostConfig): HostScrip
             RETRY,
             APPLY_MANIFESTS,
             VERIFY_LEADERS,
+            APPEND_CHAIN,
             scripts("secrets.sh", "membership.sh", "joining.sh", "servingCertificate.sh"),
             scripts("declaredSettings.sh", "applySettings.sh"),
             ...beside,
@@ -170,6 +173,8 @@ export function renderInitialise(config: ClusterConfig, first: HostConfig, editi
         settings: {
             endpoint: `${config.endpoint.address}:${config.endpoint.port}`,
             skipped_phases: [...UNUSED_PHASES, ...HOST_PHASES, ...addons].join(","),
+            // Reruns the step, too.
+            ...(keyGenerationOf(config) > 0 && { key_generation: keyGenerationOf(config) }),
             ...(edition > 0 && { kubeconfig_edition: String(edition) }),
         },
         files: [

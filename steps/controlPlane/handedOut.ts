@@ -33,12 +33,14 @@ export function identityOf(
 
 /**
  * The CA's hash.
- * @throws Error if it is not the recorded one: the step's host has then created a new PKI, which must not be
- * distributed
+ * @throws Error if it is neither the recorded one nor that of a rotation: the step's host has then created a new PKI,
+ * which must not be distributed
  */
 export function caHashOf(text: string, recorded: string | undefined, host: string): string {
     const found = field(text, "ca-hash");
     if (recorded === undefined || recorded === "" || found === "" || found === recorded) return found;
+    // The step has compared this with the configuration. A PKI that it creates has no generation.
+    if (field(text, "generation") !== "") return found;
     throw new Error(
         `${host} has the CA ${found}, the cluster has ${recorded}; nothing was handed out. ` +
             `Reset ${host} (/usr/local/lib/quorate/reset) and put a control plane that is a member before it in hosts`,

@@ -7,6 +7,8 @@ if [ ! -e /etc/kubernetes/quorate/member ]; then
     unpacked=$private/identity
     mkdir "$unpacked"
     printf '%s' "$identity" | base64 -d | limited 60 tar -xzf - -C "$unpacked"
+    [ "$(grep -c 'BEGIN CERTIFICATE' "$unpacked/@AUTHORITY@")" -le 1 ] ||
+        refuse "this host cannot join during a key rotation; take it out of hosts, run pulumi up, finish with quorate rotate --finish, then add it again"
     if [ -e /etc/kubernetes/@AUTHORITY@ ] && ! cmp -s "$unpacked/@AUTHORITY@" /etc/kubernetes/@AUTHORITY@; then
         refuse "this host has the CA of another cluster in /etc/kubernetes/pki; reset it first: /usr/local/lib/quorate/reset"
     fi

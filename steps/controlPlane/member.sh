@@ -68,6 +68,11 @@ join() {
     wait_for 60 "a token for this join" make_token
     token=$(<"$private/token")
     at_end=forget_token
+    # The API server must carry the cross-certificates from its first request on. The join keeps this certificate.
+    if [ -e $kubernetes/pki/cross.pem ]; then
+        limited 60 kubeadm init phase certs apiserver --config $kubernetes/quorate/cluster.yaml
+        append_chain $kubernetes/pki/apiserver.crt $kubernetes/pki
+    fi
     # kubeadm would render the settings that were uploaded last, whose files this host may not have.
     install_declared
     join_cluster $kubernetes/pki/ca.crt control-plane-prepare/control-plane

@@ -1,6 +1,6 @@
 # The cluster's identity, made once on the first control plane: certificate authorities, service-account keys, the key for
 # Secrets at rest, etcd's token, the list of founding members. Later runs print the same again. Needs steps.sh,
-# identityFiles.sh; prints a secret.
+# identityFiles.sh, generation.sh; prints a secret.
 umask 077
 mkdir -p /etc/kubernetes/quorate
 cd /etc/kubernetes
@@ -78,7 +78,12 @@ if [ ! -e quorate/formed ]; then
     etcd_token=$(<quorate/etcd-token)
 fi
 
+generation=$(generation_of pki/ca.crt)
+[ "$generation" = "$key_generation" ] ||
+    refuse "the cluster's keys are of generation $generation, but security.keyGeneration is $key_generation; set it to $generation, and run pulumi up again"
+[ ! -e pki/cross.pem ] || identity_files+=(pki/cross.pem)
+
 ca_hash=$(openssl x509 -in pki/ca.crt -noout -pubkey | openssl pkey -pubin -outform DER | sha256sum | cut -d' ' -f1)
 identity=$(limited 60 tar --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner -cf - "${identity_files[@]}" | gzip -n9 | base64 -w0)
-printf 'founding %s\netcd-token %s\nca-hash sha256:%s\nauthority %s\nidentity %s\n' \
-    "$founding" "$etcd_token" "$ca_hash" "$(base64 -w0 <pki/ca.crt)" "$identity" >&3
+printf 'founding %s\netcd-token %s\nca-hash sha256:%s\nidentity %s\n' "$founding" "$etcd_token" "$ca_hash" "$identity" >&3
+[ "$generation" = 0 ] || printf 'generation %s\n' "$generation" >&3

@@ -1,4 +1,4 @@
-# The certificate that this API server shows. Needs steps.sh, secrets.sh.
+# The certificate that this API server shows. Needs steps.sh, secrets.sh, chain.sh.
 serving=/etc/kubernetes/pki/apiserver
 
 # names_in CERTIFICATE
@@ -16,6 +16,7 @@ renew_serving_certificate() {
     limited 60 kubeadm init phase certs apiserver --config "$private/cluster.yaml"
     [ "$(names_in "$made/apiserver.crt")" != "$(names_in $serving.crt)" ] || return 0
     changed "certificate of the API server"
+    append_chain "$made/apiserver.crt" /etc/kubernetes/pki
     for file in key crt; do
         (umask 077; cp "$made/apiserver.$file" "$serving.$file.new")
         sync -d "$serving.$file.new"

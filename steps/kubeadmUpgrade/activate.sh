@@ -1,5 +1,5 @@
 # Puts the prepared files in place, and renews a control plane's certificates as `kubeadm upgrade` does. Its kubelet is stopped.
-# Needs backup.sh, kubeadm.sh and endServers.sh.
+# Needs backup.sh, kubeadm.sh, chain.sh and endServers.sh.
 is_prepared || { echo "this run has not prepared the host" >&2; exit 1; }
 while read -r path; do
     cmp -s "$path" "$backup/files$path" || cmp -s "$path" "$backup/next$path" ||
@@ -20,6 +20,7 @@ fi
 if $renews && [ ! -e "$backup/renewed" ]; then
     # It skips the certificates of an external CA. etcd reads its own at every handshake, but kube-vip reads admin.conf only once.
     run_kubeadm certs renew all --config "$backup/kubeadm.yaml" >/dev/null
+    append_chain "$pki/apiserver.crt" "$pki"
     $is_serving || end_servers '([^ ]*/)?kube-vip' 10 || exit 1
     timeout 300 sync -f "$pki"
     touch "$backup/renewed"

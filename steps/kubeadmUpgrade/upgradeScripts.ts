@@ -8,6 +8,7 @@ import { unpackedKubeadm, unpackedKubelet } from "../packages/kubernetesScripts"
 import { UNIT_COMMAND } from "../reboot/rebootScripts";
 import { type Addon, ADDONS, type ReleaseChange, type Service, SHARED, UPGRADE_LOCK } from "../release/releaseScripts";
 import { shellQuote } from "../shellQuote";
+import { APPEND_CHAIN } from "../keys/keyFunctions";
 
 // The host scripts that upgrade a cluster that was created with kubeadm.
 
@@ -114,7 +115,7 @@ export function activateScript(host: InventoryHost, { runId, to }: ReleaseChange
         pki: layoutOf(host).pkiDirectory,
         is_serving: isServing,
     };
-    const texts = [...SWITCHING, ...SHARED.ending, KUBEADM, load("activate.sh")];
+    const texts = [...SWITCHING, ...SHARED.ending, KUBEADM, APPEND_CHAIN, load("activate.sh")];
     return maintenanceScript("activate-release", settings, ...texts);
 }
 

@@ -36,6 +36,8 @@ render_manifests() (
         KUBEADM_INIT_DRYRUN_DIR=$directory timeout 120 "$4" init phase "${words[@]}" --dry-run --config "$settings/config" >/dev/null || exit
     done
     [ ! -e "$directory/kube-apiserver.yaml" ] || write_output "$directory/kube-apiserver.yaml" with_overrides "$directory/kube-apiserver.yaml" || exit
+    manager=$directory/kube-controller-manager.yaml
+    [[ ! -e $manager || ! -e /etc/kubernetes/pki/signer.pem ]] || write_output "$manager" with_signer "$manager" signer.pem || exit
     # As kubeadm renders it, a member that has lost its disk would bootstrap a cluster of its own (TRAPS 5).
     [ ! -e "$directory/etcd.yaml" ] ||
         sed -i "s|^\( *- --initial-cluster\)=.*|\1=${members-}\n\1-state=existing|" "$directory/etcd.yaml"

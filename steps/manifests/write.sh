@@ -3,6 +3,7 @@
 #   settings    pulumi up          settings.tar: the cluster.yaml, patches and proxy with which the components were last healthy
 #   release     upgrade            /var/lib/quorate/release
 #   overrides   recover, restore   etcd-servers; a manifest that is held outside kubelet's directory
+#               rotate             signer.pem, next to the CAs
 #
 # COMPONENT.yaml in $manifest_state is the last rendering, against which an edit by hand is detected. Every function is idempotent, and
 # works with and without `set -e`. Installing needs steps.sh and copies.sh.
@@ -57,6 +58,17 @@ override_etcd_servers() {
     write_output "$manifest_state/etcd-servers" echo "$1" || return
     for file in "$live" "$manifest_state"/kube-apiserver.yaml{.next,}; do
         [ ! -s "$file" ] || write_output "$file" with_overrides "$file" || return
+    done
+}
+
+# with_signer FILE NAME: the controller manager's manifest, with that file of the same directory as the certificate of its signer.
+with_signer() { sed "s|\(--cluster-signing-cert-file=.*/\)[a-z.]*|\1$2|" "$1"; }
+
+# override_signer NAME: renders nothing, so that it also works on another installer's manifest.
+override_signer() {
+    local file
+    for file in "$(manifest_of kube-controller-manager)" "$manifest_state"/kube-controller-manager.yaml{.next,}; do
+        [ ! -s "$file" ] || write_output "$file" with_signer "$file" "$1" || return
     done
 }
 

@@ -1,6 +1,7 @@
 # Puts what this cluster has of its own into the data of another one, before an API server reads it. Its last key comes last: once that is newer
 # than the snapshot, all is done, and what the API has changed since stays. Needs clients.sh.
 set -o pipefail
+! grep -qxF -e "$keys_only" "$own_file" || exit 0
 last=$(tail -n 1 "$own_file" | cut -d' ' -f1 | base64 -d) && [ -n "$last" ] || { echo "$own_file does not list this cluster's nodes and system objects" >&2; exit 1; }
 done_already=$(store get "$last" --keys-only --min-mod-rev $((revision + 1))) || exit 1
 [ -z "$done_already" ] || exit 0

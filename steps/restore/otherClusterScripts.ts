@@ -10,6 +10,7 @@ import { maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
 import { WRITE_MANIFESTS } from "../manifests/manifestScripts";
 import { type EtcdTopology, type MemberProcess, memberProcess } from "../members/memberProcess";
 import { ADDONS, CLIENTS, clientsOf, KEYS, OTHER_KEYS, ownOf, stagedKeysOf, storeOf } from "./restoreFiles";
+import { REENCRYPT } from "../keys/keyFunctions";
 
 /** The extra scripts for restoring the snapshot of another cluster, which had other CAs, keys and hosts. */
 
@@ -53,6 +54,15 @@ const STALE_PREFIXES = ["/registry/masterleases/", "/registry/leases/", "/regist
 /** Saves this cluster's own objects, while etcd still has them. */
 export function saveOwnObjectsScript(topology: EtcdTopology, run: string): string {
     return maintenanceScript("keep-own", { ...storeOf(topology), ...ownOf(run), ...OWN }, CLIENTS, load("keepOwn.sh"));
+}
+
+/** The only line of the saved objects, if the snapshot is this cluster's. An earlier quorate refuses it. */
+const KEYS_ONLY = { keys_only: "- retired keys" };
+
+/** In place of {@link saveOwnObjectsScript}, for a snapshot of this cluster whose encryption key was retired. */
+export function keysOnlyScript(run: string): string {
+    const write = 'echo "$keys_only" >"$own_file.new" && sync -d "$own_file.new" && mv -f "$own_file.new" "$own_file"';
+    return maintenanceScript("keep-none", { ...ownOf(run), ...KEYS_ONLY }, write);
 }
 
 /**
@@ -110,14 +120,22 @@ export function installKeysScript(run: string): string {
 
 /** Writes the saved objects into the restored data. @param revision the snapshot's revision */
 export function writeOwnObjectsScript(topology: EtcdTopology, run: string, revision: number): string {
-    const settings = { ...storeOf(topology), ...ownOf(run), ...OWN, gone: STALE_PREFIXES, revision };
+    const settings = { ...storeOf(topology), ...ownOf(run), ...OWN, ...KEYS_ONLY, gone: STALE_PREFIXES, revision };
     return maintenanceScript("adopt-own", settings, CLIENTS, load("adoptOwn.sh"));
 }
 
 /** Rewrites Secrets and reissues tokens with this cluster's keys. @param revision the snapshot's revision */
-export function renewSecretsScript(topology: EtcdTopology, revision: number): string {
-    const settings = { ...storeOf(topology), revision, seconds: RENEW_SECONDS, ...ADDONS };
-    return maintenanceScript("renew-secrets", settings, RETRY, CLIENTS, load("renewSecrets.sh"));
+export function renewSecretsScript(topology: EtcdTopology, revision: number, run = ""): string {
+    const settings = {
+        ...storeOf(topology),
+        revision,
+        seconds: RENEW_SECONDS,
+        ...ADDONS,
+        ...KEYS,
+        ...ownOf(run),
+        ...KEYS_ONLY,
+    };
+    return maintenanceScript("renew-secrets", settings, RETRY, CLIENTS, REENCRYPT, load("renewSecrets.sh"));
 }
 
 /** The longest time that rewriting all Secrets and tokens may take. */

@@ -1,5 +1,11 @@
 # Has everything written anew that keys of another cluster have made: tokens that its service-account key has signed, and Secrets that its
-# encryption key has encrypted (kubernetes.io/docs/tasks/administer-cluster/encrypt-data). Needs clients.sh, retry.sh.
+# encryption key has encrypted (kubernetes.io/docs/tasks/administer-cluster/encrypt-data). Needs clients.sh, retry.sh, reencrypt.sh.
+
+# A snapshot of this cluster may have Secrets under the current key, too, which the API server would not write again.
+if grep -qsxF -e "$keys_only" "$own_file"; then
+    reencrypt "$(awk '$2 == "name:" { print $3; exit }' "$keys")" secrets
+    exit
+fi
 
 # A token that is missing is made by controllers; they keep one that is there, whoever has signed it.
 renew_tokens() {

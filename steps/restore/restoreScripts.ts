@@ -34,6 +34,7 @@ import {
     stagedKeysOf,
     storeOf,
 } from "./restoreFiles";
+import { PUBLISH, ROTATION } from "../keys/keyFunctions";
 
 // The host scripts of `quorate restore`.
 
@@ -89,7 +90,7 @@ export function releaseScript(claim: string, run: string): string {
 
 /** Prints what restores have left on a control plane. */
 export function showRestoresScript(host: MemberHost): string {
-    const settings = { ...HOST_LOCK, ...DRAINED, ...ownOf(""), data: layoutOf(host).etcdDataDirectory };
+    const settings = { ...HOST_LOCK, ...DRAINED, ...ROTATION, ...ownOf(""), data: layoutOf(host).etcdDataDirectory };
     return maintenanceScript("show-restores", settings, load("traces.sh"));
 }
 
@@ -160,6 +161,7 @@ export function settleScript(
         ...ADDONS,
         ...PROXY_SERVER,
         kube_proxy_manifest: KUBE_PROXY_MANIFEST,
+        pki: layoutOf(host ?? {}).pkiDirectory,
         addresses,
         nodes: inventoryNodes(inventory).map(({ name }) => name),
         revision,
@@ -168,10 +170,11 @@ export function settleScript(
     const texts = [
         "drains.sh",
         "masterLeases.sh",
+        "retiredKeys.sh",
         "settle.sh",
         ...(profileOf(host).hasManagedEncryption ? [] : ["readSecrets.sh"]),
     ].map(load);
-    return maintenanceScript("settle-restore", settings, RETRY, clientsOf(host), ...texts);
+    return maintenanceScript("settle-restore", settings, RETRY, clientsOf(host), PUBLISH, ...texts);
 }
 
 /** Points the `kubernetes` Service at only the API servers with these addresses. */

@@ -11,6 +11,7 @@ import { AS_POD, ETCD_BINARY, type EtcdTopology } from "../members/memberProcess
 import { proxyEnvironment } from "../proxy";
 import { shellQuote } from "../shellQuote";
 import { renderStoresConfig } from "./storesConfig";
+import { KEY_PREFIX } from "../keys/keyFunctions";
 
 /** The script on control planes that takes snapshots. `quorate snapshot` calls it, too. */
 export const SNAPSHOT_PROGRAM = `${LIBRARY_DIRECTORY}/snapshot`;
@@ -96,9 +97,10 @@ export const UPLOAD_STORE = "upload:";
 /** The API servers' EncryptionConfiguration on a control plane. */
 const ENCRYPTION_FILE = `${SETTINGS_DIRECTORY}/encryption.yaml`;
 
-/** Shell that prints a fingerprint of each key in {@link ENCRYPTION_FILE}, and no secret. */
+/** Shell that prints a fingerprint of each key in {@link ENCRYPTION_FILE}, and no secret; `rotated` if a rotation wrote it. */
 export function keyFingerprintsScript(): string {
-    return `set -o pipefail\n${load("encryptionKeys")}\nkey_fingerprints ${ENCRYPTION_FILE}`;
+    const rotated = `! grep -qs 'name: ${KEY_PREFIX}' ${ENCRYPTION_FILE} || echo rotated`;
+    return `set -o pipefail\n${load("encryptionKeys")}\n${rotated}\nkey_fingerprints ${ENCRYPTION_FILE}`;
 }
 
 /**

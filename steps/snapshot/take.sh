@@ -85,13 +85,21 @@ strings() { local list; printf -v list '"%s",' "$@"; printf '[%s]' "${list%,}"; 
 # running KEY PREFIX DECLARED: the version in this host's active release; the declared one may only be staged.
 running() { sed -n "s/^$1=/$2/p" /var/lib/quorate/release 2>/dev/null | grep . || printf '%s' "$3"; }
 
+# signing_ca: the hash of the CA in the snapshot. One from a rotation may not be the declared one yet.
+signing_ca() {
+    local described
+    described=$(openssl x509 -in "$kubernetes/pki/ca.crt" -noout -subject -pubkey 2>/dev/null)
+    [[ $described == *-generation-* ]] || { printf '%s' "$ca_hash"; return; }
+    printf 'sha256:%s' "$(openssl pkey -pubin -outform DER <<<"$described" | digest)"
+}
+
 # manifest FILES: one line of JSON, without a secret.
 manifest() {
     local time=${name:$((${#series} + 1)):16} encryption=
     time=${time:0:4}-${time:4:2}-${time:6:5}:${time:11:2}:${time:13}
     [ ! -e "$kubernetes/quorate/encryption.yaml" ] || encryption=sha256:$(digest <"$kubernetes/quorate/encryption.yaml")
     printf '{"format":1,"name":"%s","cluster":"%s","founding":"%s","caHash":"%s","takenAt":"%s","host":"%s",' \
-        "$name" "$cluster" "$founding" "$ca_hash" "$time" "$host"
+        "$name" "$cluster" "$founding" "$(signing_ca)" "$time" "$host"
     printf '"kubernetes":"%s","etcd":"%s","database":%s,"databaseSha256":"%s","encryption":"%s",' \
         "$(running kubernetes v "$kubernetes_version")" "$(running etcd "" "$etcd_version")" "$described" "$database_sha256" "$encryption"
     [ -z "$label" ] || printf '"label":"%s",' "$(tr -d '[:cntrl:]' <<<"$label" | sed 's/["\]/\\&/g')"

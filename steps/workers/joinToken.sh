@@ -11,4 +11,5 @@ if [ -n "$run" ]; then
     wait_for 60 "a token for workers" make_token
     token=$(<"$private/token")
 fi
-printf 'token %s\n' "$token" >&3
+# The CA comes from this host and not from the Pulumi state, which may be older than a rotation.
+printf 'token %s\nauthority %s\n' "$token" "$(base64 -w0 </etc/kubernetes/pki/ca.crt)" >&3

@@ -15,6 +15,7 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
             return { ...ports, components: { ...ports.components, version } };
         },
         drains: { read: async () => valueOrThrow(facts.drains) },
+        rotation: { progress: byHost(facts.rotation) },
         certificates: { onHost: byHost(facts.certificates) },
         etcd: Object.fromEntries(Object.entries(facts.etcd).map(([query, results]) => [query, byHost(results)])),
         components: {

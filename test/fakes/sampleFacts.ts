@@ -138,6 +138,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
     const nodes = inventory.hosts.filter(isNode).map(({ name }) => name);
     return {
         observedAt: NOW,
+        rotation: each("control-plane", () => undefined),
         hostLocks: { ...each("control-plane", () => undefined), ...eachMember(() => undefined) },
         etcdData: eachMember(() => true),
         activeReleases: Object.fromEntries(

@@ -260,6 +260,10 @@ describe("a snapshot that is to be restored", function () {
         await assert.rejects(inspect(), missing);
         await assert.rejects(restoreDataDirectory(inspection, "0b"), missing);
 
+        host().write(KEYS, "- name: quorate-1\n  secret: another\n");
+        assert.equal((await verify()).code, 0);
+        assert.equal((await inspect()).hasRetiredKeys, true);
+
         // Only a control plane that does not decrypt it lacks the key.
         host().write(KEYS, original);
         const withCp3: Remote = {

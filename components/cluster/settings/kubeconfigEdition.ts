@@ -12,14 +12,19 @@ interface Kubeconfig {
 /**
  * A counter that makes `pulumi up` fetch the admin kubeconfig from its host again when the certificate is about to
  * expire. Normally `quorate certs renew` has written a new kubeconfig there long before. If not, each `pulumi up`
- * fetches it again.
+ * fetches it again. So does one whose kubeconfig still trusts the old CA of a rotation.
  * @param edition the recorded counter
  * @param kubeconfig the recorded output; undefined for a new cluster
  */
 export function kubeconfigEdition(edition: number, kubeconfig: string | undefined, now: Date): number {
     const expiry = expiryOf(kubeconfig);
     const expiresSoon = expiry !== undefined && expiry - now.getTime() < REFRESH_BEFORE_EXPIRY.milliseconds;
-    return expiresSoon ? edition + 1 : edition;
+    return expiresSoon || trustsSeveral(kubeconfig) ? edition + 1 : edition;
+}
+
+function trustsSeveral(kubeconfig = ""): boolean {
+    const data = /certificate-authority-data: (\S+)/.exec(kubeconfig)?.[1] ?? "";
+    return Buffer.from(data, "base64").toString().split("BEGIN CERTIFICATE").length > 2;
 }
 
 /** The client certificate's expiry in milliseconds since 1970; undefined if there is no client certificate. */

@@ -12,7 +12,7 @@ import { declaredGates } from "../../preflight/gates";
 import type { DownWorker, Tolerance } from "../../rolling/outOfService";
 import { nextBatch } from "../../rolling/nextBatch";
 import { MOVE } from "../../rolling/planText";
-import { rollingJob } from "../../rolling/jobs";
+import { type RolePlanner, rollingJob } from "../../rolling/jobs";
 import { rollingAction, type RollingAction } from "../../rolling/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
@@ -159,35 +159,29 @@ export interface CertsRequest
     readonly readyTimeout: Duration;
 }
 
-/** @throws ConfigError for an unknown host */
-export function certsJob(
-    cluster: MaintenanceCluster,
-    request: CertsRequest,
-    io: Io,
-    action: RollingAction = onlyControlPlane(cluster.inventory) === undefined ? CERTS : CERTS_IN_PLACE,
-): Job<RollingContext> {
-    const { host: hosts, within, window, hookBefore, hookAfter, readyTimeout: ready } = request;
+/** The settings of a renewal's run. */
+export function renewalSettings(request: CertsRequest): RunSettings {
+    const { acceptDowntime, window, hookBefore, hookAfter, readyTimeout: ready } = request;
     // A renewal evicts no pod and reboots no host, so one timeout serves for every phase.
     const deadlines = { sessions: ready, drain: ready, volumes: ready, boot: ready, ready };
-    const settings = {
+    return {
         policy: "block",
         takeAddressBack: false,
         surge: false,
-        acceptDowntime: request.acceptDowntime,
+        acceptDowntime,
         window,
         hookBefore,
         hookAfter,
         deadlines,
-    } as const;
-    // An expired certificate may be why a worker is not Ready, so that worker is never skipped.
-    const needs = async ({ name, isReachable }: DownWorker, ports: ClusterPorts): Promise<boolean> =>
-        hosts.length > 0 || !isReachable
-            ? hosts.includes(name)
-            : expiresBy(await ports.certificates.onHost(name).catch(() => []), ports.clock.now());
-    return rollingJob(cluster, { action, settings, request, needs }, io, async (context, runId, report) => {
+    };
+}
+
+/** Plans the renewal of the request's hosts, for an action that has the sequences of {@link CERTS}. */
+export function renewalPlanner(action: RollingAction, request: CertsRequest): RolePlanner {
+    const { host: hosts, within, maxParallelWorkers = 1 } = request;
+    return async (context, runId, report) => {
         const { ports } = context;
         const facts = await settleBefore(() => gatherCertsFacts(context, request, report), ports, report);
-        const { maxParallelWorkers = 1 } = request;
         const inPlace = inventoryHosts(context.inventory, "worker").map(({ name }) => name);
         const options = { selection: { hosts, within }, maxParallelWorkers, now: ports.clock.now(), runId };
         const planned = planCerts(await withBatchFacts(facts, ports, { maxParallelWorkers, inPlace }), options);
@@ -196,7 +190,24 @@ export function certsJob(
             disruption: { facts, drains: false, restarts: [] },
             verification: { sequences: action.sequences, probed: [] },
         };
-    });
+    };
+}
+
+/** @throws ConfigError for an unknown host */
+export function certsJob(
+    cluster: MaintenanceCluster,
+    request: CertsRequest,
+    io: Io,
+    action: RollingAction = onlyControlPlane(cluster.inventory) === undefined ? CERTS : CERTS_IN_PLACE,
+): Job<RollingContext> {
+    const { host: hosts } = request;
+    // An expired certificate may be why a worker is not Ready, so that worker is never skipped.
+    const needs = async ({ name, isReachable }: DownWorker, ports: ClusterPorts): Promise<boolean> =>
+        hosts.length > 0 || !isReachable
+            ? hosts.includes(name)
+            : expiresBy(await ports.certificates.onHost(name).catch(() => []), ports.clock.now());
+    const run = { action, settings: renewalSettings(request), request, needs };
+    return rollingJob(cluster, run, io, renewalPlanner(action, request));
 }
 
 async function gatherCertsFacts(

@@ -20,6 +20,8 @@ export interface SnapshotInspection {
     readonly plan: RestorePlan;
     /** Missing when it is a snapshot of this cluster. */
     readonly other?: OtherCluster | undefined;
+    /** Its Secrets may be encrypted with a key that a rotation has retired since. */
+    readonly hasRetiredKeys: boolean;
     /** The highest revision that etcd is known to have reached. */
     readonly revision: number;
     /** The UIDs of the snapshot's namespaces; empty if no etcd member responds. */
@@ -90,6 +92,7 @@ export async function inspectSnapshot(
                 identities,
                 plan,
                 other,
+                hasRetiredKeys: opened.hasRetiredKeys === true,
                 revision,
                 uids: opened.uids,
                 hasOtherVersion: taken !== running,

@@ -28,7 +28,7 @@ import { type AbsentHosts, removeAbsentMembers, returnAdvice } from "./absentHos
 export interface RestoreSettings extends SwapSettings, AbsentHosts {
     /** The snapshot to restore. Missing if every member has already staged its data. */
     readonly source?: Omit<RestoreSource, "id" | "token"> | undefined;
-    /** For the snapshot of another cluster: a control plane that has saved this cluster's own objects. */
+    /** For a snapshot with other encryption keys: a control plane that has saved this cluster's own objects. */
     readonly adoptOn?: string | undefined;
     /** UIDs of the snapshot's namespaces, as far as they are known. */
     readonly uids: Readonly<Record<string, string>>;
@@ -62,7 +62,9 @@ const stageData: Phase<RestoreScope> = {
             const staged = { ...source, id, token: `restored-${id}`, absent };
             // These steps come first, so that a member with staged data implies that they are done.
             if (source.fromOther) {
-                await onAllHosts(controlPlanes(scope.settings), (host) => restore.saveOwnObjects(host, id));
+                await onAllHosts(controlPlanes(scope.settings), (host) =>
+                    restore.saveOwnObjects(host, id, source.hasRetiredKeys),
+                );
                 await onAllHosts(servers, (host) => restore.stageKeys(host, staged, reportFor(scope, host)));
             }
             await onAllHosts(members, (host) => restore.makeData(host, staged, reportFor(scope, host)));
@@ -108,7 +110,7 @@ const saveNodes: Phase<RestoreScope> = {
 const installKeys: Phase<RestoreScope> = {
     name: "install-keys",
     purpose: "control-plane",
-    title: () => "with --from-cluster: give the API servers of external etcd the other cluster's key",
+    title: () => "for a snapshot with another encryption key: give it to the API servers of external etcd",
     shouldRun: ({ settings }) =>
         settings.adoptOn !== undefined && settings.servers.length > 0 && settings.stopping.length > 0,
     run: ({ settings: { id, servers }, ports }) => onAllHosts(servers, (host) => ports.restore.installKeys(host, id)),
@@ -122,7 +124,8 @@ const installKeys: Phase<RestoreScope> = {
 const adoptObjects: Phase<RestoreScope> = {
     name: "adopt-objects",
     purpose: "change",
-    title: () => "with --from-cluster: start etcd alone, and add this cluster's nodes and add-ons",
+    title: () =>
+        "for a snapshot with another encryption key: start etcd alone; with --from-cluster, add this cluster's nodes and add-ons",
     shouldRun: ({ settings }) => settings.adoptOn !== undefined,
     async run(scope) {
         const { adoptOn = "", id } = scope.settings;
@@ -187,12 +190,12 @@ const dropOtherKeys: Phase<RestoreScope> = {
     name: "drop-keys",
     purpose: "control-plane",
     title: () =>
-        "with --from-cluster: rewrite Secrets and tokens, and restart each API server without the other cluster's key",
+        "for a snapshot with another encryption key: rewrite Secrets, and restart each API server without that key",
     shouldRun: ({ settings }) => settings.adoptOn !== undefined,
     async run(scope) {
         const { restore } = scope.ports;
         const { id, adoptOn = "" } = scope.settings;
-        await restore.renewSecrets(adoptOn, revisionBefore(id));
+        await restore.renewSecrets(adoptOn, revisionBefore(id), id);
         for (const host of controlPlanes(scope.settings)) {
             await restore.stopServer(host, reportFor(scope, host));
             await restore.removeKeys(host);

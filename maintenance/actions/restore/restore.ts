@@ -20,6 +20,7 @@ import { restorePlanText } from "../../report/restoreText";
 import { absentPlanLines, findAbsentHosts } from "./absentHosts";
 import { inspectSnapshot, type SnapshotInspection } from "./inspectSnapshot";
 import { controlPlanes, RESTORE, type RestoreSettings } from "./phases";
+import { refuseDuringRotation } from "./duringRotation";
 
 // Plans the jobs of `quorate restore`. A restore keeps its progress on the hosts instead of in a journal, so any
 // machine can finish it or roll it back.
@@ -83,7 +84,10 @@ function restorePlanner(cluster: SshCluster, name: string, { fromCluster, ...key
         const absent = await findAbsentHosts(subject, cluster, found, resumed);
         const { members, servers } = hostsOf(inventory, absent);
         await refuseExpired(subject, { inventory, ports });
-        if (resumed === undefined) await refuseUnknownMembers(subject, ports.etcd, remediesFor(inventory));
+        if (resumed === undefined) {
+            await refuseUnknownMembers(subject, ports.etcd, remediesFor(inventory));
+            await refuseDuringRotation(subject, cluster, found);
+        }
         const ids = (host: string) => restoreIdsOf(storedStateOf(found, host));
         const isStaged = resumed !== undefined && members.every((host) => ids(host).includes(resumed.id));
         const identities = keys.identities ?? (isStaged ? undefined : await keys.defaultIdentities?.());
@@ -107,14 +111,15 @@ function restorePlanner(cluster: SshCluster, name: string, { fromCluster, ...key
             resumed?.id ??
             restoreId(ports.clock.now(), { ids: members.flatMap(ids), revision: inspected?.revision ?? 0 });
         const behind = members.filter((host) => !hasNewData(storedStateOf(found, host), id));
+        const bringsKeys = inspected?.other !== undefined || inspected?.hasRetiredKeys === true;
         const settings: RestoreSettings = {
             ...{ id, members, servers, absent, isResumed: resumed !== undefined, uids: inspected?.uids ?? {} },
             hasStaged: members.some((host) => ids(host).includes(id)),
             // If most members already have the new data, the restored cluster may have served clients, so they keep
             // running.
             stopping: behind.length < members.length / 2 ? behind : members,
-            source: inspected && !isStaged ? { ...inspected, fromOther: inspected.other !== undefined } : undefined,
-            adoptOn: inspected?.other && !isStaged ? controlPlanes({ members, servers })[0] : adopter(found, id),
+            source: inspected && !isStaged ? { ...inspected, fromOther: bringsKeys } : undefined,
+            adoptOn: bringsKeys && !isStaged ? controlPlanes({ members, servers })[0] : adopter(found, id),
             seen: { serving: [], stoppedAt: 0, downtime: 0, problems: [], advice: [] },
         };
         const plan = inspected && { ...inspected.plan, hosts: members };

@@ -81,6 +81,7 @@ import { readUpgradeSettings, type RebootMode, type UpgradeContext, type Upgrade
 import { deleteDownloads, stageRelease } from "./staging";
 import { gatherPackageFacts, gatherUpgradeFacts } from "./upgradeFacts";
 import { editLines, upgradeText, WORDS } from "./upgradeText";
+import { rotationFindings } from "./duringRotation";
 
 /** The options of `quorate upgrade`. */
 export interface UpgradeRequest extends DrainRequest, UnattendedRequest {
@@ -294,7 +295,7 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         );
         return {
             plan: ordered,
-            findings: [...unreachable, ...planned.findings],
+            findings: [...unreachable, ...planned.findings, ...(await rotationFindings(context, planned.upgrade))],
             settings,
             disruption: { facts, drains: true, restarts },
             verification: {

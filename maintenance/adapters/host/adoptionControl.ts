@@ -10,6 +10,7 @@ import {
     writeOwnObjectsScript,
     FORGET_KEYS,
     installKeysScript,
+    keysOnlyScript,
     saveOwnObjectsScript,
     RENEW_DEADLINE,
     renewSecretsScript,
@@ -24,10 +25,10 @@ const LONG = Duration.parse("10m");
 /** The additional steps for restoring another cluster's snapshot. */
 export function adoptionControl({ run, change }: HostScripts, inventory: ClusterInventory): AdoptionChanges {
     return {
-        async saveOwnObjects(host, id) {
+        async saveOwnObjects(host, id, keysOnly) {
             await run(
                 host,
-                saveOwnObjectsScript(inventory, id),
+                keysOnly ? keysOnlyScript(id) : saveOwnObjectsScript(inventory, id),
                 "saving this cluster's nodes and system objects",
                 LONG,
             );
@@ -45,10 +46,10 @@ export function adoptionControl({ run, change }: HostScripts, inventory: Cluster
                 deadline: LONG,
             });
         },
-        async renewSecrets(host, revision) {
+        async renewSecrets(host, revision, id) {
             await change(host, {
                 unit: "quorate-renew-secrets",
-                script: renewSecretsScript(inventory, revision),
+                script: renewSecretsScript(inventory, revision, id),
                 what: "re-encrypting Secrets",
                 deadline: RENEW_DEADLINE,
             });

@@ -32,6 +32,7 @@ export function parseStoredState(stdout: string, host: string): StoredRestoreSta
     return {
         ...(adopting !== undefined && { adopting }),
         ...(/^drained$/m.test(stdout) && { isDrained: true }),
+        ...(/^rotating$/m.test(stdout) && { isRotating: true }),
         claim: parseLock(/^claim (.*)$/m.exec(stdout)?.[1] ?? "", host),
         made: [...stdout.matchAll(/^restored (\S+)$/gm)].map(([, id = ""]) => id),
         kept: [...stdout.matchAll(/^before (\S+)$/gm)].map(([, id = ""]) => id),

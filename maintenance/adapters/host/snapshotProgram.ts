@@ -39,10 +39,10 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
         ]);
     /**
      * Reports the control planes that lack one of these encryption keys. An unreachable host is skipped: a restore
-     * needs that host, and checks again there.
+     * needs that host, and checks again there. A key that a rotation has retired is no problem: a restore brings it along.
      */
-    const missingKeyProblems = async (needed: readonly string[]) => {
-        if (needed.length === 0) return [];
+    const missingKeys = async (needed: readonly string[]) => {
+        if (needed.length === 0) return { encryptionProblems: [] };
         const readFingerprints = (host: RemoteHost) =>
             execOk(remote, host, keyFingerprintsScript(), { timeout: options.timeout });
         const found = await Promise.all(hosts.map((host) => readFingerprints(host).catch(() => undefined)));
@@ -50,7 +50,9 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
             needed.every((key) => found[at]?.includes(key) ?? true) ? [] : name,
         );
         const problem = `its Secrets are encrypted with a key that is missing from /etc/kubernetes/quorate/encryption.yaml on ${names.join(", ")}; add that key there, or use a later snapshot`;
-        return names.length === 0 ? [] : [problem];
+        if (names.length > 0 && found.some((text) => /^rotated$/m.test(text ?? "")))
+            return { encryptionProblems: [], hasRetiredKeys: true };
+        return { encryptionProblems: names.length === 0 ? [] : [problem] };
     };
 
     return {
@@ -88,7 +90,7 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
             }
             // A restore of another cluster's snapshot brings its keys along.
             const needed = snapshot.founding === foundingId ? (output.match(/^key \w+$/gm) ?? []) : [];
-            return { ...parseOpened(output), encryptionProblems: await missingKeyProblems(needed) };
+            return { ...parseOpened(output), ...(await missingKeys(needed)) };
         },
         slice({ host, store }, snapshot, { offset, bytes }) {
             return caller.bytes(host, ["slice", store, bundleOf(snapshot), String(offset), String(bytes)]);

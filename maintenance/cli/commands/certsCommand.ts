@@ -45,7 +45,7 @@ function renewCommand(io: Io): Command {
     const command = new Command("renew")
         .summary("renew certificates without downtime")
         .description(
-            "Renews the certificates of control planes, etcd hosts and kubelets. No pod is evicted. Each control plane is taken out of rotation before its servers restart, one etcd member at a time. If certificates have expired and the API is down, all affected control planes and etcd hosts are renewed at once, over SSH alone.\nConfirmation, measurement and resume work as in `quorate reboot`. The CAs are valid for ten years, and are not renewed.",
+            "Renews the certificates of control planes, etcd hosts and kubelets. No pod is evicted. Each control plane is taken out of rotation before its servers restart, one etcd member at a time. If certificates have expired and the API is down, all affected control planes and etcd hosts are renewed at once, over SSH alone.\nConfirmation, measurement and resume work as in `quorate reboot`. The CAs are valid for ten years, and `quorate rotate` replaces them.",
         );
     addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
     addHostArguments(command);

@@ -174,6 +174,7 @@ const clusters: readonly ClusterConfigInput[] = ARTIFACTS.map((artifacts, index)
         ...(index === 2 && DEFAULT_RUNTIME),
         security: {
             preset: "hardened",
+            keyGeneration: 1,
             podSecurity: "restricted",
             privilegedNamespaces: ["storage"],
             firewall: "force",

@@ -16,6 +16,8 @@ import { framed } from "../../fakes/remoteHost";
 import { startSshServer, testKey, type TestSshServer } from "../../fakes/sshServer";
 import { testCa } from "../../fakes/testCertificates";
 import { configWith, inputWith, sampleInput } from "../model/sampleConfig";
+import { kubeconfigEdition } from "../../../components/cluster/settings/kubeconfigEdition";
+import { renderInitialise } from "../../../steps/controlPlane/controlPlaneScripts";
 
 const PKI = "founding none\ntoken abcdef.0123456789abcdef\nca-hash sha256:0a\nauthority Y2E=\nidentity aWQ=\n";
 const STDOUT: Readonly<Record<string, string>> = {
@@ -199,6 +201,20 @@ describe("the cluster stack", () => {
         assert.notEqual(late.script, early.script);
         assert.equal(late.inventory.kubeconfigEdition, 1);
         assert.equal((await next(late.inventory, 365)).script, late.script);
+    });
+
+    it("fetches the kubeconfig again for a new key generation, and for as long as it trusts two CAs", () => {
+        const settingsAt = (keyGeneration: number) => {
+            const config = configWith((input) => (input.security = { keyGeneration }));
+            return renderInitialise(config, config.hosts[2]).settings;
+        };
+        assert.notDeepEqual(settingsAt(2), settingsAt(1));
+        const trusting = (count: number) =>
+            `certificate-authority-data: ${Buffer.from("BEGIN CERTIFICATE\n".repeat(count)).toString("base64")}`;
+        assert.deepEqual(
+            [1, 2].map((count) => kubeconfigEdition(3, trusting(count), new Date())),
+            [3, 4],
+        );
     });
 
     it("refuses a changed Kubernetes version that hosts cannot stage yet, before anything is registered", async () => {

@@ -109,6 +109,7 @@ import { kubeadmInventory } from "../../fakes/kubeadmCluster";
 import { inventoryWithExternalEtcd, sampleInventory } from "../../fakes/sampleCluster";
 import { configWith, withExternalEtcd } from "../model/sampleConfig";
 import { snapshotStep } from "./snapshot/program";
+import * as rotation from "../../../steps/rotation/rotationScripts";
 
 /** Every step that exists, for hosts of every role, by name. */
 export function steps(): readonly HostScript[] {
@@ -230,6 +231,22 @@ export const SENT: readonly string[] = [
     stopApiServerScript([{ uid: "7b0f0e0c-1111-4222-8333-444444444444", graceSeconds: 30 }]),
     STOP_KUBELET,
     START_API_SERVER,
+    ...[sampleInventory(), kubeadmInventory()].flatMap((inventory) => {
+        const host = inventory.hosts.find(({ role }) => role === "control-plane")!;
+        return [
+            rotation.inspectScript(host, true),
+            rotation.createScript(host, "id", "all"),
+            rotation.packScript(host, "id", "worker"),
+            rotation.unpackScript(host, "id"),
+            rotation.applyScript(host, "id", "trust"),
+            rotation.markScript(host, "id", "trust"),
+            rotation.publishScript(host, "id", true),
+            rotation.leaveOldKeysScript(inventory, host, "id", { keyName: "new", resources: ["secrets"] }),
+            rotation.forgetScript(host, "id"),
+        ];
+    }),
+    rotation.SHOW_PROGRESS,
+    fromOther.keysOnlyScript("id"),
     certificates.SHOW_CERTIFICATES,
     certificates.signKubeletScript("cp1"),
     certificates.kubeletRequestScript("w1"),

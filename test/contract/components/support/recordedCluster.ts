@@ -32,11 +32,9 @@ export const FOUNDING = "0f1e2d3c4b5a6978";
 export const outputs = {
     "sample-founding": { stdout: `${FOUNDING}\n` },
     "sample-control-plane-pki": {
-        stdout: framed(
-            `founding cp1=x\netcd-token quorate-x\nca-hash sha256:0a\nauthority Y2E=\nidentity ${IDENTITY}\n`,
-        ),
+        stdout: framed(`founding cp1=x\netcd-token quorate-x\nca-hash sha256:0a\nidentity ${IDENTITY}\n`),
     },
-    "sample-join-token": { stdout: framed(`token ${TOKEN}\n`) },
+    "sample-join-token": { stdout: framed(`token ${TOKEN}\nauthority Y2E=\n`) },
     "sample-control-plane-initialise": { stdout: framed(Buffer.from(KUBECONFIG).toString("base64")) },
 };
 

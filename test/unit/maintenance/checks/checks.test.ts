@@ -42,6 +42,7 @@ describe("the checks", () => {
             ...causes,
             "out-of-service",
             "drained",
+            "rotation",
             "unattended-runs",
             "cluster-file",
         ]);

@@ -17,11 +17,17 @@ import { random } from "../engine/simulation/random";
 import { shapedWorld } from "../engine/simulation/shapedWorld";
 import { simPorts } from "../engine/simulation/simPorts";
 import { stage } from "../engine/simulation/simReleases";
+import { rotateKeys } from "../../../../maintenance/cli/commands/runRotate";
+import { EtcdWorld } from "../engine/simulation/etcdWorld";
 
 const COMMANDS = {
     reboot: rebootCluster,
     upgrade: upgradeCluster,
     certs: renewCerts,
+    rotate(cluster, options, io, _host, { etcd }) {
+        const recovery = etcd.ports({ changes: 0, isDead: false }, {}, () => undefined);
+        return rotateKeys({ ...cluster, recovery }, options, io);
+    },
     drain: async (cluster, options, io, host) => run(drainJob(cluster, host, options, io), sessionOf(options, io)),
     undrain: async (cluster, options, io, host) => run(undrainJob(cluster, host, options, io), sessionOf(options, io)),
     fence: async (cluster, options, io, host) => fenceHost(cluster, host, options, io),
@@ -34,6 +40,8 @@ const COMMANDS = {
 /** An operator's machine and a simulated cluster that has one alert gate, and whose hosts all require a reboot. */
 export class Operator {
     readonly world;
+    /** For the defragmentation of a rotation. */
+    readonly etcd = new EtcdWorld();
     private readonly faults = [];
     private readonly home = mkdtempSync(join(tmpdir(), "quorate-operator-"));
 
@@ -81,7 +89,7 @@ export class Operator {
         const cluster = { ...simCluster(this.world, ports()), ports, tokenExpiry: () => this.tokenExpiry };
         const start = this.world.now;
         let error = "";
-        const code = await COMMANDS[verb](cluster, command.opts(), io, host).catch((thrown: unknown) => {
+        const code = await COMMANDS[verb](cluster, command.opts(), io, host, this).catch((thrown: unknown) => {
             error = messageOf(thrown);
             return exitCodeOf(thrown);
         });

@@ -22,6 +22,10 @@ describe("the PKI step's output", () => {
         );
     });
 
+    it("may have another CA after a rotation", () => {
+        assert.equal(caHashOf(`${text}generation 1\n`, "sha256:ff", "cp1"), "sha256:0a");
+    });
+
     it("is empty if the step was left out", () => {
         assert.equal(onlyFields("", ["authority"]), "authority \n");
         assert.equal(caHashOf("", "sha256:0a", "cp1"), "");

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { renderPki } from "../../../../steps/controlPlane/controlPlaneScripts";
+import { renderIdentity, renderPki } from "../../../../steps/controlPlane/controlPlaneScripts";
 import { type BashHost, bashHost } from "../bashHost";
 import { KILL_TIMEOUT_MS, assertSameStateAfterKills } from "../killedAtEachLine";
 import { config, cp1, fakePki, fields, runPki } from "./fakePki";
@@ -18,7 +18,7 @@ describe("the identity of a cluster @slow", () => {
 
     it("is printed with the initial members and all keys, and without a token", () => {
         const handed = fields(identity(host()));
-        assert.deepEqual([...handed.keys()], ["founding", "etcd-token", "ca-hash", "authority", "identity"]);
+        assert.deepEqual([...handed.keys()], ["founding", "etcd-token", "ca-hash", "identity"]);
         assert.match(handed.get("founding") ?? "", /^cp1=https:\/\/10\.89\.0\.21:2380,cp2=/);
         const archive = Buffer.from(handed.get("identity") ?? "", "base64");
         const names = execFileSync("tar", ["-tzf", "-"], { input: archive, encoding: "utf8" }).trimEnd().split("\n");
@@ -33,6 +33,30 @@ describe("the identity of a cluster @slow", () => {
             "pki/sa.pub",
             "quorate/encryption.yaml",
         ]);
+    });
+
+    it("is printed after a rotation only for the generation that the hosts have, with the cross-certificate", () => {
+        const run = (keyGeneration: number) => host().step(renderPki({ ...config, security: { keyGeneration } }, cp1));
+        assert.match(run(1).stderr, /keys are of generation 0, but security.keyGeneration is 1; set it to 0/);
+        host().fake(
+            "openssl",
+            'case "$*" in *-subject*) echo "subject=CN = kubernetes-generation-2" ;; pkey*) cat ;; esac',
+        );
+        host().write("/etc/kubernetes/pki/cross.pem", "cross\n");
+        const refused = runPki(host());
+        assert.deepEqual([refused.stdout, /keys are of generation 2.*set it to 2/.test(refused.stderr)], ["", true]);
+        const handed = fields(run(2).stdout);
+        assert.equal(handed.get("generation"), "2");
+        assert.match(
+            execFileSync("tar", ["-tzf", "-"], { input: Buffer.from(handed.get("identity"), "base64") }).toString(),
+            /cross\.pem/,
+        );
+    });
+
+    it("is not installed on a new host during a rotation", () => {
+        identity(host());
+        host().write("/etc/kubernetes/pki/ca.crt", "BEGIN CERTIFICATE\nBEGIN CERTIFICATE\n");
+        assert.match(host().step(renderIdentity(), identity(host())).stderr, /cannot join during a key rotation/);
     });
 
     it("is created once, so an interrupted bootstrap finds it again", () => {

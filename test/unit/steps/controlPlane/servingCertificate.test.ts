@@ -9,7 +9,7 @@ const step = {
     step: "member",
     bringsLibrary: true,
     settings: { address: "10.89.0.21" },
-    body: `${["secrets.sh", "servingCertificate.sh"].map((name) => loadScript(DIRECTORY, name)).join("\n")}
+    body: `${["secrets.sh", "../keys/chain.sh", "servingCertificate.sh"].map((name) => loadScript(DIRECTORY, name)).join("\n")}
 open_private
 renew_serving_certificate`,
 };

@@ -138,12 +138,15 @@ describe("the tokens of workers", () => {
     const host = bashHost();
     const step = (text: ReturnType<typeof renderJoinToken>) => host().step({ ...text, bringsLibrary: true });
     const encoded = (text: string) => Buffer.from(text).toString("base64");
-    beforeEach(() => fakeCluster(host(), {}));
+    beforeEach(() => {
+        fakeCluster(host(), {});
+        host().write("/etc/kubernetes/pki/ca.crt", "ca");
+    });
 
-    it("are created only for a run in which workers join", () => {
-        assert.equal(step(renderJoinToken("1")).stdout, "token abc001.0123456789abcdef\n");
-        assert.equal(step(renderJoinToken("2")).stdout, "token abc002.0123456789abcdef\n");
-        assert.equal(step(renderJoinToken("")).stdout, "token none\n");
+    it("are created only for a run in which workers join, and come with the control plane's current CA", () => {
+        assert.equal(step(renderJoinToken("1")).stdout, "token abc001.0123456789abcdef\nauthority Y2E=\n");
+        assert.equal(step(renderJoinToken("2")).stdout, "token abc002.0123456789abcdef\nauthority Y2E=\n");
+        assert.equal(step(renderJoinToken("")).stdout, "token none\nauthority Y2E=\n");
         assert.equal(host().calls().length, 2);
         assert.equal(host().run("grep -rl 0123456789abcdef /etc/ /var/ /run/ || true").stdout, "");
     });

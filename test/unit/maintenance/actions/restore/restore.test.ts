@@ -32,6 +32,15 @@ describe("a restore", () => {
         }
     });
 
+    it("is refused during a key rotation, unless the API is down", async () => {
+        world.host("cp2").isRotating = true;
+        assert.match((await world.run(restore)).error, /a key rotation is not finished/);
+        world.assertHealthy("own");
+        world.isApiBroken = true;
+        assert.equal((await world.run(restore)).error, "");
+        world.assertHealthy("snapshot");
+    });
+
     it("is refused and unlocked when a host cannot stage the data", async () => {
         const { code, error } = await world.run(restore, failing(/^makeData cp2/, new Error("the disk is full")));
         assert.match(error, /the disk is full; no member was touched/);

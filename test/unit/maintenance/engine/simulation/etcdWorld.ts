@@ -34,6 +34,7 @@ export class EtcdHost {
     lock: RestoreLock | undefined;
     isMarkedDrained = false;
     adopting: string | undefined;
+    isRotating = false;
     hasOtherKeys = false;
     hasStagedKeys = false;
     /** External etcd: a snapshot's decrypted database is on this control plane. */
@@ -102,6 +103,8 @@ export class EtcdWorld {
     watchResponse = '{"code":410}';
     secretsWithoutToken = (): Promise<readonly string[]> => Promise.resolve([]);
     isReconciled = false;
+    /** Whether a rotation has retired the encryption key of the snapshot. */
+    hasRetiredKeys = false;
     /** Configuration drift on any host. A repair clears it, and starts the host's API server. */
     drift: Drift[] = [];
     isEndpointDown = false;
@@ -288,7 +291,8 @@ export class EtcdWorld {
                 if (processState.isDead) throw new Killed("killed");
                 return result;
             };
-        const storedState = ({ lock: claim, made, kept, adopting, isMarkedDrained }: EtcdHost) => ({
+        const storedState = ({ lock: claim, made, kept, adopting, isMarkedDrained, isRotating }: EtcdHost) => ({
+            ...(isRotating && { isRotating }),
             ...{ claim, made: [...made.keys()], kept: [...kept.keys()], adopting },
             isDrained: isMarkedDrained || undefined,
         });
@@ -371,7 +375,13 @@ export class EtcdWorld {
                     return [{ place, snapshots: cluster === "sample" ? [manifest()] : [] }];
                 },
                 checksum: read(() => "0c"),
-                open: read(() => ({ ...manifest(), inventory: JSON.stringify(this.inventory), objects: {}, uids: {} })),
+                open: read(() => ({
+                    ...manifest(),
+                    inventory: JSON.stringify(this.inventory),
+                    objects: {},
+                    uids: {},
+                    hasRetiredKeys: this.hasRetiredKeys,
+                })),
             },
             balancers: {
                 observe: read(() => {
@@ -509,7 +519,11 @@ export class EtcdWorld {
                 }),
                 markDrained: change("markDrained", (host, isDrained) => (host.isMarkedDrained = isDrained)),
                 keepNodes: change("keepNodes"),
-                saveOwnObjects: change("saveOwnObjects", (host, id) => {
+                saveOwnObjects: change("saveOwnObjects", (host, id, keysOnly) => {
+                    this.forbid(
+                        this.hasRetiredKeys && !keysOnly,
+                        `${host.name} would overwrite the snapshot's objects`,
+                    );
                     this.forbid(!host.hasApi, `${host.name} has no client for the API's objects`);
                     host.adopting = id;
                 }),
@@ -554,7 +568,8 @@ export class EtcdWorld {
                     this.startMember(host);
                     host.apiRuns = host.hasApi;
                     const isForeign =
-                        this.serving?.name === "snapshot" && this.founding !== (this.inventory.foundingId ?? "");
+                        this.serving?.name === "snapshot" &&
+                        (this.hasRetiredKeys || this.founding !== (this.inventory.foundingId ?? ""));
                     const isUnreadable = isForeign && !host.hasOtherKeys && !this.hasRenewedSecrets;
                     this.forbid(host.hasApi && isUnreadable, `${host.name} cannot read the other cluster's Secrets`);
                     return this.ready(host);

@@ -56,6 +56,13 @@ const SCENARIOS: readonly Scenario[] = [
     },
     {
         action: RESTORE,
+        variant: " from before a rotation",
+        setUp: (world) => (world.hasRetiredKeys = true),
+        job: (cluster) => restoreJob(cluster, SNAPSHOT, { identities: "key" }),
+        isDone: isRestored,
+    },
+    {
+        action: RESTORE,
         variant: " without a fenced host",
         setUp: (world) => world.fence(world.members[2]!),
         job: (cluster) => restoreJob(cluster, SNAPSHOT, { identities: "key" }),

@@ -11,6 +11,7 @@ import type { Random } from "./random";
 import { pods } from "./simPods";
 import { boot, INGRESS_MILLISECONDS, outOfService, power, READY_MILLISECONDS, turnOff } from "./simPower";
 import { withReleases } from "./simReleases";
+import { withRotation } from "./simRotation";
 import { rollouts, settle } from "./simRollouts";
 import { ALLOCATABLE, POD_REQUESTS, type SimHost, type World } from "./world";
 import {
@@ -204,7 +205,11 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             },
         },
     };
-    const all = world.releases ? withReleases(world, ports, request) : (ports as ClusterPorts);
+    const all = withRotation(
+        world,
+        world.releases ? withReleases(world, ports, request) : (ports as ClusterPorts),
+        request,
+    );
     return world.hasOutages ? withApiOutages(world, all, alive) : all;
 }
 

@@ -12,6 +12,7 @@ import { sampleInventory } from "../../../../fakes/sampleCluster";
 import type { Random } from "./random";
 import type { SimReleases } from "./simReleases";
 import type { SimRook } from "./simRook";
+import type { Keys } from "./simRotation";
 
 /** How a host's reboot fails. */
 export type BootFailure = "none" | "never-back" | "same-boot-id" | "not-ready";
@@ -85,6 +86,8 @@ export interface SimBudget {
 
 /** An in-memory cluster. Simulated time advances only during a wait. */
 export interface World {
+    /** Created by their first use. */
+    keys?: Keys;
     /** Evaluates a health gate of the inventory, and returns what blocks it. */
     blockers?: (gate: object, world: World) => readonly object[] | Promise<readonly object[]>;
     readonly inventory: ClusterInventory;

@@ -1,0 +1,157 @@
+import pLimit from "p-limit";
+import { type ClusterInventory, inventoryHosts } from "../../../model/inventory";
+import { StoredFormatError } from "../../../model/storedFormat";
+import type { RotationScope } from "../../../steps/rotation/rotationScripts";
+import { errorLine } from "../../base/errorLine";
+import type { Io } from "../../base/io";
+import { findingsOf } from "../../checks/check";
+import type { ClusterPorts } from "../../cluster/clusterPorts";
+import type { HostKeys, RotationProgress } from "../../cluster/rotation";
+import type { Job } from "../../engine/run";
+import type { MaintenanceCluster } from "../../engine/session";
+import type { RollingContext } from "../../phases/hostScope";
+import { type RunSettings, writeSettings } from "../../phases/runSettings";
+import { leaseJob, type RolePlanner } from "../../rolling/jobs";
+import { type RollingAction, rollingAction } from "../../rolling/rolling";
+import { nextStage, type RotatedHost } from "./nextStage";
+import { rotationSequences } from "./phases";
+import { absentProblems, finishProblems, snapshotProblems, startProblems, strayProblems } from "./problems";
+import { passSteps, passText, rotationWords } from "./rotationText";
+import { type Pass, readRotationSettings, rotatedHosts } from "./settings";
+
+/** Hosts that are inspected concurrently. */
+const PARALLEL = 20;
+
+/** One stage of `quorate rotate`, built on the action of a certificate renewal. */
+export function rotationAction({ summary: _, ...renewal }: RollingAction): RollingAction {
+    return rollingAction({
+        ...renewal,
+        name: renewal.name.replace("certs", "rotate"),
+        noun: "key rotation",
+        command: "quorate rotate",
+        sequences: rotationSequences(renewal.sequences),
+        words: rotationWords(renewal.words),
+        isOrdered: () => true,
+        journal: { write: writeSettings, read: readRotationSettings },
+    });
+}
+
+/** The options of `quorate rotate` that a renewal does not have. */
+export interface RotateRequest {
+    readonly finish?: boolean;
+    readonly onlyEncryption?: boolean;
+    readonly snapshot: boolean;
+    readonly strict?: boolean | undefined;
+}
+
+/** How a stage restarts the hosts. */
+export interface Renewal {
+    /** A result of {@link rotationAction}. */
+    readonly action: RollingAction;
+    readonly settings: RunSettings;
+    /** @param hosts empty for all */
+    readonly planner: (hosts: readonly string[]) => RolePlanner;
+}
+
+/** The rotation that the control planes take part in, with their progress in it. @throws if none responds */
+export async function currentRotation(
+    inventory: ClusterInventory,
+    { rotation }: ClusterPorts,
+): Promise<RotationProgress | undefined> {
+    const hosts = inventoryHosts(inventory, "control-plane");
+    const found = await Promise.allSettled(hosts.map(({ name }) => rotation.progress(name)));
+    // If any responds, the inspection reports the others.
+    const failures = found.filter((result) => result.status === "rejected");
+    if (failures.length === found.length) throw failures[0]?.reason;
+    return found.flatMap((result) => (result.status === "fulfilled" ? (result.value ?? []) : []))[0];
+}
+
+/** Inspects the hosts of a rotation. `problems` has those that cannot be read, and the hosts' own. @throws StoredFormatError */
+export async function inspectHosts(inventory: ClusterInventory, { rotation }: ClusterPorts, scope: RotationScope) {
+    const limit = pLimit(PARALLEL);
+    const unread = (error: unknown): HostKeys & { readonly isUnread?: true } => {
+        if (error instanceof StoredFormatError) throw error;
+        const problem = `its keys cannot be read (${errorLine(error)}): bring it back, or remove it from the cluster`;
+        return { problems: [problem], old: [], isUnread: true };
+    };
+    const found: (RotatedHost & ReturnType<typeof unread>)[] = await Promise.all(
+        rotatedHosts(inventory, scope).map(({ name, role }) =>
+            limit(async () => ({ name, role, ...(await rotation.inspect(name, scope).catch(unread)) })),
+        ),
+    );
+    const problems = found.flatMap(({ name, problems }) => problems.map((problem) => `${name}: ${problem}`));
+    return { found, problems, isComplete: !found.some(({ isUnread }) => isUnread) };
+}
+
+const wantedScope = ({ onlyEncryption }: RotateRequest): RotationScope => (onlyEncryption ? "encryption" : "all");
+
+/** The stage that the command runs next, if any, and the reasons against it. */
+async function choosePass(
+    declared: ClusterInventory,
+    context: RollingContext,
+    request: RotateRequest,
+    runId: string,
+): Promise<{ readonly pass: Pass | undefined; readonly due: readonly string[]; readonly problems: readonly string[] }> {
+    const { inventory, ports } = context;
+    const current = await currentRotation(inventory, ports);
+    const wanted = wantedScope(request);
+    const { id, scope } = current ?? ({ id: runId, scope: wanted } as const);
+    const { found, problems, isComplete } = await inspectHosts(inventory, ports, scope);
+    if (request.finish && current === undefined && isComplete) return { pass: undefined, due: [], problems: [] };
+    problems.push(...absentProblems(declared, inventory, scope), ...(isComplete ? strayProblems(found, id) : []));
+    const next = nextStage(found);
+    const isSecondHalf = next.stage === "retire" || next.stage === "clean";
+    if (scope !== wanted && (request.onlyEncryption || !request.finish)) {
+        const other = scope === "all" ? "all keys" : "the encryption key alone";
+        problems.push(`a rotation of ${other} is not finished: \`quorate status\` names the next step`);
+    } else if (isComplete && current === undefined) problems.push(...(await startProblems(context, found, scope)));
+    else if (isComplete && current && request.finish)
+        problems.push(...(await finishProblems(context, found, next, current)));
+    const isDue = isSecondHalf === (request.finish === true);
+    // Refuse before the retirement what its last run would refuse.
+    if (request.snapshot && isDue && (current === undefined || isSecondHalf))
+        problems.push(...snapshotProblems(inventory));
+    const snapshot = request.snapshot && (current === undefined || next.stage === "clean");
+    const pass: Pass | undefined = isDue ? { id, scope, stage: next.stage, snapshot } : undefined;
+    return { pass, due: next.due, problems };
+}
+
+/**
+ * Takes the hosts through the next stage of a rotation, which it reads from the hosts.
+ * @param planned receives the stage of each plan; undefined if the command has nothing to do
+ */
+export function rotateJob(
+    cluster: MaintenanceCluster,
+    request: RotateRequest,
+    io: Io,
+    { action, settings, planner }: Renewal,
+    planned: (pass: Pass | undefined) => void,
+): Job<RollingContext> {
+    // A worker that is down does not concern the encryption key.
+    const needs = async (_: unknown, ports: ClusterPorts): Promise<boolean> =>
+        ((await currentRotation(cluster.inventory, ports))?.scope ?? wantedScope(request)) === "all";
+    const run = { action, settings, request: { ...request, host: [] }, needs };
+    const job = leaseJob(cluster, run, io, async (context, runId, report) => {
+        const { pass, due, problems } = await choosePass(cluster.inventory, context, request, runId);
+        planned(pass);
+        const renewal = await planner(due)(context, runId, report);
+        const skipped = renewal.plan.skipped.filter(({ host }) => due.includes(host));
+        const hosts = due.length === 0 ? [] : renewal.plan.steps;
+        const steps = pass === undefined ? [] : passSteps(pass, hosts);
+        const nothing = request.finish ? "No rotation is in progress." : "Every host uses the new keys.";
+        return {
+            ...renewal,
+            plan: { steps },
+            findings: [
+                ...findingsOf("problem", [
+                    ...problems,
+                    ...skipped.map(({ host, why }) => `${host} cannot be renewed: ${why}`),
+                ]),
+                ...(pass === undefined ? [] : renewal.findings),
+            ],
+            settings: { ...settings, rotation: pass },
+            text: pass === undefined ? nothing : passText(pass, steps, action, context.inventory),
+        };
+    });
+    return { ...job, needsConsent: true };
+}

@@ -1,0 +1,88 @@
+import type { ClusterInventory } from "../../../model/inventory";
+import { fetchAdvice, type RotationProgress } from "../../cluster/rotation";
+import { distributionOf } from "../../distributions/distribution";
+import type { Step } from "../../engine/plan";
+import { hostLines, hostsText, roundLines, stepLines } from "../../engine/planLines";
+import { type ActionWords, possibleSteps } from "../../rolling/planText";
+import type { Pass } from "./settings";
+
+/** The wording of a rotation, from that of a renewal. */
+export function rotationWords(renewal: ActionWords): ActionWords {
+    return {
+        ...renewal,
+        would: "Would rotate keys",
+        finished: "every host has completed this stage of the rotation; `quorate status` names any next step",
+        left: "not at this stage yet",
+    };
+}
+
+const BEFORE: Readonly<Record<Pass["stage"], readonly string[]>> = {
+    trust: ["prepare"],
+    switch: ["prepare"],
+    retire: ["prepare"],
+    clean: ["publish"],
+};
+const AFTER: typeof BEFORE = { trust: [], switch: ["kubelets"], retire: ["publish"], clean: ["clean"] };
+
+/** The steps of a stage, around those that restart the hosts. A journal needs each to name its sequence. */
+export function passSteps({ stage }: Pass, hosts: readonly Step[]): Step[] {
+    const forCluster = (sequence: string): Step => ({ sequence, hosts: [] });
+    const named = hosts.map((step) => ({ ...step, sequence: step.role ?? "" }));
+    return [...BEFORE[stage].map(forCluster), ...named, ...AFTER[stage].map(forCluster)];
+}
+
+const STAGE_TEXT: Readonly<Record<Pass["stage"], string>> = {
+    trust: "Stage trust: each host also trusts the new keys. The stage switch follows, with the same steps.",
+    switch: "Stage switch: each host uses the new keys, and still trusts the old ones.",
+    retire: "Stage retire: Secrets are re-encrypted, and each host drops the old keys. This cannot be undone.",
+    clean: "Every host has retired the old keys.",
+};
+
+const REJECTED =
+    "Every kubeconfig, client certificate and service account token from before the rotation is then rejected. Token Secrets get new tokens.";
+
+/** The plan of a stage as text. */
+export function passText(
+    { stage, scope, snapshot }: Pass,
+    steps: readonly Step[],
+    { words }: { readonly words: ActionWords },
+    inventory: ClusterInventory,
+): string {
+    const withSnapshot = snapshot ? "take a snapshot, and " : "";
+    const forCluster: Readonly<Record<string, string>> = {
+        prepare: `${withSnapshot}give the new keys to the hosts that lack them`,
+        kubelets: scope === "all" ? "renew the kubelets of the control planes once more" : "record the switch",
+        publish: scope === "all" ? "remove the old CAs from the cluster's ConfigMaps" : "record the retirement",
+        clean: `${withSnapshot}delete the old keys from the hosts`,
+    };
+    return [
+        ...stepLines(steps, (step) => forCluster[step.sequence ?? ""] ?? hostsText(step, step.role ?? "")),
+        ...roundLines(steps),
+        ...hostLines(steps, possibleSteps(words.sequences, inventory)),
+        `Keys: ${scope === "all" ? "the three CAs, the service account key, and any encryption key" : "the encryption key"}`,
+        STAGE_TEXT[stage],
+        ...(stage === "retire" && scope === "all" ? [REJECTED] : []),
+    ].join("\n");
+}
+
+/** What the operator does after the switch. */
+export function switchedText(progress: RotationProgress, inventory: ClusterInventory): string {
+    if (progress.applied === "retire") return "the old keys are being retired; continue with `quorate rotate --finish`";
+    if (progress.scope !== "all")
+        return "new Secrets get the new key; retire the old one with `quorate rotate --finish`";
+    const { hasStack } = distributionOf(inventory);
+    return [
+        "every host uses the new keys, and the old ones still work. Next:",
+        `  - ${fetchAdvice(progress, hasStack)}`,
+        "  - give each Pulumi Kubernetes provider a `clusterIdentifier` first, or the new CA replaces all of its objects",
+        "  - replace every other kubeconfig, and restart scrapers that verify kubelets, such as Prometheus",
+        "  - retire the old keys with `quorate rotate --finish`",
+    ].join("\n");
+}
+
+/** What is left to the operator after a rotation. */
+export function finishedText(scope: Pass["scope"], inventory: ClusterInventory): string {
+    if (scope !== "all") return "the old encryption key is retired";
+    const refetch = distributionOf(inventory).hasStack ? "run `pulumi up`" : "copy admin.conf";
+    return `the old keys are retired; ${refetch} once more for a kubeconfig without the old CA. Pods trust that CA until they restart: after a compromise, run \`quorate reboot\``;
+}

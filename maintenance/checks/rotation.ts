@@ -1,0 +1,34 @@
+import { inventoryHosts } from "../../model/inventory";
+import { fetchAdvice, hasReached } from "../cluster/rotation";
+import { distributionOf } from "../distributions/distribution";
+import type { Observation } from "../facts/clusterFacts";
+import { valueOf } from "../facts/queryResult";
+import { type Check, warning } from "./check";
+
+/** Only a warning: the cluster works at every stage of a rotation. */
+export const rotation: Check<Observation> = {
+    name: "rotation",
+    title: "no key rotation is unfinished",
+
+    findings({ inventory, facts }) {
+        const hosts = inventoryHosts(inventory, "control-plane").map(({ name }) => valueOf(facts.rotation?.[name]));
+        const progress = hosts.find((each) => each !== undefined);
+        if (progress === undefined) return [];
+        const finding = (state: string, next: string) => [
+            warning({
+                subject: "keys",
+                found: `rotation ${progress.id} is not finished: ${state}`,
+                expected: "",
+                next,
+            }),
+        ];
+        const finish = "run `quorate rotate --finish`";
+        if (hosts.some((each) => each?.applied === "retire")) return finding("the old keys are being retired", finish);
+        const again = `run \`quorate rotate${progress.scope === "all" ? "" : " --only-encryption"}\``;
+        if (!hosts.every((each) => hasReached(each, "switched")))
+            return finding("not every host uses the new keys yet", again);
+        const isFetched = progress.scope !== "all" || progress.newCaHash === inventory.caHash;
+        const fetch = isFetched ? "" : `${fetchAdvice(progress, distributionOf(inventory).hasStack)}; then `;
+        return finding("the old keys still work", fetch + finish);
+    },
+};

@@ -1,0 +1,50 @@
+import { Command, Option } from "commander";
+import type { Io } from "../../base/io";
+import { addClusterOptions, inGroup } from "../options/commonOptions";
+import { acceptDowntimeOption, batchOption, strictOption } from "../options/drainOptions";
+import { examples } from "../options/examples";
+import { limitOption } from "../options/optionValues";
+import { NEW_RUN_OPTIONS, RUN_OPTIONS } from "../options/runOptions";
+import type { RotateOptions } from "./runRotate";
+
+/** `quorate rotate`: replaces the cluster's keys. */
+export function rotateCommand(io: Io): Command {
+    const command = new Command("rotate")
+        .summary("replace the CAs, the service account key and the encryption key")
+        .description(
+            "Makes every host trust new keys, and then use them. The old keys keep working until --finish, so that clients can get new kubeconfigs. Each stage restarts the servers as `quorate certs renew` does, and no pod is evicted. A rotation cannot be undone; if it stops, run the same command again.\nIt replaces no SSH key, no key or credential of snapshots, and no value that you have stored in a Secret.",
+        );
+    addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    [
+        ...inGroup("Which keys:", [
+            new Option("--finish", "retire the old keys: every credential from before is rejected"),
+            new Option("--only-encryption", "only the key that encrypts Secrets in etcd"),
+        ]),
+        ...NEW_RUN_OPTIONS,
+        ...inGroup("The run:", [
+            new Option("--no-snapshot", "take no etcd snapshot before and after the rotation"),
+            batchOption(),
+            strictOption(),
+            acceptDowntimeOption(),
+        ]),
+        ...inGroup("Verification and timeouts:", [
+            limitOption(
+                "--ready-timeout <duration>",
+                "timeout for each readiness check: node, pods, certificates",
+                "5m",
+            ),
+        ]),
+        ...RUN_OPTIONS,
+    ].forEach((option) => command.addOption(option));
+    command.addHelpText(
+        "after",
+        examples(command, [
+            ["--stack prod", "start to use new keys, and print the next steps"],
+            ["--cluster cluster.yaml --finish", "retire the old keys"],
+        ]),
+    );
+    return command.action(async (options: RotateOptions) => {
+        const { runRotate } = require("./runRotate") as typeof import("./runRotate");
+        io.exit(await runRotate(options, io));
+    });
+}

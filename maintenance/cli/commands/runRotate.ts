@@ -1,0 +1,67 @@
+import { encryptionFileOf } from "../../../steps/rotation/rotationScripts";
+import { defragJob, renewalForRotation } from "../../actions/actions";
+import type { CertsRequest } from "../../actions/certs/certs";
+import { nextStage } from "../../actions/rotate/nextStage";
+import { currentRotation, inspectHosts, rotateJob, type RotateRequest } from "../../actions/rotate/rotate";
+import { finishedText, switchedText } from "../../actions/rotate/rotationText";
+import type { Pass } from "../../actions/rotate/settings";
+import { EXIT } from "../../base/exitCodes";
+import type { Io } from "../../base/io";
+import { run } from "../../engine/run";
+import type { MaintenanceCluster } from "../../engine/session";
+import type { RunOptions } from "../options/runOptions";
+import { newRunSession, sessionOf, withCluster } from "../session";
+
+/** The options of `quorate rotate`. */
+export type RotateOptions = RotateRequest & Omit<CertsRequest, "host"> & RunOptions;
+
+/** `quorate rotate`; returns the exit status. */
+export function runRotate(options: RotateOptions, io: Io): Promise<number> {
+    return withCluster(options, io, (cluster) => rotateKeys(cluster, options, io));
+}
+
+/** {@link runRotate} on an open cluster. Each stage is a run of its own, and only the first one asks for confirmation. */
+export function rotateKeys(cluster: MaintenanceCluster, options: RotateOptions, io: Io): Promise<number> {
+    return (options.finish ? retire : switchKeys)(cluster, options, io);
+}
+
+async function runStage(cluster: MaintenanceCluster, options: RotateOptions, io: Io) {
+    const planned: { pass?: Pass | undefined } = {};
+    const renewal = renewalForRotation(cluster.inventory, { ...options, host: [] });
+    const job = rotateJob(cluster, options, io, renewal, (pass) => void (planned.pass = pass));
+    const code = await run(job, await newRunSession(cluster, options, io));
+    return { code, stage: planned.pass?.stage, continues: code === EXIT.ok && options.dryRun !== true };
+}
+
+const portsOf = (cluster: MaintenanceCluster) => cluster.ports(undefined, () => undefined);
+
+async function switchKeys(cluster: MaintenanceCluster, options: RotateOptions, io: Io): Promise<number> {
+    let last = await runStage(cluster, options, io);
+    if (last.continues && last.stage === "trust") last = await runStage(cluster, { ...options, yes: true }, io);
+    if (!last.continues) return last.code;
+    const progress = await currentRotation(cluster.inventory, portsOf(cluster));
+    if (progress !== undefined) io.stderr.write(`quorate: ${switchedText(progress, cluster.inventory)}\n`);
+    return last.code;
+}
+
+async function retire(cluster: MaintenanceCluster, options: RotateOptions, io: Io): Promise<number> {
+    const { inventory } = cluster;
+    const progress = await currentRotation(inventory, portsOf(cluster));
+    const { found = [] } = progress ? await inspectHosts(inventory, portsOf(cluster), progress.scope) : {};
+    if (progress === undefined || options.dryRun || nextStage(found).stage !== "clean") {
+        const { code, continues } = await runStage(cluster, options, io);
+        if (!continues || progress === undefined) return code;
+    }
+    const confirmed = { ...options, yes: true, probe: false };
+    // etcd's file, and so every snapshot, keeps what was written with the old encryption key until it is defragmented.
+    if (inventory.hosts.some((host) => encryptionFileOf(host) !== undefined)) {
+        const code = await run(defragJob(cluster, { force: true }), sessionOf(confirmed, io));
+        if (code !== EXIT.ok) return code;
+    }
+    const { code, continues, stage } = await runStage(cluster, confirmed, io);
+    if (!continues) return code;
+    // A host that has joined meanwhile took this run's place.
+    if (stage === "retire") return retire(cluster, { ...options, yes: true }, io);
+    io.stderr.write(`quorate: ${finishedText(progress.scope, inventory)}\n`);
+    return code;
+}

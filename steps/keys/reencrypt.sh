@@ -1,0 +1,33 @@
+# reencrypt KEY_NAME RESOURCE...: rewrites the objects that etcd holds under any other key, and verifies that none is left. An empty patch
+# changes no object, but the API server stores it again with its first key. Needs clients.sh and retry.sh.
+reencrypt() {
+    local key_name=$1 resource left said
+    for resource in "${@:2}"; do
+        retry "$seconds" 2 rewrite_all && continue
+        echo "$resource could not be re-encrypted${left:+, such as ${left%%$'\n'*}}: ${said##*$'\n'}" >&2
+        return 1
+    done
+}
+
+# stale_objects: prints their namespaces and names. One namespace at a time, because etcd builds each response in memory.
+stale_objects() (
+    set -o pipefail
+    store get "/registry/$resource/" --prefix --keys-only | awk -F/ '$4 != "" && !seen[$4]++ { print $4 }' | while read -r namespace; do
+        store get "/registry/$resource/$namespace/" --prefix -w fields | cut -b -600 | awk -v name="$key_name" '
+            $1 == "\"Key\"" { split(substr($3, 2, length($3) - 2), key, "/") }
+            $1 == "\"Value\"" && $3 !~ "^\"k8s:enc:[a-z]+:v1:" name ":" { print key[4], key[5] }' || exit
+    done
+)
+
+# shellcheck disable=SC2317 # called by retry
+rewrite_all() {
+    local words
+    said="etcd does not respond"
+    left=$(stale_objects) || return
+    [ -n "$left" ] || return 0
+    said=$(awk '$1 != space || ++count > 50 { printf "%s%s", (NR > 1 ? "\n" : ""), $1; space = $1; count = 1 } { printf " %s", $2 } END { print "" }' <<<"$left" |
+        while read -ra words; do
+            api -n "${words[0]}" patch "$resource" --type merge -p '{}' -- "${words[@]:1}" 2>&1 >/dev/null </dev/null
+        done)
+    left=$(stale_objects) && [ -z "$left" ]
+}

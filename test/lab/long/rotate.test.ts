@@ -1,0 +1,51 @@
+import assert from "node:assert/strict";
+import { profiles } from "../../../lab/profiles";
+import { rotationCases } from "../cluster/rotated";
+import { kubeadmSite, stackSite } from "../cluster/rotationSites";
+import { healthy } from "../cluster/healthy";
+import { describeProfile, suiteCluster } from "../clusterLab";
+import { Operator } from "../existing/operator";
+import { API, APPLICATION, whileProbing } from "../probing";
+
+const HOUR = 60 * 60_000;
+
+for (const profile of ["default", "external-etcd"] as const)
+    describeProfile(profile, HOUR, () => {
+        const lab = suiteCluster("--profile", profile);
+        rotationCases(lab, profiles[profile].hosts, () => stackSite(lab));
+    });
+
+describeProfile("kubeadm", HOUR, () => {
+    const lab = suiteCluster("--profile", "kubeadm");
+    let operator: Operator;
+    before(async () => {
+        operator = new Operator(lab);
+        await operator.discover();
+    });
+    after(() => operator?.remove());
+
+    rotationCases(lab, profiles.kubeadm.hosts, () => kubeadmSite(operator));
+});
+
+describeProfile("pound", HOUR, () => {
+    const lab = suiteCluster("--profile", "pound");
+
+    it("pound: the CAs are refused before any change, and the encryption key alone is rotated", async () => {
+        const refused = await lab.quorate("rotate", "--yes", "--no-snapshot");
+        assert.equal(refused.status, 4, refused.stderr);
+        assert.match(refused.stderr, /the load balancers terminate TLS.*--only-encryption/);
+        await lab.on("cp1", "test ! -e /var/lib/quorate/rotation");
+        const rotate = async () => {
+            for (const option of ["--only-encryption", "--finish"]) {
+                const { status, stderr } = await lab.quorate("rotate", option, "--yes", "--no-snapshot", "--no-probe");
+                assert.equal(status, 0, stderr);
+            }
+        };
+        await whileProbing(lab, "encryption", rotate, [...APPLICATION, ...API]);
+        assert.match(
+            await lab.on("cp2", "grep name: /etc/kubernetes/quorate/encryption.yaml"),
+            /^- name: quorate-\S+$/,
+        );
+        await healthy(lab);
+    });
+});

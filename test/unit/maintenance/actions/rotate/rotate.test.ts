@@ -1,0 +1,126 @@
+import assert from "node:assert/strict";
+import { limitOf } from "../../../../../model/installers";
+import { NEXT_MINOR, OLD_RELEASE } from "../../../../fakes/sampleReleases";
+import { assertNothingBroken } from "../../engine/simulation/invariants";
+import { stage } from "../../engine/simulation/simReleases";
+import { HostKeys, keysOf, NEW_CA } from "../../engine/simulation/simRotation";
+import { Operator } from "../../preflight/operator";
+
+describe("quorate rotate", () => {
+    let operator: Operator;
+    const open = (inventory = {}) =>
+        (operator = new Operator("lb1 lb2 cp1* cp2* cp3* w1+ w2+", { snapshotRecipients: ["age1"], ...inventory }));
+    const keys = () => keysOf(operator.world);
+    const stages = () => [...new Set([...keys().hosts.values()].map(({ files }) => files))];
+    const fetchKeys = () => (operator.world.inventory = { ...operator.world.inventory, caHash: NEW_CA });
+    async function succeeds(line: string): Promise<string> {
+        const { code, text } = await operator.quorate(line);
+        assert.equal(code, 0, text);
+        return text;
+    }
+    async function refuses(line: string, expected: RegExp): Promise<void> {
+        const before = JSON.stringify([...keys().hosts]);
+        const { code, error, text } = await operator.quorate(line);
+        assert.equal(code, 4, text);
+        assert.match(error, expected);
+        assert.equal(JSON.stringify([...keys().hosts]), before);
+    }
+    afterEach(() => {
+        assertNothingBroken(operator.world);
+        operator.close();
+    });
+
+    it("switches to new keys, says what to do next, and retires the old ones only when nothing needs them", async () => {
+        open();
+        assert.match(await succeeds("rotate --finish --yes"), /No rotation is in progress/);
+        assert.match(await succeeds("rotate --dry-run"), /1\. take a snapshot, and give the new keys[^]*Stage trust/);
+        await refuses("rotate", /needs confirmation/);
+        assert.match(await succeeds("rotate --yes"), /set `security.keyGeneration: 1`[^]*quorate rotate --finish/);
+        assert.deepEqual([stages(), operator.world.releases.snapshots], [["switch"], 1]);
+        assert.match(await succeeds("rotate --yes"), /Every host uses the new keys[^]*keyGeneration: 1/);
+
+        for (const options of ["", "--finish "])
+            await refuses(`rotate --only-encryption ${options}--yes`, /a rotation of all keys is not finished/);
+        await refuses("rotate --finish --yes", /given the old CA.*keyGeneration: 1/);
+        fetchKeys();
+        keys().isOwnCredentialOld = true;
+        await refuses("rotate --finish --yes", /credential of your kubeconfig/);
+        keys().isOwnCredentialOld = false;
+        keys().hosts.get("w2").tokens = "old";
+        await refuses("rotate --finish --yes", /w2 still uses an old key in tokens: run `quorate rotate` again/);
+        await succeeds("rotate --yes");
+        operator.world.hosts.get("w1").upAt = Infinity;
+        await refuses("rotate --finish --yes", /w1: its keys cannot be read/);
+        operator.world.hosts.get("w1").upAt = 0;
+        await refuses("rotate --finish", /needs confirmation/);
+
+        assert.match(await succeeds("rotate --finish --yes"), /the old keys are retired.*quorate reboot/);
+        assert.deepEqual([stages(), keys().created, operator.world.releases.snapshots], [["retire"], 1, 2]);
+        assert.deepEqual(
+            [...operator.etcd.hosts.values()].map(({ defragmentations }) => defragmentations),
+            [1, 1, 1],
+        );
+        assert.ok([...keys().hosts.values()].every(({ progress }) => progress === undefined));
+    });
+
+    it("continues after a host has refused, and lets a worker catch up that has joined between the commands", async () => {
+        open();
+        const repair = operator.inject(({ certificates }) => {
+            const { prepare } = certificates;
+            certificates.prepare = (host) => (host === "w2" ? Promise.reject(new Error("disk full")) : prepare(host));
+        });
+        assert.match((await operator.quorate("rotate --yes")).text, /disk full.*run `quorate rotate` again/);
+        assert.deepEqual(stages(), ["trust", "none"]);
+        await refuses("rotate --finish --yes", /not every host uses the new keys yet/);
+        repair();
+        await succeeds("rotate --yes");
+        fetchKeys();
+        const joined = { files: "switch", kubelet: "switch", client: "new", serving: "new", tokens: "new" };
+        keys().hosts.set("w2", Object.assign(new HostKeys(), joined));
+        await refuses("rotate --finish --yes", /run `quorate rotate` first/);
+        await succeeds("rotate --yes");
+        await succeeds("rotate --finish --yes");
+        assert.deepEqual([stages(), keys().created], [["retire"], 1]);
+    });
+
+    it("rotates the encryption key alone on the control planes, also behind Pound", async () => {
+        const { inventory } = open().world;
+        operator.world.inventory = {
+            ...inventory,
+            loadBalancers: inventory.loadBalancers.map((each) => ({ ...each, kind: "pound" })),
+        };
+        await refuses("rotate --yes", /the load balancers terminate TLS.*--only-encryption/);
+        await succeeds("rotate --only-encryption --yes");
+        await succeeds("rotate --finish --yes");
+        assert.deepEqual([stages(), keys().secrets], [["retire", "none"], "new"]);
+    });
+
+    it("refuses before any change, with each reason", async () => {
+        open({ snapshotPolicy: null, snapshotRecipients: [], outOfService: ["w9"] });
+        keys().hosts.get("cp2").problems = ["ca.key is missing"];
+        keys().hosts.get("w1").progress = { id: "earlier", scope: "all", applied: "retire", done: "retire" };
+        await refuses("rotate --yes", /w1 has the files of another rotation/);
+        keys().hosts.get("w1").progress = undefined;
+        for (const reason of [
+            /cp2: ca.key is missing/,
+            /w9 is drained or out of service/,
+            /takes no snapshots.*--no-snapshot/,
+        ])
+            await refuses("rotate --yes", reason);
+        assert.deepEqual(
+            [limitOf("rotate", "kubeadm"), limitOf("rotate", "kubespray")?.reason.startsWith("Kubespray")],
+            [undefined, true],
+        );
+    });
+
+    it("keeps a new release from being activated until it has finished, but no reboot", async () => {
+        open();
+        await succeeds("rotate --only-encryption --no-snapshot --yes");
+        assert.equal(operator.world.releases.snapshots, 0);
+        await succeeds("reboot w1 --dry-run");
+        const release = { ...OLD_RELEASE, ...NEXT_MINOR };
+        operator.world.inventory = { ...operator.world.inventory, release };
+        stage(operator.world, OLD_RELEASE, release);
+        await refuses("upgrade --yes", /a key rotation is not finished/);
+    });
+});
