@@ -36,6 +36,9 @@ export interface Figures {
     /** The longest time from a failure to the next success, over all counted targets. */
     readonly longestOutage: number;
     readonly time: Time;
+    /** The part of the wall time in which pods were moved to restore their spread. */
+    readonly restoringSpread: number;
+    /** Includes those moves. */
     readonly podsMovedTwice: number;
     /** Only in a stateful profile. */
     readonly stateful?: StatefulFigures;
@@ -61,6 +64,7 @@ export function figures({ report, ordinary, phases, window, pods, balancers }: R
     const counted = [...report.targets, ...ordinary.targets].filter(({ counted: counts }) => counts);
     const closed = report.closedLoop.filter(({ target }) => target === "ingress/new");
     const spans = phaseSpans(phases, window.end);
+    const moves = spans.filter(({ phase }) => phase === "restore-spread");
     const balancersFrom = spans.find(({ host }) => balancers.includes(host))?.start;
     return {
         ingress: requestsOf(report, "ingress"),
@@ -69,6 +73,7 @@ export function figures({ report, ordinary, phases, window, pods, balancers }: R
         closedLoop: { failed: sum(closed.map(({ failed }) => failed)), sent: sum(closed.map((one) => one.requests)) },
         longestOutage: Math.max(0, ...counted.map(({ longestOutage }) => longestOutage)) / 1000,
         time: inSeconds(overhead(spans, window)),
+        restoringSpread: sum(moves.map(({ start, end }) => end - start)) / 1000,
         podsMovedTwice: movedTwice(pods.created, pods.byNode),
         invalid: [...report.invalid, ...ordinary.invalid],
         ...(balancersFrom !== undefined && {

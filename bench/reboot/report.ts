@@ -62,6 +62,7 @@ function renderNotes({ pause, hosts }: Settings, ways: readonly WayName[]): stri
             `(a), (b): 30s after each reboot, and ${pause} of pause between hosts, the article's is ${ARTICLE_PAUSE_SECONDS}s.`,
         ],
         [["c", "d"], "(c), (d): no fixed pause."],
+        [["d"], "Only (d) restores the spread of pods. That counts as overhead, and its moves as pods moved twice."],
         [
             ways,
             "web has a PDB and a preStop hook; ordinary has neither. Both are measured in the same run, over HTTPS.",

@@ -28,6 +28,7 @@ export const METRICS: readonly Metric[] = [
     { title: "longest outage (s)", of: ({ longestOutage }) => longestOutage, digits: 1 },
     { title: "wall time (s)", of: ({ time }) => time.wall, digits: 1 },
     { title: "  physically needed (s)", of: ({ time }) => time.needed, digits: 1 },
+    { title: "  restoring the spread (s)", of: ({ restoringSpread }) => restoringSpread, digits: 1 },
     { title: "overhead ratio", of: ({ time }) => time.ratio, digits: 2 },
     { title: "pods moved twice", of: ({ podsMovedTwice }) => podsMovedTwice, digits: 0 },
 ];

@@ -106,6 +106,12 @@ describe("the report of the reboot bench", () => {
         assert.doesNotMatch(text, /\(b\) .*│/);
     });
 
+    it("shows the time for restoring the spread", () => {
+        const phases = [...phase("w1", "reboot", 0, 5000), ...phase("cluster", "restore-spread", 6000, 9500)];
+        const text = renderReport([{ a: byHand, d: figures(measured([], { phases })) }], { pause });
+        assert.deepEqual(row(text, "  restoring the spread").slice(2, -1), ["0.0", "3.5"]);
+    });
+
     it("shows median and spread over several rounds", () => {
         const runs = [1, 2, 9].map((count) => ({ a: { ...byHand, ingress: { failed: count, sent: 100 } } }));
         assert.equal(row(renderReport(runs, { pause }), "requests to web failed")[2], "2 (1 to 9)");
