@@ -68,6 +68,12 @@ export async function kubectlOk(lab: ClusterLab, ...args: readonly string[]): Pr
     return stdout;
 }
 
+/** Cleans up a lab that outlives the suite. A suite's own lab is gone by then, because its `after` hook comes first. */
+export function removeNamespaceAfter(lab: ClusterLab, namespace: string): void {
+    if (lab.isExisting)
+        after(() => kubectlOk(lab, "delete", "namespace", namespace, "--ignore-not-found", "--timeout=180s"));
+}
+
 const SLOW_SECONDS = 20;
 const CONTAINER = { name: "idle", image: imageReference("agnhost"), args: ["pause"] };
 

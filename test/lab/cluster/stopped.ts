@@ -7,7 +7,6 @@ import { journal } from "./runFolders";
 import { bootIds, lockHolder, assertNoLeftovers, captureState, assertUnchanged } from "./traces";
 
 /** Until its next boot, the host powers off instead of rebooting. */
-/** Makes a host power off at its next reboot. */
 export const POWER_OFF_INSTEAD =
     "mkdir -p /run/systemd/system && ln -sf /usr/lib/systemd/system/poweroff.target /run/systemd/system/reboot.target && systemctl daemon-reload";
 

@@ -4,7 +4,7 @@ import { imageReference } from "../../../lab/artifacts/imageCatalogue";
 import type { kubectl } from "../../../lab/cluster/kubectl";
 import { MANY, MANY_PODS, placeMany } from "../../../lab/cluster/manyReplicas";
 import { until } from "../../../lab/wait";
-import { kubectlOk } from "../cluster/pods";
+import { removeNamespaceAfter } from "../cluster/pods";
 import { type ClusterLab, suiteCluster } from "../clusterLab";
 import { countedInRun, countedText, RATE, ROUTE, underLoad } from "../probing";
 
@@ -34,7 +34,7 @@ const MEMBERS = [
 describe("a worker with 12 of 40 replicas and all pods of a StatefulSet", function () {
     this.timeout(10 * 60_000);
     const lab = suiteCluster();
-    after(() => kubectlOk(lab, "delete", "namespace", MANY.namespace, "--ignore-not-found", "--timeout=180s"));
+    removeNamespaceAfter(lab, MANY.namespace);
 
     const client: typeof kubectl = async (args, options) => {
         const command = ["env", ...lab.assignments(), "kubectl", ...args];

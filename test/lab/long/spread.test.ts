@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { ordinaryObjects } from "../../../lab/cluster/ordinaryApplication";
 import { until } from "../../../lab/wait";
 import { spreadRules } from "../../../model/spread";
-import { applyObjects, kubectlOk } from "../cluster/pods";
+import { applyObjects, kubectlOk, removeNamespaceAfter } from "../cluster/pods";
 import { assertNoLeftovers } from "../cluster/traces";
 import { describeProfile, suiteCluster } from "../clusterLab";
 import { crash } from "../killed";
@@ -44,7 +44,7 @@ describeProfile("default", 20 * 60_000, () => {
         await applyObjects(lab, objects);
         await kubectlOk(lab, "-n", STRICT.namespace, "rollout", "status", "deployment/strict", "--timeout=120s");
     });
-    after(() => kubectlOk(lab, "delete", "namespace", STRICT.namespace, "--ignore-not-found", "--timeout=120s"));
+    removeNamespaceAfter(lab, STRICT.namespace);
 
     it("workers: restores the spread after a reboot of the workers, and fails no request", async () => {
         const load = underLoad(RATE.light, STRICT.host);
