@@ -22,10 +22,15 @@ export interface PoweredCluster {
     readonly operator?: () => Operator;
     /** Runs a shutdown and its start, and checks what the cluster's workloads have lost. */
     readonly around?: (cycle: () => Promise<void>) => Promise<void>;
+    /** Matches the faults of workloads that no start can cure. Only a shutdown's record excuses them. */
+    readonly faults?: RegExp;
+    /** Waits until the workloads have reacted to the fence of a worker. */
+    readonly afterFence?: () => Promise<unknown>;
 }
 
 /** `quorate shutdown` and `quorate start`, with a simulated BMC for each host. Every case ends with a healthy cluster. */
-export function shutdownCases({ lab, machines, operator, around = (cycle) => cycle() }: PoweredCluster): void {
+export function shutdownCases(cluster: PoweredCluster): void {
+    const { lab, machines, operator, around = (cycle) => cycle(), faults, afterFence } = cluster;
     const hardware = new Hardware(lab);
     const outputs = path.join(lab.state, "outputs.json");
     const worker = machines.at(-1)!;
@@ -85,6 +90,14 @@ export function shutdownCases({ lab, machines, operator, around = (cycle) => cyc
         assert.deepEqual(running(), []);
     }
 
+    /** Without a shutdown's record, a start reports the workloads that were already broken, and must find nothing else. */
+    async function startAfterOutage(...options: string[]): Promise<void> {
+        if (faults === undefined) return void (await exits(0, "start", ...options));
+        const text = await exits(4, "start", ...options, "--ready-timeout", "3m");
+        const [, found] = /is up, but (.*?)(?:; and \d+ more)?; check the cluster/.exec(text) ?? assert.fail(text);
+        for (const each of found.split("; ")) assert.match(each, faults, text);
+    }
+
     /** The workers first, and the load balancers last. Each group has booted before the next one gets power. */
     async function turnOnInReverse(hosts: readonly string[]): Promise<void> {
         for (const role of ["w", "cp", "lb"]) {
@@ -140,6 +153,7 @@ export function shutdownCases({ lab, machines, operator, around = (cycle) => cyc
         const condition = ["get", "node", name, "-o", 'jsonpath={.status.conditions[?(@.type=="Ready")].status}'];
         await untilPrinted(`${name} to be down`, 120_000, () => lab.kubectl(...condition), /Unknown/);
         await exits(0, "fence", name, "--is-off", "--yes");
+        await afterFence?.();
         const others = machines.slice(0, -1);
         await shutDown("--yes");
         await exits(0, "start");
@@ -147,7 +161,7 @@ export function shutdownCases({ lab, machines, operator, around = (cycle) => cyc
         await power("off", others);
         assert.match(await exits(4, "start", "--yes"), /--out-of-service none/);
         assert.deepEqual(running(), []);
-        await exits(0, "start", "--out-of-service", "none");
+        await startAfterOutage("--out-of-service", "none");
         assert.deepEqual(running(), others);
         await power("on", [worker]);
         await exits(0, "undrain", name, "--no-probe");
@@ -160,6 +174,6 @@ export function shutdownCases({ lab, machines, operator, around = (cycle) => cyc
         const started = Date.now();
         await healthy();
         console.log(`      healthy ${Math.round((Date.now() - started) / 1000)} s after the last host`);
-        assert.deepEqual(await hardware.commandsDuring(machines, () => exits(0, "start")), []);
+        assert.deepEqual(await hardware.commandsDuring(machines, () => startAfterOutage()), []);
     });
 }

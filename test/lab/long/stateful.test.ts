@@ -10,7 +10,7 @@ import { shutdownCases } from "../cluster/poweredOff";
 import { HOSTS, bootIds, assertNoLeftovers } from "../cluster/traces";
 import { releaseOf } from "../cluster/upgraded";
 import { LAB } from "../hostsLab";
-import { orSkip, suiteCluster } from "../clusterLab";
+import { orSkip, suiteCluster, untilPrinted } from "../clusterLab";
 import { countedInRun, countedText } from "../probing";
 
 const NODES = HOSTS.filter((host) => !host.startsWith("lb"));
@@ -61,7 +61,17 @@ describe("a cluster with CloudNativePG, MetalLB and broken workloads, under writ
         for (const node of NODES) assert.equal(await releaseOf(lab, node), "current");
     });
 
-    describe("in a shutdown and a start", () => shutdownCases({ lab, machines: HOSTS, around: losesNothing }));
+    describe("in a shutdown and a start", () => {
+        const pending = ["get", "pods", `--namespace=${database.namespace}`, "--field-selector=spec.nodeName="];
+        shutdownCases({
+            lab,
+            machines: HOSTS,
+            around: losesNothing,
+            // The broken workloads, and the instance whose volume is on a fenced worker.
+            faults: /crash-loop|never-ready|database\/db-\d is not scheduled|\bdb has 2 of 3 pods ready/,
+            afterFence: () => untilPrinted("a Pending instance", 300_000, () => lab.kubectl(...pending), /^db-\d/m),
+        });
+    });
 
     async function losesNothing(cycle: () => Promise<void>): Promise<void> {
         const writer = new BackgroundProcess(lab.startProgram("node", ...TYPESCRIPT, "test/lab/cluster/rowWriter.ts"));
