@@ -3,10 +3,12 @@ import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
 import { programPorts } from "../../model/ports";
 import { type HostScript, loadScript } from "../hostScript";
 import { FIREWALL_TABLE, firewallRules, TRIAL_TABLE } from "./firewallRules";
-import { FIREWALL_RULES_FILE, FIREWALL_UNIT } from "./packetFilter";
+import { FIREWALL_DROP_IN, FIREWALL_RULES_FILE, FIREWALL_UNIT } from "./packetFilter";
 
 /** Longer than Prometheus' default scrape interval, and than the period of TCP keep-alives in Go's servers. */
 const TRIAL_SECONDS = 65;
+
+const DROP_IN_FILE = "/etc/systemd/system/nftables.service.d/quorate-ports.conf";
 
 /** The function `blocked_sources`. */
 export const BLOCKED_SOURCES = loadScript(__dirname, "blockedSources.sh");
@@ -24,6 +26,7 @@ export function renderFirewall(host: HostConfig, config: ClusterConfig): HostScr
             table: FIREWALL_TABLE,
             trial_table: TRIAL_TABLE,
             rules_file: FIREWALL_RULES_FILE,
+            ...(!isOn && { drop_in: DROP_IN_FILE }),
             ...(isOn && {
                 rules: firewallRules(host, config, "enforce"),
                 trial: config.security?.firewall === "force" ? "" : firewallRules(host, config, "trial"),
@@ -34,7 +37,10 @@ export function renderFirewall(host: HostConfig, config: ClusterConfig): HostScr
         },
         ...(isOn && {
             prelude: BLOCKED_SOURCES + loadScript(__dirname, "beforeFirewall.sh"),
-            files: [{ path: "/etc/systemd/system/quorate-ports.service", mode: "0644", content: FIREWALL_UNIT }],
+            files: [
+                { path: "/etc/systemd/system/quorate-ports.service", mode: "0644", content: FIREWALL_UNIT },
+                { path: DROP_IN_FILE, mode: "0644", content: FIREWALL_DROP_IN },
+            ],
         }),
         body: loadScript(__dirname, isOn ? "firewall.sh" : "removeFirewall.sh"),
     };

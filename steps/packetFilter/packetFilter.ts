@@ -121,7 +121,7 @@ ${rules.map((rule) => `        ${rule}\n`).join("")}    }\n`,
 /**
  * Loads the rules early, before any service listens. nftables.service flushes the whole ruleset when it starts, stops
  * or reloads, so the rules are loaded after it and again each time: `PartOf` propagates a stop or restart, and
- * `WantedBy` a start.
+ * `WantedBy` a start after a stop.
  */
 function unit(description: string, rulesFile: string): string {
     return `[Unit]
@@ -152,3 +152,5 @@ export const PACKET_FILTER_UNIT = unit("quorate's packet filter", RULES_FILE);
 export const FIREWALL_RULES_FILE = `${LIBRARY_DIRECTORY}/ports.nft`;
 /** The unit that loads them. */
 export const FIREWALL_UNIT = unit("quorate's firewall for the cluster's own ports", FIREWALL_RULES_FILE);
+/** For nftables.service. Its first start flushes the rules while their unit is active, so `WantedBy` starts nothing. */
+export const FIREWALL_DROP_IN = `[Service]\nExecStartPost=-nft -f ${FIREWALL_RULES_FILE}\n`;

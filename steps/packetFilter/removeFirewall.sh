@@ -13,4 +13,6 @@ for name in "$table" "$trial_table"; do
 done
 remove_file "$rules_file"
 remove_file $unit_file
-if is_changed $unit_file; then limited 60 systemctl daemon-reload; fi
+remove_file "$drop_in"
+rmdir "${drop_in%/*}" 2>/dev/null || :
+if is_changed /etc/systemd/system/; then limited 60 systemctl daemon-reload; fi

@@ -73,6 +73,14 @@ describe("the step of the firewall", () => {
         assert.deepEqual(host().changes(step({ allowFrom: ["2001:db8::/64"] })), [`${UNIT} reload`]);
     });
 
+    it("has nftables.service load the rules when it starts, which flushes them and restarts no active unit", () => {
+        host().changes(step());
+        assert.match(host().read("/services/units"), /^ExecStartPost=-nft -f \/usr\/local\/lib\/quorate\/ports.nft$/m);
+        host().changes(step({ firewall: false }));
+        assert.equal(host().read("/services/units"), "");
+        assert.ok(!host().exists("/etc/systemd/system/nftables.service.d"));
+    });
+
     it("changes nothing if the firewall has never been on", () => {
         host().fake("nft", "exit 127");
         assert.deepEqual(host().changes(step({ firewall: false })), []);
