@@ -20,5 +20,7 @@ export const EMBED_AUTHORITIES = load("embed.sh");
 export const TOKENS = load("tokens.sh");
 /** The functions `publish_authorities` and `reissue_tokens`; they need `api` and `$pki`. */
 export const PUBLISH = `${TOKENS}\n${load("publish.sh")}`;
+/** The functions `pods_trust`, `own_metrics_server` and `restart_metrics_server`; they need `api` and `$addon_label`. */
+export const METRICS_SERVER = load("metricsServer.sh");
 /** The function `reencrypt`; it needs `api`, `store`, `retry` and `$seconds`. */
 export const REENCRYPT = load("reencrypt.sh");

@@ -34,7 +34,8 @@ import {
     stagedKeysOf,
     storeOf,
 } from "./restoreFiles";
-import { PUBLISH, ROTATION } from "../keys/keyFunctions";
+import { METRICS_SERVER, PUBLISH, ROTATION } from "../keys/keyFunctions";
+import { ADDON_LABEL } from "../network/addonObjects";
 
 // The host scripts of `quorate restore`.
 
@@ -162,6 +163,7 @@ export function settleScript(
         ...PROXY_SERVER,
         kube_proxy_manifest: KUBE_PROXY_MANIFEST,
         pki: layoutOf(host ?? {}).pkiDirectory,
+        addon_label: ADDON_LABEL,
         addresses,
         nodes: inventoryNodes(inventory).map(({ name }) => name),
         revision,
@@ -174,7 +176,7 @@ export function settleScript(
         "settle.sh",
         ...(profileOf(host).hasManagedEncryption ? [] : ["readSecrets.sh"]),
     ].map(load);
-    return maintenanceScript("settle-restore", settings, RETRY, clientsOf(host), PUBLISH, ...texts);
+    return maintenanceScript("settle-restore", settings, RETRY, clientsOf(host), PUBLISH, METRICS_SERVER, ...texts);
 }
 
 /** Points the `kubernetes` Service at only the API servers with these addresses. */

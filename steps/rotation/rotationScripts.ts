@@ -9,7 +9,15 @@ import { WRITE_MANIFESTS } from "../manifests/manifestScripts";
 import type { EtcdTopology } from "../members/memberProcess";
 import { ADDON_LABEL } from "../network/addonObjects";
 import { clientsOf, KEYS, storeOf } from "../restore/restoreFiles";
-import { EMBED_AUTHORITIES, KEY_GENERATION, PUBLISH, REENCRYPT, ROTATION, TOKENS } from "../keys/keyFunctions";
+import {
+    EMBED_AUTHORITIES,
+    KEY_GENERATION,
+    METRICS_SERVER,
+    PUBLISH,
+    REENCRYPT,
+    ROTATION,
+    TOKENS,
+} from "../keys/keyFunctions";
 
 const load = (name: string): string => loadScript(__dirname, name);
 
@@ -103,7 +111,7 @@ export function publishScript(host: Host, id: string, restartsMetrics: boolean):
         clientsOf(host),
         PUBLISH,
         'require_rotation\nretry "$seconds" 2 publish_authorities || exit 1',
-        ...(restartsMetrics ? [load("restartMetrics.sh")] : []),
+        ...(restartsMetrics ? [METRICS_SERVER, load("restartMetrics.sh")] : []),
     );
 }
 

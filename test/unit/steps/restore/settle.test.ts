@@ -56,6 +56,25 @@ describe("a restored cluster", () => {
         assert.match(host().read("/calls"), / label nodes -l (\S+external-load-balancers)=quorate \1-$/m);
     });
 
+    it("restarts metrics-server after a rotation, once new pods get the current CA", () => {
+        const pki = "/etc/kubernetes/pki";
+        host().write(`${pki}/cross.pem`, "");
+        host().run(
+            `cd ${pki}; openssl req -x509 -newkey ed25519 -nodes -subj /CN=ca -set_serial 7 -keyout sa.key -out ca.crt`,
+        );
+        for (const name of ["etcdctl", "sleep"]) host().fake(name);
+        host().fake(
+            "kubectl",
+            `case "$*" in
+                *"get deployments"*) echo deployment.apps/metrics-server ;;
+                *kube-root-ca.crt*) ! grep -q ^sleep "${host().at("/calls")}" || cat "${host().at(pki)}/ca.crt" ;;
+            esac`,
+        );
+        const { code, stderr } = host().run(settleScript(sampleInventory(), "0a", 7));
+        assert.equal(code, 0, stderr);
+        assert.match(host().read("/calls"), /^sleep [^]* patch deployment\/metrics-server .*ca-serial":"07"/m);
+    });
+
     it("gets the optional add-ons that its snapshot may lack", () => {
         host().write("/etc/kubernetes/quorate/addons-kube-network-policies.yaml", "");
         deletedWhen("none");
