@@ -29,6 +29,8 @@ export interface HostKeys {
     readonly caHash?: string | undefined;
     /** A hash of a control plane's other public keys, before a rotation. */
     readonly identity?: string | undefined;
+    /** The files of a control plane's CAs that another CA has signed, before a rotation. */
+    readonly intermediates: readonly string[];
     /** Reasons against a rotation, each with its fix. */
     readonly problems: readonly string[];
     /** The files with a certificate or a token that an old key has signed. */

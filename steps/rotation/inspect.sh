@@ -1,5 +1,6 @@
-# Follows progress.sh. Prints `ca` with the hash of the CA, `identity` with that of a control plane's public keys, `problem` for each reason
-# against a rotation, and `old` for each file that depends on an old key. Needs common.sh, tokens.sh, apiFlag.sh and write.sh.
+# Follows progress.sh. Prints `ca` with the hash of the CA, `identity` with that of a control plane's public keys, `intermediate` for each CA
+# that another has signed, `problem` for each reason against a rotation, and `old` for each file that depends on an old key. Needs common.sh,
+# tokens.sh, apiFlag.sh and write.sh.
 problem() { echo "problem $*"; }
 
 check_authority() {
@@ -8,12 +9,12 @@ check_authority() {
     described=$(openssl x509 -in "$file" -noout -text) || { problem "$file is not a certificate: restore it"; return; }
     if [ "$(grep -c 'BEGIN CERTIFICATE' "$file")" != 1 ]; then
         problem "$file holds several certificates: remove all but the one that signs"
-    elif [ "$(openssl x509 -in "$file" -noout -subject_hash)" != "$(openssl x509 -in "$file" -noout -issuer_hash)" ]; then
-        problem "$file is signed by an external CA, and only its operator can rotate it"
     elif ! openssl x509 -in "$file" -noout -checkend 86400 >/dev/null; then
         problem "$file has expired, or expires within a day, and cannot sign its successor: move to a new cluster with quorate export"
     elif [[ $1 == ca && $described == *pathlen:0* ]]; then
         problem "$file has pathlen:0, and cannot sign its successor: move to a new cluster with quorate export"
+    elif [ "$(openssl x509 -in "$file" -noout -subject_hash)" != "$(openssl x509 -in "$file" -noout -issuer_hash)" ]; then
+        echo "intermediate $file"
     fi
 }
 
@@ -48,7 +49,7 @@ check_encryption_file() {
     problem "$encryption_file was edited during the rotation, which would overwrite it: revert the edit, and repeat it afterwards"
 }
 
-is_old() { openssl verify -no_check_time -trusted "$rotation/old.crt" >/dev/null 2>&1; }
+is_old() { openssl verify -no_check_time -partial_chain -trusted "$rotation/old.crt" >/dev/null 2>&1; }
 
 show_old() {
     local file kid

@@ -4,6 +4,7 @@ import { profileOf } from "../../../steps/hostProfile";
 import { ROTATION } from "../../../steps/keys/keyFunctions";
 import type { RotationScope } from "../../../steps/rotation/rotationScripts";
 import { shortList } from "../../base/shortList";
+import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { fetchAdvice, hasReached, type HostKeys, type RotationProgress } from "../../cluster/rotation";
 import { distributionOf, remediesFor } from "../../distributions/distribution";
 import { certifiedHosts } from "../../facts/topology";
@@ -25,6 +26,17 @@ export function absentProblems(declared: ClusterInventory, serving: ClusterInven
         (name) =>
             `${name} is drained or out of service, and would be locked out: return it to service, or remove it from the cluster`,
     );
+}
+
+/** No stage reaches a node that the inventory lacks. @param declared with the hosts that are out of service */
+export async function undeclaredProblems(declared: ClusterInventory, { nodes }: ClusterPorts): Promise<string[]> {
+    const known = new Set([...declared.hosts.map(({ name }) => name), ...(declared.outOfService ?? [])]);
+    const add = distributionOf(declared).hasStack
+        ? "add it to the configuration"
+        : "run `quorate discover --save FILE`";
+    return (await nodes.list())
+        .filter(({ name }) => !known.has(name))
+        .map(({ name }) => `node ${name} is not in the inventory, and would be locked out: ${add}, or delete the node`);
 }
 
 /** The record of another rotation, as on a machine from a backup, must not count as progress in this one. */

@@ -15,8 +15,15 @@ import { leaseJob, type RolePlanner } from "../../rolling/jobs";
 import { type RollingAction, rollingAction } from "../../rolling/rolling";
 import { nextStage, type RotatedHost } from "./nextStage";
 import { rotationSequences } from "./phases";
-import { absentProblems, finishProblems, snapshotProblems, startProblems, strayProblems } from "./problems";
-import { passSteps, passText, rotationWords } from "./rotationText";
+import {
+    absentProblems,
+    finishProblems,
+    snapshotProblems,
+    startProblems,
+    strayProblems,
+    undeclaredProblems,
+} from "./problems";
+import { intermediateText, passSteps, passText, rotationWords } from "./rotationText";
 import { type Pass, readRotationSettings, rotatedHosts } from "./settings";
 
 /** Hosts that are inspected concurrently. */
@@ -72,7 +79,7 @@ export async function inspectHosts(inventory: ClusterInventory, { rotation }: Cl
     const unread = (error: unknown): HostKeys & { readonly isUnread?: true } => {
         if (error instanceof StoredFormatError) throw error;
         const problem = `its keys cannot be read (${errorLine(error)}): bring it back, or remove it from the cluster`;
-        return { problems: [problem], old: [], isUnread: true };
+        return { intermediates: [], problems: [problem], old: [], isUnread: true };
     };
     const found: (RotatedHost & ReturnType<typeof unread>)[] = await Promise.all(
         rotatedHosts(inventory, scope).map(({ name, role }) =>
@@ -86,18 +93,26 @@ export async function inspectHosts(inventory: ClusterInventory, { rotation }: Cl
 const wantedScope = ({ onlyEncryption }: RotateRequest): RotationScope => (onlyEncryption ? "encryption" : "all");
 
 /** The stage that the command runs next, if any, and the reasons against it. */
+interface Choice {
+    readonly pass: Pass | undefined;
+    readonly due: readonly string[];
+    readonly problems: readonly string[];
+    readonly intermediates: readonly string[];
+}
+
 async function choosePass(
     declared: ClusterInventory,
     context: RollingContext,
     request: RotateRequest,
     runId: string,
-): Promise<{ readonly pass: Pass | undefined; readonly due: readonly string[]; readonly problems: readonly string[] }> {
+): Promise<Choice> {
     const { inventory, ports } = context;
     const current = await currentRotation(inventory, ports);
     const wanted = wantedScope(request);
     const { id, scope } = current ?? ({ id: runId, scope: wanted } as const);
     const { found, problems, isComplete } = await inspectHosts(inventory, ports, scope);
-    if (request.finish && current === undefined && isComplete) return { pass: undefined, due: [], problems: [] };
+    if (request.finish && current === undefined && isComplete)
+        return { pass: undefined, due: [], problems: [], intermediates: [] };
     problems.push(...absentProblems(declared, inventory, scope), ...(isComplete ? strayProblems(found, id) : []));
     const next = nextStage(found);
     const isSecondHalf = next.stage === "retire" || next.stage === "clean";
@@ -108,12 +123,15 @@ async function choosePass(
     else if (isComplete && current && request.finish)
         problems.push(...(await finishProblems(context, found, next, current)));
     const isDue = isSecondHalf === (request.finish === true);
+    if (isDue && scope === "all" && next.stage !== "clean")
+        problems.push(...(await undeclaredProblems(declared, ports)));
     // Refuse before the retirement what its last run would refuse.
     if (request.snapshot && isDue && (current === undefined || isSecondHalf))
         problems.push(...snapshotProblems(inventory));
     const snapshot = request.snapshot && (current === undefined || next.stage === "clean");
     const pass: Pass | undefined = isDue ? { id, scope, stage: next.stage, snapshot } : undefined;
-    return { pass, due: next.due, problems };
+    const intermediates = [...new Set(found.flatMap((host) => host.intermediates))];
+    return { pass, due: next.due, problems, intermediates };
 }
 
 /**
@@ -132,7 +150,7 @@ export function rotateJob(
         ((await currentRotation(cluster.inventory, ports))?.scope ?? wantedScope(request)) === "all";
     const run = { action, settings, request: { ...request, host: [] }, needs };
     const job = leaseJob(cluster, run, io, async (context, runId, report) => {
-        const { pass, due, problems } = await choosePass(cluster.inventory, context, request, runId);
+        const { pass, due, problems, intermediates } = await choosePass(cluster.inventory, context, request, runId);
         planned(pass);
         const renewal = await planner(due)(context, runId, report);
         const skipped = renewal.plan.skipped.filter(({ host }) => due.includes(host));
@@ -150,7 +168,12 @@ export function rotateJob(
                 ...(pass === undefined ? [] : renewal.findings),
             ],
             settings: { ...settings, rotation: pass },
-            text: pass === undefined ? nothing : passText(pass, steps, action, context.inventory),
+            text:
+                pass === undefined
+                    ? nothing
+                    : [passText(pass, steps, action, context.inventory), ...intermediates.map(intermediateText)].join(
+                          "\n",
+                      ),
         };
     });
     return { ...job, needsConsent: true };

@@ -65,6 +65,11 @@ export function passText(
     ].join("\n");
 }
 
+/** The plan's line for a CA that another has signed. */
+export function intermediateText(file: string): string {
+    return `${file} is an intermediate CA, but the new CA is self-signed: clients that trust only the issuer need the new CA. After --finish, ask the issuer to revoke the old one.`;
+}
+
 /** What the operator does after the switch. */
 export function switchedText(progress: RotationProgress, inventory: ClusterInventory): string {
     if (progress.applied === "retire") return "the old keys are being retired; continue with `quorate rotate --finish`";

@@ -37,6 +37,7 @@ export function parseHostKeys(stdout: string, host: string): HostKeys {
         progress: parseProgress(stdout, host),
         caHash: valuesOf(stdout, "ca")[0],
         identity: valuesOf(stdout, "identity")[0],
+        intermediates: valuesOf(stdout, "intermediate"),
         problems: valuesOf(stdout, "problem"),
         old: valuesOf(stdout, "old"),
     };

@@ -4,6 +4,7 @@ import path from "node:path";
 import { stringify } from "yaml";
 import { ensureArtifact } from "../../../lab/artifacts/artifact";
 import { clusterArtifacts } from "../../../lab/artifacts/catalogue";
+import { intermediateCaScript } from "../../../lab/kubeadm/companyCa";
 import { Progress } from "../../../lab/progress";
 import { openCertificateControl } from "../../../maintenance/adapters/host/certificateControl";
 import { keyHashes } from "../../../maintenance/adapters/host/keyHashes";
@@ -57,8 +58,7 @@ export class KeyedCluster {
         const hosts = names.map(
             (name) => all.hosts.find((host) => host.name === name) ?? { ...all.hosts[0], name, role: "etcd" },
         );
-        for (const { name, role } of hosts)
-            cluster.addHost(name, role, installer === "quorate" ? "ECDSA-P256" : "RSA-2048");
+        for (const { name, role } of hosts) cluster.addHost(name, role, installer);
         cluster.inventory = { ...all, hosts, caHash: keyHashes(cluster.on(names[0]!).read(`${PKI}/ca.crt`))[0] };
         return cluster;
     }
@@ -109,7 +109,7 @@ export class KeyedCluster {
         return [...this.replacements].reduce((text, [from, to]) => text.replaceAll(from, to), command);
     }
 
-    private addHost(name: string, role: string, encryptionAlgorithm: string): void {
+    private addHost(name: string, role: string, installer: string): void {
         const [first] = this.hosts.values();
         const host = new BashHost();
         this.hosts.set(name, host);
@@ -134,6 +134,7 @@ export class KeyedCluster {
                 first.read("/etc/kubernetes/kubelet.conf").replace(/^ *client-.*\n/gm, ""),
             );
         if (role !== "control-plane") return;
+        if (installer === "kubeadm" && first === undefined) this.run(name, intermediateCaScript(PKI));
         const apiVersion = "kubeadm.k8s.io/v1beta4";
         const documents = [
             {
@@ -147,7 +148,7 @@ export class KeyedCluster {
                 kind: "ClusterConfiguration",
                 kubernetesVersion: this.run(name, "kubeadm version -o short").trim(),
                 certificatesDir: host.at(PKI),
-                encryptionAlgorithm,
+                encryptionAlgorithm: installer === "quorate" ? "ECDSA-P256" : "RSA-2048",
                 apiServer: {
                     certSANs: ["127.0.0.1"],
                     extraArgs: [{ name: "encryption-provider-config", value: host.at(ENCRYPTION) }],

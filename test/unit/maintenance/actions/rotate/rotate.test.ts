@@ -113,6 +113,36 @@ describe("quorate rotate", () => {
         );
     });
 
+    it("says in the plan that an intermediate CA gets a self-signed successor", async () => {
+        open();
+        assert.doesNotMatch(await succeeds("rotate --dry-run"), /self-signed/);
+        for (const name of ["cp1", "cp2"]) keys().hosts.get(name).intermediates = ["ca.crt"];
+        assert.match(
+            await succeeds("rotate --dry-run"),
+            /\nca.crt is an intermediate CA.*self-signed.*revoke[^\n]*\n(?!ca)/,
+        );
+    });
+
+    it("refuses to lock out a node that is not in the inventory", async () => {
+        open();
+        const join = () =>
+            operator.inject(({ nodes }) => {
+                const { list } = nodes;
+                nodes.list = async (...args) =>
+                    (await list(...args)).flatMap((node) =>
+                        node.name === "w1" ? [node, { ...node, name: "w7" }] : node,
+                    );
+            });
+        const leave = join();
+        await refuses("rotate --yes", /node w7 is not in the inventory, and would be locked out/);
+        await succeeds("rotate --only-encryption --dry-run");
+        leave();
+        await succeeds("rotate --yes");
+        fetchKeys();
+        join();
+        await refuses("rotate --finish --yes", /node w7 is not in the inventory/);
+    });
+
     it("keeps a new release from being activated until it has finished, but no reboot", async () => {
         open();
         await succeeds("rotate --only-encryption --no-snapshot --yes");

@@ -19,6 +19,7 @@ export class HostKeys {
     serving = "old";
     tokens = "old";
     problems: string[] = [];
+    intermediates: string[] = [];
 }
 
 /** The keys of a simulated cluster. */
@@ -124,8 +125,8 @@ export function withRotation(world: World, ports: ClusterPorts, request: Request
         progress: request((name: string) => on(name).progress),
         inspect: request((name: string) => {
             if (world.hosts.get(name)!.upAt > world.now) throw new Error("cannot connect");
-            const { progress, problems } = on(name);
-            return { progress, problems, caHash: world.inventory.caHash, old: oldUses(on(name), name) };
+            const { progress, problems, intermediates } = on(name);
+            return { progress, problems, intermediates, caHash: world.inventory.caHash, old: oldUses(on(name), name) };
         }),
         encryptionProblems: request(() => []),
         isOwnCredentialOld: request(() => keys().isOwnCredentialOld),
