@@ -6,6 +6,7 @@ import type { Phase } from "../../base/phase";
 import { shortList } from "../../base/shortList";
 import type { Milestone } from "../../cluster/rotation";
 import type { LockstepSequence, Sequence, Sequences } from "../../engine/action";
+import { prepareCertificates } from "../../phases/certificates/prepareCertificates";
 import { isRenewed } from "../../phases/certificates/renewedNotes";
 import type { HostScope, Scope as AnyScope } from "../../phases/hostScope";
 import { awaitNode } from "../../phases/node/awaitNode";
@@ -163,6 +164,17 @@ function stageOf({ settings: { rotation } }: Scope): Stage {
     return rotation.stage;
 }
 
+/** A control plane signs for its own kubelet, and cannot if an interrupted stage has installed the CA without its key. */
+const prepareWithWholeKeys: Phase<OnHost> = {
+    ...prepareCertificates,
+    async run(scope) {
+        const { host, ports, settings } = scope;
+        if (host.role === "control-plane" && (await ports.rotation.progress(host.name))?.applied === stageOf(scope))
+            await ports.rotation.apply(host.name, settings.rotation.id, stageOf(scope), reportTo(scope));
+        await prepareCertificates.run(scope);
+    },
+};
+
 /** A renewal's sequence, whose change first puts the files of the stage in place. */
 function withKeys(role: string, { away, change, back }: Sequence): Sequence<RotationContext> {
     const rotateKeys: Phase<OnHost> = {
@@ -178,8 +190,11 @@ function withKeys(role: string, { away, change, back }: Sequence): Sequence<Rota
             await change.run(scope);
         },
     };
+    const prepared = away.map((group) =>
+        group.map((phase) => (phase === prepareCertificates ? prepareWithWholeKeys : phase)),
+    );
     return {
-        away: [...(role === "control-plane" ? [[leaveOldKeys]] : []), ...away],
+        away: [...(role === "control-plane" ? [[leaveOldKeys]] : []), ...prepared],
         change: rotateKeys,
         back: [...back, [recordStage]],
     };

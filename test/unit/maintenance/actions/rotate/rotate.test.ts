@@ -83,6 +83,25 @@ describe("quorate rotate", () => {
         assert.deepEqual([stages(), keys().created], [["retire"], 1]);
     });
 
+    it("resumes on a control plane that has installed a CA's certificate, but not its key", async () => {
+        open();
+        let state = "before";
+        operator.inject(({ rotation, certificates }) => {
+            const [{ apply }, { prepare }] = [rotation, certificates];
+            rotation.apply = async (host, id, stage) => {
+                await apply(host, id, stage);
+                if (host !== "cp2" || stage !== "switch") return;
+                state = state === "before" ? "half" : "whole";
+                if (state === "half") throw new Error("disk full");
+            };
+            certificates.prepare = (host) =>
+                state === "half" ? Promise.reject(new Error("key mismatch")) : prepare(host);
+        });
+        assert.match((await operator.quorate("rotate --yes")).text, /disk full/);
+        await succeeds("resume --yes");
+        assert.deepEqual(stages(), ["switch"]);
+    });
+
     it("rotates the encryption key alone on the control planes, also behind Pound", async () => {
         const { inventory } = open().world;
         operator.world.inventory = {
