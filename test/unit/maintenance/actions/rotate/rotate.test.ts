@@ -132,6 +132,20 @@ describe("quorate rotate", () => {
         );
     });
 
+    it("refuses hosts whose keys differ, and an etcd member that kubeadm does not manage", async () => {
+        const { inventory } = open().world;
+        const others = { w1: { caHash: NEW_CA }, cp3: { identity: "other" } };
+        const repair = operator.inject(({ rotation }) => {
+            const { inspect } = rotation;
+            rotation.inspect = async (host, scope) => ({ ...(await inspect(host, scope)), ...others[host] });
+        });
+        await refuses("rotate --yes", /ca.crt on w1 is missing, or is not this[^]*differs between cp3 and cp1/);
+        repair();
+        const withUnit = (host) => (host.name === "cp2" ? { ...host, layout: { etcdUnit: "etcd" } } : host);
+        operator.world.inventory = { ...inventory, hosts: inventory.hosts.map(withUnit) };
+        await refuses("rotate --yes", /kubeadm does not manage the etcd member on cp2/);
+    });
+
     it("says in the plan that an intermediate CA gets a self-signed successor", async () => {
         open();
         assert.doesNotMatch(await succeeds("rotate --dry-run"), /self-signed/);
