@@ -104,7 +104,8 @@ export const nodePods: LiveRule = {
                 const [detail, fix] = failsOver
                     ? ["a drain leaves it in its Service", "add a preStop sleep, and enable graceful node shutdown"]
                     : ["its Service does not fail over", "let the Service use a ready pod on another node"];
-                return violation(resource, detail, fix, { pods: same });
+                const handled = failsOver ? "takes the pod out of its Services first" : undefined;
+                return violation(resource, detail, fix, { pods: same, handled });
             });
         });
     },

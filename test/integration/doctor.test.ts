@@ -275,11 +275,19 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
             assert.ok(!gating || (out.includes(detail) && out.includes(fix)), `${detail}; ${fix} in ${out}`);
     });
 
-    it("finds a DaemonSet whose Service cannot fail over", async () => {
+    it("finds a DaemonSet behind a Service, which a run handles only if the Service fails over", async () => {
         await plant.namespace("agents");
         await plant.endpoints(await plant.workload("DaemonSet", "agents/alone", ["w3"]));
         await plant.endpoints(await plant.workload("DaemonSet", "agents/spread", ["w2", "w3"]));
-        assert.deepEqual(names(await report(["-n", "agents"])), ["fails-requests agents/DaemonSet/alone"]);
+        const found = await report(["-n", "agents"]);
+        assert.deepEqual(names(found), [
+            "fails-requests agents/DaemonSet/alone",
+            "fails-requests agents/DaemonSet/spread",
+        ]);
+        assert.deepEqual(
+            found.impact.map(({ handled }) => handled),
+            [undefined, "takes the pod out of its Services first"],
+        );
     });
 
     it("finds replicas that share one node and have no PDB", async () => {

@@ -90,9 +90,9 @@ function budgetRefusals(facts: DrainFacts): Map<string, Cause> {
     );
 }
 
-/** DaemonSet and static pods behind a Service. quorate takes them out of it before a shutdown, if it can fail over. */
-function nodeWorkloads({ serving, manager }: DrainFacts): LiveWorkload[] {
-    const staying = serving.filter((pod) => pod.nodeWorkload && !(pod.isReplaceable && manager === undefined));
+/** DaemonSet and static pods behind a Service. */
+function nodeWorkloads({ serving }: DrainFacts): LiveWorkload[] {
+    const staying = serving.filter((pod) => pod.nodeWorkload);
     return [...groupBy(staying, ({ nodeWorkload = "" }) => nodeWorkload)].map(([key, pods]) => {
         const [namespace = "", ...owner] = key.split("/");
         const nodePods = pods.map(({ name, node, isReplaceable }) => ({ name, node, failsOver: isReplaceable }));

@@ -160,6 +160,18 @@ describe("workload rules with the facts of a cluster", () => {
         assert.deepEqual(fixes(service()), ["add a preStop sleep, and enable graceful node shutdown"]);
     });
 
+    it("say that a run handles a DaemonSet only if its Service fails over", () => {
+        const handled = (failsOver) =>
+            check([workload({ kind: "DaemonSet" }), service()], {
+                namespace: "shop",
+                owner: "DaemonSet/web",
+                pods: [],
+                nodePods: [{ name: "web-0", node: "w1", failsOver }],
+            }).map((finding) => finding.handled);
+        assert.deepEqual(handled(true), ["takes the pod out of its Services first"]);
+        assert.deepEqual(handled(false), [undefined]);
+    });
+
     it("do not report a missing PDB if PDBs could not be listed", () => {
         const { findings, notChecked } = checkWorkloads([workload(), service()], {
             unreadKinds: ["PodDisruptionBudget"],
