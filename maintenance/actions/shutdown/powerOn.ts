@@ -10,7 +10,7 @@ import { firstLock, heldBy, isUnfinished } from "../../engine/lock/hostLock";
 import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
 import { summary } from "../../phases/awaitNonePending";
 import { noQuorumAdvice } from "../../phases/etcd/preflight";
-import { hasAgent, lackingAfter, NAME_FENCED, PARALLEL, startCommand } from "./shared";
+import { hasAgent, lackingAfter, missingAfter, NAME_FENCED, PARALLEL, startCommand } from "./shared";
 import type { StartScope } from "./startContext";
 
 /** A fence agent is called again after this time: its BMC may have been booting, or its host still shutting down. */
@@ -107,19 +107,25 @@ export const startServers: Phase<StartScope> = {
     },
 };
 
-/** Fails with what the servers lack. */
+/** Fails with what the servers lack. An API server that was ready can stall while the other control planes start. */
 export const requireApi: Phase<StartScope> = {
     name: "api-ready",
     purpose: "proof",
     title: () => "check that an API server is ready",
-    async run({ inventory, ports, settings, batch }) {
+    async run(scope) {
+        const { inventory, ports, settings, batch } = scope;
+        const { problems } = settings.state;
         const started = { ...inventory, hosts: inventory.hosts.filter(({ name }) => batch.includes(name)) };
-        if ((await servingHosts(started, ports.machines)).length > 0) return;
+        // With problems, the previous phase has already waited until its deadline.
+        const missing = await missingAfter(scope, settings.readyTimeout.times(problems.length > 0 ? 0 : 1), async () =>
+            (await servingHosts(started, ports.machines)).length > 0 ? [] : ["the API was up, and is down again"],
+        );
+        if (missing.length === 0) return;
         const lock = firstLock(await ports.recovery.survey());
         if (lock && isUnfinished(lock)) throw heldBy(lock);
         const next = `${noQuorumAdvice(remediesFor(inventory))}; then run ${startCommand(settings.excluded)} again`;
         throw new Error(
-            `no API server is ready (${summary(settings.state.problems)}); see \`quorate status\`; ${next}`,
+            `no API server is ready (${summary(problems.length > 0 ? problems : missing)}); see \`quorate status\`; ${next}`,
         );
     },
 };

@@ -2,6 +2,7 @@ import type { Duration } from "../../../model/duration";
 import { type ClusterInventory, hasApiServer, hasMember, inService } from "../../../model/inventory";
 import { RefusedError } from "../../base/refusedError";
 import { shortList } from "../../base/shortList";
+import { untilOrLast } from "../../base/until";
 import { markDrained } from "../../cluster/drains";
 import { lockableHosts } from "../../cluster/recoveryPorts";
 import { restoreId } from "../../cluster/restoreRevision";
@@ -134,7 +135,12 @@ async function planStart(
     }: { found: LockState; excluded: Map<string, string>; record: ShutdownRecord | undefined },
 ): Promise<Proposal<StartContext>> {
     const { inventory, recovery } = cluster;
-    const connected = await cluster.connect();
+    const connected = await untilOrLast({
+        deadline: request.readyTimeout,
+        clock: recovery.clock,
+        observe: () => cluster.connect(),
+        satisfied: (open) => open !== undefined,
+    });
     if (connected === undefined)
         throw new RefusedError(
             START.noun,

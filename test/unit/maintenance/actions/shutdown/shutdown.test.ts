@@ -402,6 +402,16 @@ describe("quorate start", () => {
         assert.deepEqual(cluster.did("on"), ["cp1", "cp2", "cp3", "lb1", "lb2"]);
     });
 
+    for (const stalled of ["readyz", "connect"])
+        it(`waits for API servers that stall after the first was ready: ${stalled}`, async () => {
+            const cluster = await shutDown();
+            let checks = 0;
+            cluster.stalls = (check) => check === stalled && ++checks <= 9 && (checks > 1 || check === "connect");
+            await exits(cluster, 0, "start");
+            assert.ok(checks > 9);
+            cluster.assertStarted();
+        });
+
     it("keeps the lock if a signal comes before the uncordon", async () => {
         const cluster = await shutDown();
         cluster.before = (change, signal) => change === "on w1" && signal();

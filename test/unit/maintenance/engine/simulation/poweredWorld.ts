@@ -47,6 +47,8 @@ export class PoweredWorld {
     readonly faults = [];
     /** Called before each change; may throw to fail it, or return a promise to delay it. */
     before = (_change: string, _signal: () => void): unknown => undefined;
+    /** Called whenever an API server would be found ready; true if that check times out instead. */
+    stalls = (_check: "readyz" | "connect"): boolean => false;
     private readonly offAt = new Map();
 
     constructor(shape = "lb1 lb2 cp1* cp2* cp3* w1+ w2+ w3+", { hasBmcs = true } = {}) {
@@ -262,7 +264,10 @@ export class PoweredWorld {
                 boot(world, this.host(this.host(name).host.power.options.ip));
             },
             bootId: ssh("", (name) => this.bootIds[name] ?? String(this.host(name).boots)),
-            unreadyApiServer: ssh("", (name) => sim.hosts.unreadyApiServer(name)),
+            unreadyApiServer: ssh(
+                "",
+                async (name) => (await sim.hosts.unreadyApiServer(name)) || (this.stalls("readyz") ? "timed out" : ""),
+            ),
             stopApiServer: ssh("stop", (name) => void (this.host(name).apiStoppedAt = world.now)),
             powerOff: ssh("poweroff", (name, isForced) => {
                 if (this.inhibited.has(name) && !isForced) throw new RebootInhibitedError("dpkg");
@@ -322,7 +327,7 @@ export class PoweredWorld {
                 write: (record) => (this.record = record),
                 remove: () => (this.record = undefined),
             },
-            connect: async () => (await step(), isApiDown(world) ? undefined : inUse),
+            connect: async () => (await step(), isApiDown(world) || this.stalls("connect") ? undefined : inUse),
         };
     }
 }
