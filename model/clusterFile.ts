@@ -60,7 +60,7 @@ const host = z.strictObject({
         .describe("The etcd member of this host."),
     layout: hostLayoutSchema.prefault({}).describe("Paths, ports and units that differ from kubeadm's defaults."),
     pool: storedName.optional().describe("Name of a group of workers, for `--pool`."),
-    power: hostPowerSchema.optional().describe("How `quorate fence` and `repair` turn this host off and on."),
+    power: hostPowerSchema.optional().describe("How `quorate fence`, `repair` and `start` turn this host off and on."),
     outOfService: z.boolean().optional().describe("Workers only. Commands skip the host."),
 });
 

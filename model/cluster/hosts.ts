@@ -60,7 +60,7 @@ export const hostSchema = z.strictObject({
         later: "yes",
     }),
     power: hostPowerSchema.optional().meta({
-        description: "How `quorate fence` and `repair` turn this host off and on.",
+        description: "How `quorate fence`, `repair` and `start` turn this host off and on.",
         later: "yes",
     }),
     outOfService: z.boolean().optional().meta({
