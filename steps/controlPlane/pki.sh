@@ -79,7 +79,7 @@ if [ ! -e quorate/formed ]; then
 fi
 
 generation=$(generation_of pki/ca.crt)
-[ "$generation" = "$key_generation" ] ||
+[ "$generation" = "${key_generation:?}" ] ||
     refuse "the cluster's keys are of generation $generation, but security.keyGeneration is $key_generation; set it to $generation, and run pulumi up again"
 [ ! -e pki/cross.pem ] || identity_files+=(pki/cross.pem)
 

@@ -11,7 +11,7 @@ publish_authorities() {
         -p "{\"data\":{\"client-ca-file\":$(as_json "$pki/ca.crt"),\"requestheader-client-ca-file\":$(as_json "$pki/front-proxy-ca.crt")}}" >/dev/null || return
     found=$(api -n kube-public get configmap cluster-info --ignore-not-found -o json) || return
     [ -z "$found" ] ||
-        sed "s|\(certificate-authority-data: \)[A-Za-z0-9+/=]*|\1$(base64 -w0 <"$pki/ca.crt")|" <<<"$found" | api replace --validate=false -f - >/dev/null
+        sed -E "s|(certificate-authority-data: )[A-Za-z0-9+/=]*|\1$(base64 -w0 <"$pki/ca.crt")|" <<<"$found" | api replace --validate=false -f - >/dev/null
 }
 
 # reissue_tokens: empties each token Secret that another key has signed, and prints `reissued` with its name. A controller fills it again.
@@ -21,7 +21,7 @@ reissue_tokens() {
     found=$(api get secrets -A --field-selector type=kubernetes.io/service-account-token \
         -o go-template='{{range .items}}{{if .data.token}}{{.metadata.namespace}} {{.metadata.name}} {{printf "%.200s" .data.token}}{{"\n"}}{{end}}{{end}}') || return
     while read -r namespace name token; do
-        [ -n "$name" ] && ! is_signed_by "$kid" "$(base64 -d <<<"$token")" || continue
+        if [ -z "$name" ] || is_signed_by "$kid" "$(base64 -d <<<"$token")"; then continue; fi
         api -n "$namespace" patch secret "$name" --type merge -p '{"data":{"token":null}}' >/dev/null || return
         echo "reissued $namespace/$name"
     done <<<"$found"

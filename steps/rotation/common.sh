@@ -11,7 +11,7 @@ about() { sed -n "s/^$1 //p" "$rotation/about"; }
 
 # require_rotation: a run that is resumed late must not touch the files of a later rotation.
 require_rotation() {
-    [ "$(about id 2>/dev/null)" = "$id" ] && return
+    [ "$(about id 2>/dev/null)" = "${id:?}" ] && return
     echo "this host does not take part in rotation $id; run quorate abort, then quorate status" >&2
     exit 1
 }
