@@ -71,7 +71,7 @@ describe("the files of a key rotation, with the real openssl and kubeadm", funct
         await cluster.rotation().distribute("cp1", [...cluster.hosts.keys()], id);
     }
 
-    async function rotate(id: string, afterChange = (_stage, _name) => undefined) {
+    async function rotate(id: string, afterChange = (_stage, _name): unknown => undefined) {
         await prepare(id);
         for (const stage of STAGES)
             for (const name of cluster.hosts.keys()) {

@@ -36,8 +36,12 @@ describe("the stages of a key rotation, with a real etcd, API server and control
     const call = (options, body?: object): Promise<{ status: number; text: string }> =>
         new Promise((resolve, reject) => {
             const headers = { "content-type": "application/json", ...options.headers };
-            request({ host: "127.0.0.1", port: servers.api, agent: false, ...options, headers }, async (response) =>
-                resolve({ status: response.statusCode, text: Buffer.concat(await response.toArray()).toString() }),
+            request({ host: "127.0.0.1", port: servers.api, agent: false, ...options, headers }, (response) =>
+                resolve(
+                    response
+                        .toArray()
+                        .then((chunks) => ({ status: response.statusCode, text: Buffer.concat(chunks).toString() })),
+                ),
             )
                 .on("error", reject)
                 .end(body && JSON.stringify(body));

@@ -124,7 +124,9 @@ describe("quorate abort on a machine without the run's journal @slow", function 
             const before = changeable(world);
             const { code, text } = await colleague.quorate("abort");
             assert.equal(code, /w1: finish/.test(text) ? 4 : 0, text);
-            if (code === 4) (refusals++, assert.equal(changeable(world), before));
+            if (code !== 4) return;
+            refusals++;
+            assert.equal(changeable(world), before);
         });
         assert.ok(refusals > 0);
     });
