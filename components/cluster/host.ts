@@ -8,7 +8,7 @@ import { comparedNodes, recordedHost, renderAccept } from "../../steps/host/acce
 import { renderPrepare } from "../../steps/host/prepareScript";
 import { type HostScript, renderSettings } from "../../steps/hostScript";
 import { formedCluster, isRecordedMachine } from "../../steps/machines";
-import { renderFirewall } from "../../steps/packetFilter/firewallScript";
+import { renderFirewall } from "../../steps/firewall/firewallScript";
 import { renderEtcdInstall, renderInstall } from "../../steps/release/installScript";
 import { sharedScriptsDigest } from "../../steps/shared/sharedScripts";
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";

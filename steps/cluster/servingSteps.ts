@@ -26,7 +26,7 @@ import { renderKubelet } from "../kubelet/kubeletScript";
 import { renderMakeCertificates, renderTakeCertificates } from "../loadBalancer/balancerCertificates";
 import { renderKubeletServer, renderLocalBalancer } from "../localBalancer/localBalancerScripts";
 import { renderLoadBalancer } from "../loadBalancer/loadBalancerScript";
-import { renderFirewall } from "../packetFilter/firewallScript";
+import { renderFirewall } from "../firewall/firewallScript";
 
 /**
  * A digest of all steps on load balancers, control planes and etcd hosts, without secrets. It changes when any of them

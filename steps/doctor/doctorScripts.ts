@@ -7,8 +7,8 @@ import { ACTIVE_FAULT } from "../drill/faultScripts";
 import { loadScript } from "../hostScript";
 import { maintenanceScript, RETRY } from "../maintenanceScript";
 import { dnsAddress } from "../network/coredns";
-import { FIREWALL_TABLE } from "../packetFilter/firewallRules";
-import { BLOCKED_SOURCES } from "../packetFilter/firewallScript";
+import { FIREWALL_TABLE } from "../firewall/firewallRules";
+import { BLOCKED_SOURCES } from "../firewall/firewallScript";
 import { PREVIOUS_BOOT, PREVIOUS_BOOT_SETTINGS } from "../power/powerScripts";
 
 const DNS = [loadScript(path.join(__dirname, "../cluster"), "dnsAnswers.sh"), loadScript(__dirname, "resolves.sh")];

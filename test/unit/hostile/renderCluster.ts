@@ -23,7 +23,7 @@ import {
 import { renderEtcdBootstrap, renderEtcdRollingUpdate } from "../../../steps/etcd/etcdHostScripts";
 import { renderAccept } from "../../../steps/host/acceptScript";
 import { renderPrepare } from "../../../steps/host/prepareScript";
-import { renderFirewall } from "../../../steps/packetFilter/firewallScript";
+import { renderFirewall } from "../../../steps/firewall/firewallScript";
 import type { HostScript } from "../../../steps/hostScript";
 import { renderKernel } from "../../../steps/kernel/kernelScript";
 import { renderApprover } from "../../../steps/kubelet/approverScript";

@@ -51,7 +51,7 @@ import { showDiskScript, showFillScript } from "../../../steps/etcd/etcdScripts"
 import { defragmentScript } from "../../../steps/members/defragmentScript";
 import { renderAccept } from "../../../steps/host/acceptScript";
 import { renderPrepare } from "../../../steps/host/prepareScript";
-import { renderFirewall } from "../../../steps/packetFilter/firewallScript";
+import { renderFirewall } from "../../../steps/firewall/firewallScript";
 import type { HostScript } from "../../../steps/hostScript";
 import { renderEtcdWatchdog } from "../../../steps/etcd/watchdogScript";
 import { renderKernel } from "../../../steps/kernel/kernelScript";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { packageSettings } from "../../../../steps/host/hostPackages";
-import { renderFirewall } from "../../../../steps/packetFilter/firewallScript";
+import { renderFirewall } from "../../../../steps/firewall/firewallScript";
 import { configWith, hostInput, withExternalEtcd } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 import { fakeSystemd, loaded } from "../fakeServices";
