@@ -65,6 +65,9 @@ export const QUORATE_REMEDIES = {
     avoidAddonVersion: "declare another version",
     getKubeconfig: "`quorate kubeconfig` prints the cluster's",
     renewKubeconfig: "run `pulumi up` to issue a new one",
+    /** What the operator does between the two commands of a rotation of the CAs. */
+    fetchRotatedKeys: (generation: number | undefined) =>
+        `set \`security.keyGeneration: ${generation}\`, and run \`pulumi up\` in the cluster's stack and then in those that use its kubeconfig`,
     keepShutdownDelay: "`quorate reconcile` restores it",
     renewEtcdCertificates: "run `quorate certs renew`",
     installSnapshots: "run pulumi up",
@@ -153,6 +156,8 @@ export const KUBEADM_REMEDIES: Remedies = {
     avoidAddonVersion: "exclude the add-on with the label app.kubernetes.io/managed-by",
     getKubeconfig: "copy /etc/kubernetes/admin.conf from a control plane",
     renewKubeconfig: "copy /etc/kubernetes/admin.conf from a control plane",
+    fetchRotatedKeys: () =>
+        "copy /etc/kubernetes/admin.conf from a control plane, and update the cluster file with `quorate discover`",
     keepShutdownDelay:
         "`kubeadm upgrade` rewrites the file, so also add the flags to apiServer.extraArgs in the ConfigMap kubeadm-config, and the grace period to a kubeadm patch",
     renewEtcdCertificates:

@@ -1,6 +1,6 @@
 import { inventoryHosts } from "../../model/inventory";
-import { fetchAdvice, hasReached } from "../cluster/rotation";
-import { distributionOf } from "../distributions/distribution";
+import { hasReached } from "../cluster/rotation";
+import { remediesFor } from "../distributions/distribution";
 import type { Observation } from "../facts/clusterFacts";
 import { valueOf } from "../facts/queryResult";
 import { type Check, warning } from "./check";
@@ -28,7 +28,7 @@ export const rotation: Check<Observation> = {
         if (!hosts.every((each) => hasReached(each, "switched")))
             return finding("not every host uses the new keys yet", again);
         const isFetched = progress.scope !== "all" || progress.newCaHash === inventory.caHash;
-        const fetch = isFetched ? "" : `${fetchAdvice(progress, distributionOf(inventory).hasStack)}; then `;
+        const fetch = isFetched ? "" : `${remediesFor(inventory).fetchRotatedKeys(progress.generation)}; then `;
         return finding("the old keys still work", fetch + finish);
     },
 };

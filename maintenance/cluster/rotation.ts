@@ -82,10 +82,3 @@ export function hasReached(progress: RotationProgress | undefined, milestone: Mi
 
 /** The advice for a command that an unfinished rotation prevents. */
 export const FINISH_ROTATION = "finish it first; `quorate status` names the next step";
-
-/** What the operator does between the two commands, if the CAs are rotated. */
-export function fetchAdvice({ generation }: Pick<RotationProgress, "generation">, hasStack: boolean): string {
-    return hasStack
-        ? `set \`security.keyGeneration: ${generation}\`, and run \`pulumi up\` in the cluster's stack and then in those that use its kubeconfig`
-        : "copy /etc/kubernetes/admin.conf from a control plane, and update the cluster file with `quorate discover`";
-}

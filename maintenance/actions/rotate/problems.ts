@@ -5,7 +5,7 @@ import { ROTATION } from "../../../steps/keys/keyFunctions";
 import type { RotationScope } from "../../../steps/rotation/rotationScripts";
 import { shortList } from "../../base/shortList";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
-import { fetchAdvice, hasReached, type HostKeys, type RotationProgress } from "../../cluster/rotation";
+import { hasReached, type HostKeys, type RotationProgress } from "../../cluster/rotation";
 import { distributionOf, remediesFor } from "../../distributions/distribution";
 import { certifiedHosts } from "../../facts/topology";
 import type { RollingContext } from "../../phases/hostScope";
@@ -105,7 +105,7 @@ export async function finishProblems(
         );
     }
     if (stage === "clean" || progress.scope !== "all" || keeper === undefined) return [];
-    const advice = fetchAdvice(progress, distributionOf(inventory).hasStack);
+    const advice = remediesFor(inventory).fetchRotatedKeys(progress.generation);
     if (inventory.caHash !== progress.newCaHash)
         return [`quorate was given the old CA, and would be locked out: ${advice}`];
     if (!(await ports.rotation.isOwnCredentialOld(keeper.name))) return [];

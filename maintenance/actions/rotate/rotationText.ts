@@ -1,6 +1,6 @@
 import type { ClusterInventory } from "../../../model/inventory";
-import { fetchAdvice, type RotationProgress } from "../../cluster/rotation";
-import { distributionOf } from "../../distributions/distribution";
+import type { RotationProgress } from "../../cluster/rotation";
+import { remediesFor } from "../../distributions/distribution";
 import type { Step } from "../../engine/plan";
 import { hostLines, hostsText, roundLines, stepLines } from "../../engine/planLines";
 import { type ActionWords, possibleSteps } from "../../rolling/planText";
@@ -8,8 +8,10 @@ import type { Pass } from "./settings";
 
 /** The wording of a rotation, from that of a renewal. */
 export function rotationWords(renewal: ActionWords): ActionWords {
+    const { "load-balancer": _, ...sequences } = renewal.sequences;
     return {
         ...renewal,
+        sequences,
         would: "Would rotate keys",
         finished: "every host has completed this stage of the rotation; `quorate status` names any next step",
         left: "not at this stage yet",
@@ -75,10 +77,9 @@ export function switchedText(progress: RotationProgress, inventory: ClusterInven
     if (progress.applied === "retire") return "the old keys are being retired; continue with `quorate rotate --finish`";
     if (progress.scope !== "all")
         return "new Secrets get the new key; retire the old one with `quorate rotate --finish`";
-    const { hasStack } = distributionOf(inventory);
     return [
         "every host uses the new keys, and the old ones still work. Next:",
-        `  - ${fetchAdvice(progress, hasStack)}`,
+        `  - ${remediesFor(inventory).fetchRotatedKeys(progress.generation)}`,
         "  - give each Pulumi Kubernetes provider a `clusterIdentifier` first, or the new CA replaces all of its objects",
         "  - replace every other kubeconfig, and restart scrapers that verify kubelets, such as Prometheus",
         "  - retire the old keys with `quorate rotate --finish`",
@@ -88,6 +89,5 @@ export function switchedText(progress: RotationProgress, inventory: ClusterInven
 /** What is left to the operator after a rotation. */
 export function finishedText(scope: Pass["scope"], inventory: ClusterInventory): string {
     if (scope !== "all") return "the old encryption key is retired";
-    const refetch = distributionOf(inventory).hasStack ? "run `pulumi up`" : "copy admin.conf";
-    return `the old keys are retired; ${refetch} once more for a kubeconfig without the old CA. Pods trust that CA until they restart: after a compromise, run \`quorate reboot\``;
+    return `the old keys are retired; for a kubeconfig without the old CA, ${remediesFor(inventory).renewKubeconfig}. Pods trust that CA until they restart: after a compromise, run \`quorate reboot\``;
 }

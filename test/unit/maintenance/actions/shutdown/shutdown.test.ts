@@ -427,9 +427,13 @@ describe("quorate start", () => {
 describe("the guide to a shutdown", () => {
     it("shows the plans that the commands print", async () => {
         const guide = readFileSync(`${__dirname}/../../../../../docs/guide/shutdown.md`, "utf8");
-        const shutdown = await exits(new PoweredWorld(), 0, "shutdown --dry-run");
+        const likeLab = new PoweredWorld();
+        likeLab.pods.length = 0;
+        likeLab.world.inventory = { ...likeLab.world.inventory, snapshotPolicy: null };
+        const shutdown = await exits(likeLab, 0, "shutdown --dry-run");
         const start = await exits(await shutDown(), 0, "start --dry-run");
-        for (const { out } of [shutdown, start]) assert.ok(guide.includes(out), out);
+        for (const { out } of [shutdown, start])
+            assert.ok(guide.replaceAll(" --stack lab", "").includes(out.replace("sample", "lab")), out);
     });
 });
 
