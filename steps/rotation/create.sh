@@ -31,7 +31,7 @@ certify() {
     openssl x509 -req -in work/request -days "$1" -sha256 -set_serial "0x$(openssl rand -hex 16)" -extfile work/extensions "${@:2}"
 }
 
-# stage_pair PUBLIC PRIVATE: of work/public and work/private. Whoever signs takes the first entry of a bundle.
+# stage_pair PUBLIC PRIVATE: of work/public and work/private. A signer takes the first entry of a bundle.
 stage_pair() {
     awk 1 "$pki/$1" work/public >"trust/pki/$1"
     awk 1 work/public "$pki/$1" >"switch/pki/$1"
