@@ -27,7 +27,7 @@ install_file() {
 }
 
 # note NAME VALUE
-note() { echo "$2" >"$rotation/$1.new" && sync -d "$rotation/$1.new" && mv -f "$rotation/$1.new" "$rotation/$1" && sync "$rotation"; }
+note() { echo "$2" >"$rotation/$1.new" && sync -d "$rotation/$1.new" && mv -f "$rotation/$1.new" "$rotation/$1" && sync -d "$rotation"; }
 
 # hash_of CERTIFICATE: of its public key, in kubeadm's notation.
 hash_of() { openssl x509 -in "$1" -noout -pubkey | openssl pkey -pubin -outform DER | sha256sum | sed 's/ .*//; s/^/sha256:/'; }

@@ -41,9 +41,10 @@ export function encryptionFileOf(host: Host): string | undefined {
     return profileOf(host).hasManagedEncryption ? KEYS.keys : layoutOf(host).encryptionFile;
 }
 
-function script(name: string, host: Host, settings: ShellSettings, ...texts: readonly string[]): string {
-    const paths = { ...ROTATION, pki: layoutOf(host).pkiDirectory, encryption_file: encryptionFileOf(host) ?? "" };
-    return maintenanceScript(name, { ...paths, ...settings }, load("common.sh"), ...texts);
+const COMMON = load("common.sh");
+
+function pathsOf(host: Host): ShellSettings {
+    return { ...ROTATION, pki: layoutOf(host).pkiDirectory, encryption_file: encryptionFileOf(host) ?? "" };
 }
 
 /** Prints how far the host is in a rotation. */
@@ -57,12 +58,20 @@ export function inspectScript(host: Host, checksAuthorities: boolean): string {
         snapshot_program: `${LIBRARY_DIRECTORY}/snapshot`,
     };
     const texts = [TOKENS, API_FLAG, WRITE_MANIFESTS, load("progress.sh"), load("inspect.sh")];
-    return script("inspect-rotation", host, settings, ...texts);
+    return maintenanceScript("inspect-rotation", { ...pathsOf(host), ...settings }, COMMON, ...texts);
 }
 
 /** Creates the new keys on a control plane. Its standard input is secret. */
 export function createScript(host: Host, id: string, scope: RotationScope): string {
-    return script("create-keys", host, { id, scope }, HOST_LOCK, TOKENS, KEY_GENERATION, load("create.sh"));
+    return maintenanceScript(
+        "create-keys",
+        { ...pathsOf(host), id, scope },
+        COMMON,
+        HOST_LOCK,
+        TOKENS,
+        KEY_GENERATION,
+        load("create.sh"),
+    );
 }
 
 /** What each role gets of a stage. Workers get no private key, and etcd hosts only that of etcd's CA. */
@@ -75,27 +84,40 @@ const SHARE: Readonly<Record<Host["role"], readonly string[]>> = {
 
 /** On a control plane: prints the files for hosts of a role. Its output is secret. */
 export function packScript(host: Host, id: string, role: Host["role"]): string {
-    return script("pack-keys", host, { id, patterns: SHARE[role] }, load("pack.sh"));
+    return maintenanceScript("pack-keys", { ...pathsOf(host), id, patterns: SHARE[role] }, COMMON, load("pack.sh"));
 }
 
 /** Stores the output of {@link packScript}, from standard input. */
 export function unpackScript(host: Host, id: string): string {
-    return script("unpack-keys", host, { id }, HOST_LOCK, load("unpack.sh"));
+    return maintenanceScript("unpack-keys", { ...pathsOf(host), id }, COMMON, HOST_LOCK, load("unpack.sh"));
 }
 
 /** Puts the files of a stage in place, and restarts nothing. Fails if the host is at a later stage. */
 export function applyScript(host: Host, id: string, stage: Stage): string {
-    return script("apply-keys", host, { id, stage }, HOST_LOCK, WRITE_MANIFESTS, EMBED_AUTHORITIES, load("apply.sh"));
+    return maintenanceScript(
+        "apply-keys",
+        { ...pathsOf(host), id, stage },
+        COMMON,
+        HOST_LOCK,
+        WRITE_MANIFESTS,
+        EMBED_AUTHORITIES,
+        load("apply.sh"),
+    );
 }
 
 /** Records what the host has completed. */
 export function markScript(host: Host, id: string, milestone: string): string {
-    return script("mark-rotation", host, { id, milestone }, 'require_rotation\nnote "done" "$milestone"');
+    return maintenanceScript(
+        "mark-rotation",
+        { ...pathsOf(host), id, milestone },
+        COMMON,
+        'require_rotation\nnote "done" "$milestone"',
+    );
 }
 
 /** Deletes the host's files of the rotation. */
 export function forgetScript(host: Host, id: string): string {
-    return script("forget-rotation", host, { id }, load("forget.sh"));
+    return maintenanceScript("forget-rotation", { ...pathsOf(host), id }, COMMON, load("forget.sh"));
 }
 
 /**
@@ -103,10 +125,10 @@ export function forgetScript(host: Host, id: string): string {
  * @param restartsMetrics also waits until new pods get the new CA, and restarts quorate's metrics-server
  */
 export function publishScript(host: Host, id: string, restartsMetrics: boolean): string {
-    return script(
+    return maintenanceScript(
         "publish-authorities",
-        host,
-        { id, seconds: API_SECONDS, addon_label: ADDON_LABEL },
+        { ...pathsOf(host), id, seconds: API_SECONDS, addon_label: ADDON_LABEL },
+        COMMON,
         RETRY,
         clientsOf(host),
         PUBLISH,
@@ -123,10 +145,10 @@ export function leaveOldKeysScript(
     { keyName, resources }: { readonly keyName: string; readonly resources: readonly string[] },
 ): string {
     const settings = { ...storeOf(topology), id, seconds: API_SECONDS, key_name: keyName, resources };
-    return script(
+    return maintenanceScript(
         "leave-old-keys",
-        host,
-        settings,
+        { ...pathsOf(host), ...settings },
+        COMMON,
         RETRY,
         clientsOf(host),
         PUBLISH,
