@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { sign } from "node:crypto";
 import { rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
@@ -17,8 +18,9 @@ export function personalKubeconfigCases(lab: ClusterLab): void {
         const claims = JSON.parse(Buffer.from(payload, "base64url").toString());
         for (const name of ["iat", "nbf", "exp"]) claims[name] -= seconds;
         const text = `${header}.${Buffer.from(JSON.stringify(claims)).toString("base64url")}`;
-        const sign = `printf %s ${text} | openssl dgst -sha256 -sign /etc/kubernetes/pki/sa.key | base64 -w0`;
-        return `${text}.${Buffer.from(await lab.on("cp1", sign), "base64").toString("base64url")}`;
+        const key = await lab.on("cp1", "cat /etc/kubernetes/pki/sa.key");
+        // A JWT has an ECDSA signature as two numbers, not in DER.
+        return `${text}.${sign("sha256", Buffer.from(text), { key, dsaEncoding: "ieee-p1363" }).toString("base64url")}`;
     }
 
     it("audits a personal kubeconfig, and rejects it once it has expired or is revoked", async () => {
