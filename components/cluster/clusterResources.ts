@@ -83,7 +83,8 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
         config.hosts.filter(isInService).map((host) => {
             const after = [
                 ...(isServing(host) ? [admitted] : replacing.before(host.name)),
-                ...mustTrustFirst(config, formed, host).map(prepared),
+                // In a preview, the networks and addresses may be unknown.
+                ...(canRender(access) ? mustTrustFirst(config, formed, host).map(prepared) : []),
             ];
             const hostArgs = { host, access, config, founding: foundingId, recorded, after, removals };
             return [host.name, new Host(host.name, hostArgs, childOptions)];
