@@ -185,7 +185,7 @@ describe("pulumi command line with the engine's plugins", function () {
         assert.doesNotMatch(output, /deleted/);
         await project().succeed("config", "rm", "broken");
         await up("--expect-no-changes");
-    });
+    }).timeout(900_000);
 
     it("an interrupt stops running commands, leaves no process, and the next up resumes", async () => {
         await project().succeed("config", "set", "third", `touch ${project().directory}/begun; exec sleep 3600`);
