@@ -1,7 +1,7 @@
 // The dependencies have the lab module's versions, so that the two share Go's build cache.
 module lab/conformance
 
-go 1.26.6
+go 1.27.0
 
 require (
 	github.com/onsi/ginkgo/v2 v2.28.1

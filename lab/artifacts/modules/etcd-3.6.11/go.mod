@@ -1,7 +1,7 @@
 // The oldest etcd from which 3.7 can be reached. Dependencies have the versions of ../lab, to share the build cache.
 module lab
 
-go 1.26.6
+go 1.27.0
 
 require (
 	go.etcd.io/etcd/etcdctl/v3 v3.6.11

@@ -1,7 +1,7 @@
 // etcd 3.6 in a version from which 3.7 can be reached. Dependencies have the versions of ../lab, to share the build cache.
 module lab
 
-go 1.26.6
+go 1.27.0
 
 require (
 	go.etcd.io/etcd/etcdctl/v3 v3.6.14

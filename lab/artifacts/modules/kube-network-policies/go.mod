@@ -1,6 +1,6 @@
 module kube-network-policies
 
-go 1.26.6
+go 1.27.0
 
 require (
 	github.com/florianl/go-nfqueue/v2 v2.1.0 // indirect

@@ -1,7 +1,7 @@
 // One module for the programs of a lab: they then use the same version of each dependency, which Go compiles once.
 module lab
 
-go 1.26.6
+go 1.27.0
 
 require (
 	github.com/containerd/containerd/v2 v2.3.4

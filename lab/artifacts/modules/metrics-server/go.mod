@@ -1,7 +1,7 @@
 // Its generated OpenAPI definitions do not work with newer Kubernetes libraries.
 module metrics-server
 
-go 1.26.6
+go 1.27.0
 
 require sigs.k8s.io/metrics-server v0.8.1
 

@@ -1,7 +1,7 @@
 // The programs of the newer release.
 module lab
 
-go 1.26.6
+go 1.27.0
 
 require (
 	github.com/containerd/containerd/v2 v2.4.3

@@ -1,7 +1,7 @@
 // The programs of the older release. Dependencies have the versions of ../lab where possible, to share the build cache.
 module lab
 
-go 1.26.6
+go 1.27.0
 
 require (
 	github.com/containerd/containerd/v2 v2.2.3

@@ -2,7 +2,7 @@
 // that the two share has the same version, so that Go compiles it once.
 module lab/skipper
 
-go 1.26.6
+go 1.27.0
 
 require github.com/zalando/skipper v0.26.0
 

@@ -1,6 +1,6 @@
 module lab/vegeta
 
-go 1.26.0
+go 1.27.0
 
 require github.com/tsenart/vegeta/v12 v12.12.0
 
