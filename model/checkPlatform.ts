@@ -1,11 +1,8 @@
 // The first import of the CLI and of the Pulumi programs: on an older Node.js, later imports fail with errors that do not
 // name the cause. Node.js 12 must be able to parse this file, so it imports nothing and avoids `?.` and `??`.
 
-if ((process.features as { readonly require_module?: boolean }).require_module !== true) {
-    console.error(
-        `quorate: Node.js ${process.versions.node} cannot require() ES modules here; ` +
-            "use Node.js 20.19 or a later 20.x, or 22.12 or newer",
-    );
+if (parseInt(process.versions.node, 10) < 26) {
+    console.error(`quorate: Node.js ${process.versions.node} is too old; use Node.js 26 or newer`);
     process.exit(1);
 }
 

@@ -20,7 +20,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - run: npm ci
       - run: npm run catalogue:refresh
       - run: node_modules/.bin/mocha --exit test/unit/steps/artifacts/*.test.ts

@@ -21,7 +21,7 @@ jobs:
       # The executable includes this Node.js.
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           check-latest: true
       - name: Remove its symbol table, which takes 18 MB
         run: sudo strip "$(command -v node)"

@@ -15,10 +15,6 @@ concurrency:
 
 jobs:
   test:
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 24]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
@@ -29,7 +25,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       - uses: ./.github/actions/lab-runner
       # The tests install packages, and the lab creates containers and networks.
       - run: sudo env "PATH=$PATH" .ci/run

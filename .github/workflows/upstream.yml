@@ -20,7 +20,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci && npm run build:cli
       - run: sudo apt-get update && sudo apt-get install --yes skopeo
       - name: Pin the newest patch releases
@@ -42,7 +42,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - uses: ./.github/actions/lab-runner
       - run: npm ci && npm run build:cli
       - run: sudo apt-get update && sudo apt-get install --yes skopeo

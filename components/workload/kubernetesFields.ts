@@ -103,6 +103,7 @@ const pod = z.strictObject({
     ...allUnchanged("imagePullSecrets", "nodeSelector", "os", "overhead", "readinessGates", "resourceClaims"),
     ...allUnchanged("resources", "restartPolicy", "runtimeClassName", "schedulerName", "schedulingGates"),
     ...allUnchanged("schedulingGroup", "setHostnameAsFQDN", "shareProcessNamespace", "subdomain", "tolerations"),
+    ...allUnchanged("evictionResponders", "workloadRef"),
     ...owned(OWNED_IN_POD),
     containers: z.array(otherContainer).optional(),
     initContainers: z.array(otherContainer).optional(),

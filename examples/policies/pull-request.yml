@@ -29,7 +29,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - uses: pulumi/actions@v7
       - run: npm ci
       - name: Preview with the policy pack

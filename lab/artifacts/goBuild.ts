@@ -88,6 +88,6 @@ async function requireGo(): Promise<void> {
     const version = await finish("go", ["env", "GOVERSION"]).catch(() => undefined);
     if (version?.status === 0) return;
     throw new LabError(
-        "go is not on PATH; expected Go 1.26 or newer to build what cannot be downloaded; see go.dev/dl",
+        "go is not on PATH; expected Go 1.27 or newer to build what cannot be downloaded; see go.dev/dl",
     );
 }

@@ -36,7 +36,7 @@ export interface PluginVersion {
 /** The versions whose semantics the stand-ins follow: those of the npm packages that the product pins. */
 export const standInPlugins: readonly PluginVersion[] = [
     { name: "command", version: "1.2.1" },
-    { name: "kubernetes", version: "4.32.0" },
+    { name: "kubernetes", version: "4.34.2" },
 ];
 
 /** The directory of the compiled stand-ins, whether this module runs compiled or from source. */

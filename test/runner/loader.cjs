@@ -6,7 +6,7 @@ const path = require("node:path");
 const { threadId } = require("node:worker_threads");
 
 const CACHE = path.resolve(__dirname, "../../node_modules/.cache/test-loader");
-const OPTIONS = { loader: "ts", format: "cjs", target: "node20", sourcemap: "inline", sourcesContent: false };
+const OPTIONS = { loader: "ts", format: "cjs", target: "node26", sourcemap: "inline", sourcesContent: false };
 const COMPILER = JSON.stringify([require("esbuild/package.json").version, OPTIONS]);
 
 function compiled(file) {

@@ -11,8 +11,7 @@ const FUSE = "NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2";
  * @throws Error on other systems, for a Node.js that cannot embed a script, and if the result does not start
  */
 export function buildExecutable(script: string): Buffer {
-    const node = readFileSync(process.execPath);
-    if (process.platform !== "linux" || !node.includes(FUSE))
+    if (process.platform !== "linux" || !readFileSync(process.execPath).includes(FUSE))
         throw new Error(
             "the executable needs Linux and a Node.js binary from nodejs.org; omit --executable for the script",
         );
@@ -20,13 +19,10 @@ export function buildExecutable(script: string): Buffer {
     const run = (program: string, ...args: string[]): Buffer => execFileSync(program, args, { cwd, stdio: "pipe" });
     try {
         const executable = path.join(cwd, "quorate");
-        const settings = { main: "quorate.cjs", output: "quorate.blob", disableExperimentalSEAWarning: true };
+        const settings = { main: "quorate.cjs", output: executable, disableExperimentalSEAWarning: true };
         writeFileSync(path.join(cwd, settings.main), script);
         writeFileSync(path.join(cwd, "sea.json"), JSON.stringify(settings));
-        writeFileSync(executable, node, { mode: 0o755 });
-        run(process.execPath, "--experimental-sea-config", "sea.json");
-        const postject = require.resolve("postject/dist/cli.js");
-        run(process.execPath, postject, executable, "NODE_SEA_BLOB", settings.output, "--sentinel-fuse", FUSE);
+        run(process.execPath, "--build-sea", "sea.json");
         run(executable, "version");
         return readFileSync(executable);
     } finally {

@@ -17,7 +17,7 @@ const FORMATS = {
     rpm: { depends: ["openssh-clients", "shadow-utils"], zsh: "site-functions" },
 };
 
-/** The package of each shared library that a Node.js from nodejs.org may link. Node.js 25 added libatomic. */
+/** The package of each shared library that a Node.js from nodejs.org may link. */
 const LIBRARIES = [
     { name: /^(libc|libm|libdl|libpthread|librt)\.so/, deb: "libc6", rpm: "glibc" },
     { name: /^(libstdc\+\+|libgcc_s)\.so/, deb: "libstdc++6", rpm: "libstdc++" },

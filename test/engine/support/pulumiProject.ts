@@ -69,7 +69,7 @@ class PulumiProject {
     private replaceByReal(home: string): void {
         const places = {
             QUORATE_COMMAND_PLUGIN: pluginProgram(home, { name: "command", version: "1.2.1" }),
-            QUORATE_KUBERNETES_PLUGIN: pluginProgram(home, { name: "kubernetes", version: "4.32.0" }),
+            QUORATE_KUBERNETES_PLUGIN: pluginProgram(home, { name: "kubernetes", version: "4.34.2" }),
             QUORATE_LANGUAGE_HOST: join(this.directory, "engine/bin/pulumi-language-nodejs"),
         };
         for (const [variable, place] of Object.entries(places)) {
