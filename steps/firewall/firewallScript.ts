@@ -8,8 +8,6 @@ import { FIREWALL_DROP_IN, FIREWALL_RULES_FILE, FIREWALL_UNIT } from "../packetF
 /** Longer than Prometheus' default scrape interval, and than the period of TCP keep-alives in Go's servers. */
 const TRIAL_SECONDS = 65;
 
-const DROP_IN_FILE = "/etc/systemd/system/nftables.service.d/quorate-ports.conf";
-
 /** The function `blocked_sources`. */
 export const BLOCKED_SOURCES = loadScript(__dirname, "blockedSources.sh");
 
@@ -26,7 +24,7 @@ export function renderFirewall(host: HostConfig, config: ClusterConfig): HostScr
             table: FIREWALL_TABLE,
             trial_table: TRIAL_TABLE,
             rules_file: FIREWALL_RULES_FILE,
-            ...(!isOn && { drop_in: DROP_IN_FILE }),
+            ...(!isOn && { drop_in: FIREWALL_DROP_IN.path }),
             ...(isOn && {
                 rules: firewallRules(host, config, "enforce"),
                 trial: config.security?.firewall === "force" ? "" : firewallRules(host, config, "trial"),
@@ -39,7 +37,7 @@ export function renderFirewall(host: HostConfig, config: ClusterConfig): HostScr
             prelude: BLOCKED_SOURCES + loadScript(__dirname, "beforeFirewall.sh"),
             files: [
                 { path: "/etc/systemd/system/quorate-ports.service", mode: "0644", content: FIREWALL_UNIT },
-                { path: DROP_IN_FILE, mode: "0644", content: FIREWALL_DROP_IN },
+                FIREWALL_DROP_IN,
             ],
         }),
         body: loadScript(__dirname, isOn ? "firewall.sh" : "removeFirewall.sh"),

@@ -18,11 +18,12 @@ export function packetFilterBody(): string {
     return loadScript(__dirname, "packetFilter.sh");
 }
 
-/** The rules and the unit that loads them at every boot. */
+/** The rules, and what loads them at every boot and after a flush. */
 export function packetFilterFiles(rules: string): readonly HostFile[] {
     return [
         { path: RULES_FILE, mode: "0644", content: rules },
         { path: "/etc/systemd/system/quorate-firewall.service", mode: "0644", content: PACKET_FILTER_UNIT },
+        dropIn("quorate-firewall", RULES_FILE),
     ];
 }
 
@@ -145,6 +146,12 @@ WantedBy=multi-user.target nftables.service
 `;
 }
 
+/** For nftables.service. Its first start flushes the rules while their unit is active, so `WantedBy` starts nothing. */
+function dropIn(name: string, rulesFile: string): HostFile {
+    const content = `[Service]\nExecStartPost=-nft -f ${rulesFile}\n`;
+    return { path: `/etc/systemd/system/nftables.service.d/${name}.conf`, mode: "0644", content };
+}
+
 /** The unit that loads the rules of {@link packetFilterFiles}. */
 export const PACKET_FILTER_UNIT = unit("quorate's packet filter", RULES_FILE);
 
@@ -152,5 +159,5 @@ export const PACKET_FILTER_UNIT = unit("quorate's packet filter", RULES_FILE);
 export const FIREWALL_RULES_FILE = `${LIBRARY_DIRECTORY}/ports.nft`;
 /** The unit that loads them. */
 export const FIREWALL_UNIT = unit("quorate's firewall for the cluster's own ports", FIREWALL_RULES_FILE);
-/** For nftables.service. Its first start flushes the rules while their unit is active, so `WantedBy` starts nothing. */
-export const FIREWALL_DROP_IN = `[Service]\nExecStartPost=-nft -f ${FIREWALL_RULES_FILE}\n`;
+/** Loads them again when nftables.service first starts. */
+export const FIREWALL_DROP_IN = dropIn("quorate-ports", FIREWALL_RULES_FILE);

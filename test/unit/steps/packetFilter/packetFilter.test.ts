@@ -153,6 +153,11 @@ describe("the step that loads the packet filter", () => {
         );
     });
 
+    it("has nftables.service load the rules again after the flush of its first start", () => {
+        const dropIn = balancer("lb1").files!.find(({ path }) => path.includes("/nftables.service.d/"));
+        assert.equal(dropIn?.content, `[Service]\nExecStartPost=-nft -f ${RULES}\n`);
+    });
+
     it("reloads it for new peers", () => {
         host().changes(filter());
         host().changes(filter((input) => (input.hosts[1]!.address = "10.89.0.13")));
