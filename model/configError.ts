@@ -1,5 +1,3 @@
-import { groupBy } from "./groupBy";
-
 /** One thing that is wrong in a configuration: where, what, and what to write instead. */
 export interface ConfigProblem {
     /** The key path as a user would write it, for example `hosts[3].address`. */
@@ -28,7 +26,7 @@ function linesOf(problems: readonly ConfigProblem[]): string[] {
     const rest = problems.slice(LISTED);
     if (rest.length === 0) return lines;
     // `hosts[3].name` counts as `hosts[].name`, and `--host w3` as `--host`.
-    const byKey = groupBy(rest, ({ path }) => path.replace(/\[\d+\]/g, "[]").replace(/ .*/s, ""));
+    const byKey = Map.groupBy(rest, ({ path }) => path.replace(/\[\d+\]/g, "[]").replace(/ .*/s, ""));
     const counts = [...byKey].map(([key, { length }]) => `${key} (${length})`);
     return [...lines, `  and ${rest.length} more: ${counts.join(", ")}`];
 }

@@ -1,4 +1,3 @@
-import { groupBy } from "../model/groupBy";
 import type { LiveFacts } from "./graph/live";
 import { type ObjectName, liveResource, objectNameOf, resourcesOf } from "./graph/objects";
 import { type GraphResource, controllerOf, kindOf } from "./graph/resource";
@@ -112,8 +111,8 @@ function explain(explained: Map<string, Set<GraphResource>>, check: string, find
 /** One finding for each object and fix. */
 function merged(rule: WorkloadRule, findings: readonly Finding[]): WorkloadFinding[] {
     const isAboutSpec = !LIVE_RULES.includes(rule);
-    const alike = [...groupBy(findings, ({ resource }) => resource).values()].flatMap((own) => [
-        ...groupBy(own, ({ fix }) => fix).values(),
+    const alike = [...Map.groupBy(findings, ({ resource }) => resource).values()].flatMap((own) => [
+        ...Map.groupBy(own, ({ fix }) => fix).values(),
     ]);
     return alike.flatMap((same) =>
         same.slice(0, 1).map(({ resource, consequence = rule.consequence, fix = "", handled }) => {

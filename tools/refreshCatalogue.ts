@@ -2,7 +2,6 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { Command } from "commander";
 import { newestPatch } from "../maintenance/versions/releases";
-import { groupBy } from "../model/groupBy";
 import { completeVersions } from "../steps/artifacts/catalogue";
 import type { Component } from "../steps/artifacts/downloads";
 import { COMPONENTS, minorOf } from "../steps/artifacts/newestVersions";
@@ -19,7 +18,7 @@ export async function refreshCatalogue(
 ): Promise<string[]> {
     const lines: string[] = [];
     for (const component of components) {
-        for (const [known = ""] of groupBy(completeVersions(component), minorOf).values()) {
+        for (const [known = ""] of Map.groupBy(completeVersions(component), minorOf).values()) {
             const newest = await newestPatch(component, known, options);
             if (newest !== known) lines.push(...(await addRelease(component, newest, options)));
         }

@@ -1,6 +1,5 @@
 import type { Command, Option } from "commander";
 import { program } from "../../maintenance/cli/main";
-import { groupBy } from "../../model/groupBy";
 import { code, head, table } from "./markdown";
 
 const HEADER = ["Option", "Default", "Variable", "Meaning"];
@@ -37,7 +36,7 @@ function byDefault({ defaultValue, defaultValueDescription, negate }: Option): s
 
 /** By the heading that they have in the help, without its colon. */
 function grouped(options: readonly Option[]): (readonly [string, readonly Option[]])[] {
-    return [...groupBy(options, ({ helpGroupHeading = "General options" }) => helpGroupHeading.replace(/:$/, ""))];
+    return [...Map.groupBy(options, ({ helpGroupHeading = "General options" }) => helpGroupHeading.replace(/:$/, ""))];
 }
 
 const rowText = (option: Option): string => String(row(option));
@@ -45,8 +44,10 @@ const rowText = (option: Option): string => String(row(option));
 /** For each flag, its most frequent meaning, if several commands have that one. */
 function sharedOptions(all: readonly Command[]): readonly Option[] {
     const options = all.flatMap((command) => command.options);
-    return [...groupBy(options, ({ long }) => long).values()].flatMap((variants) => {
-        const [usual = []] = [...groupBy(variants, rowText).values()].sort((one, other) => other.length - one.length);
+    return [...Map.groupBy(options, ({ long }) => long).values()].flatMap((variants) => {
+        const [usual = []] = [...Map.groupBy(variants, rowText).values()].sort(
+            (one, other) => other.length - one.length,
+        );
         return usual.length > 1 ? usual.slice(-1) : [];
     });
 }

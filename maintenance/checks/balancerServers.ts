@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { inventoryHosts, type InventoryLoadBalancer } from "../../model/inventory";
 import { settableBalancers, type ServerView } from "../cluster/balancers";
 import { isAmong, unusedServers } from "../cluster/downServers";
@@ -128,7 +127,7 @@ function isUnused({ balancers }: SharedFacts, { backend, servers }: Pool): boole
 }
 
 function unused(pools: readonly Pool[]): Finding[] {
-    return [...groupBy(pools, ({ backend }) => backend.name)].map(([name, on]) =>
+    return [...Map.groupBy(pools, ({ backend }) => backend.name)].map(([name, on]) =>
         warning({
             subject: `backend ${name}`,
             found: `no server is up on ${on.map(({ balancer }) => balancer).join(" and ")}`,

@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { shortList } from "../base/shortList";
 
 /** One thing that is wrong: where, what was found, what was expected, and what to do next. */
@@ -67,7 +66,7 @@ export function withSeverity(severity: Finding["severity"], findings: readonly F
 
 /** Merges findings that differ only in their subject into one, whose subject lists them. */
 export function mergeSubjects(findings: readonly Finding[]): Finding[] {
-    const groups = groupBy(findings, (finding) => JSON.stringify({ ...finding, subject: "" }));
+    const groups = Map.groupBy(findings, (finding) => JSON.stringify({ ...finding, subject: "" }));
     return [...groups.values()].flatMap((group) =>
         group.slice(0, 1).map((first) => ({ ...first, subject: shortList(group.map(({ subject }) => subject)) })),
     );

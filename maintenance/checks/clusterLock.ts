@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { HOST_LOCK } from "../../steps/restore/restoreFiles";
 import { isPlanning, parseHolder } from "../cluster/lockHolder";
 import { lockedCommand } from "../cluster/restore";
@@ -15,7 +14,7 @@ export const hostLocks: Check<Observation> = {
     title: "no host is locked",
 
     findings({ facts }) {
-        const byHolder = groupBy(hostLocksOf(facts), ({ claim }) => `${claim.id} ${claim.holder}`);
+        const byHolder = Map.groupBy(hostLocksOf(facts), ({ claim }) => `${claim.id} ${claim.holder}`);
         const held = [...byHolder.values()].flatMap((locks) =>
             locks.slice(0, 1).map(({ claim }) =>
                 problem({

@@ -1,6 +1,5 @@
 import { Cidr } from "../../model/address";
 import { Duration } from "../../model/duration";
-import { groupBy } from "../../model/groupBy";
 import { layoutOf } from "../../model/hostLayout";
 import type { ClusterInventory } from "../../model/inventory";
 import { QUORATE_REMEDIES } from "../../model/remedies";
@@ -58,7 +57,7 @@ function stuckPods({ hosts }: ClusterInventory, { sandboxFailures, kubernetes, o
     const stuck = sandboxFailures.value.filter(
         ({ since, failedAt }) => age(since) > STUCK_AFTER.milliseconds && age(failedAt) < EVENT_MAX_AGE.milliseconds,
     );
-    return [...groupBy(stuck, ({ node }) => node)].flatMap(([node, [first, ...others]]) => {
+    return [...Map.groupBy(stuck, ({ node }) => node)].flatMap(([node, [first, ...others]]) => {
         if (first === undefined) return [];
         const pods = others.length === 0 ? `${first.pod} is` : `${first.pod} and ${others.length} more are`;
         const reason = cutTo(first.message.replace(/\s+/g, " "), MESSAGE_COLUMNS);

@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { inventoryNodes } from "../../model/inventory";
 import { shortList } from "../base/shortList";
 import type { Observation } from "../facts/clusterFacts";
@@ -17,7 +16,7 @@ export const uniqueHostnames: Check<Observation> = {
         const used = inventoryNodes(inventory).flatMap(({ name }) =>
             (valueOf(facts.hostnames[name]) ?? []).map((hostname) => ({ name, hostname })),
         );
-        return [...groupBy(used, ({ hostname }) => hostname)]
+        return [...Map.groupBy(used, ({ hostname }) => hostname)]
             .filter(([, nodes]) => nodes.length > 1)
             .map(([hostname, nodes]) =>
                 warning({

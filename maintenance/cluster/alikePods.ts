@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import type { BudgetView, EvictablePod } from "./pods";
 
 /**
@@ -10,6 +9,6 @@ import type { BudgetView, EvictablePod } from "./pods";
 export function alikePods(pods: readonly EvictablePod[], budgets: readonly BudgetView[]): readonly EvictablePod[][] {
     const exhausted = new Set(budgets.flatMap((budget) => (budget.disruptionsAllowed > 0 ? [] : budget.pods)));
     const isLikeOthers = ({ uid, owner }: EvictablePod) => owner.startsWith("Deployment/") && !exhausted.has(uid);
-    const groups = groupBy(pods, (pod) => (isLikeOthers(pod) ? `${pod.namespace}/${pod.owner}` : pod.uid));
+    const groups = Map.groupBy(pods, (pod) => (isLikeOthers(pod) ? `${pod.namespace}/${pod.owner}` : pod.uid));
     return [...groups.values()];
 }

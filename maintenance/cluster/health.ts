@@ -1,5 +1,4 @@
 import type { GateSource } from "../../model/gates";
-import { groupBy } from "../../model/groupBy";
 import type { ResourceCheck } from "../../model/resourceChecks";
 
 /** The result of one health check for one object. */
@@ -83,7 +82,7 @@ export interface HealthSummary {
 
 /** An entry for each check that applies to the cluster. */
 export function healthSummaries(results: readonly HealthResult[]): HealthSummary[] {
-    return [...groupBy(results, ({ check }) => check.name)].map(([name, own]) => ({
+    return [...Map.groupBy(results, ({ check }) => check.name)].map(([name, own]) => ({
         name,
         kind: own[0]?.check.kind ?? "",
         objects: own.filter(hasObject).length,

@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { ownerKey } from "./evictionQueues";
 import { type BudgetView, type EvictablePod, settledDisruptions } from "./pods";
 
@@ -23,10 +22,10 @@ export function primaryBudgets({ pods, budgets }: PodsAndBudgets): Record<string
  */
 export function primariesLast(facts: PodsAndBudgets): (a: string | undefined, b: string | undefined) => number {
     const primaries = primaryBudgets(facts);
-    const siblings = groupBy(facts.pods, ownerKey);
+    const siblings = Map.groupBy(facts.pods, ownerKey);
     const movable = facts.pods.filter(
         (pod) => pod.uid in primaries && siblings.get(ownerKey(pod))?.some(({ node }) => node !== pod.node),
     );
-    const byNode = groupBy(movable, ({ node }) => node);
+    const byNode = Map.groupBy(movable, ({ node }) => node);
     return (a = "", b = "") => (byNode.get(a)?.length ?? 0) - (byNode.get(b)?.length ?? 0);
 }

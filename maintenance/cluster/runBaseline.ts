@@ -1,5 +1,4 @@
 import { z } from "zod";
-import { groupBy } from "../../model/groupBy";
 import type { PodFault } from "./pods";
 
 /** The baseline as a journal's settings store it. */
@@ -19,7 +18,7 @@ export type RunBaseline = z.output<typeof runBaselineSchema>;
 
 /** The baseline of a cluster with these faults. */
 export function baselineOf(faults: readonly PodFault[], cordoned: readonly string[] = []): RunBaseline {
-    const ofNodes = groupBy(
+    const ofNodes = Map.groupBy(
         faults.filter(({ ready }) => ready === undefined),
         ({ node }) => node,
     );

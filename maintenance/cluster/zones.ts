@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import type { ClusterInventory } from "../../model/inventory";
 import type { NodeView } from "./nodes";
 
@@ -18,7 +17,7 @@ export function hostZones({ inventory, nodes }: ZoneFacts): ReadonlyMap<string, 
  * the etcd leader, stays last. Items without a zone form a group of their own.
  */
 export function byZone<T>(items: readonly T[], zoneOf: (item: T) => string | undefined): T[][] {
-    return [...groupBy(items.toReversed(), zoneOf).values()].map((group) => group.reverse()).reverse();
+    return [...Map.groupBy(items.toReversed(), zoneOf).values()].map((group) => group.reverse()).reverse();
 }
 
 /** Compares hosts by the names of their zones; those without one come last. */

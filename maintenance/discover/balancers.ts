@@ -6,7 +6,6 @@ import {
     type FileHaproxy,
 } from "../../model/clusterFileBalancers";
 import { ConfigError, keyPath } from "../../model/configError";
-import { groupBy } from "../../model/groupBy";
 import { type HostLayout, layoutOf } from "../../model/hostLayout";
 import type { Supervisor } from "../adapters/host/described";
 import {
@@ -67,7 +66,7 @@ export async function discoverBalancers(
     const found = await Promise.all(
         hosts.map((host) => limit(() => discoverOn(remote, host, { nodes, findNodes, controlPlanes, endpoint }))),
     );
-    const alike = groupBy(found.flat(), (each) => JSON.stringify({ ...each, hosts: [] }));
+    const alike = Map.groupBy(found.flat(), (each) => JSON.stringify({ ...each, hosts: [] }));
     const haproxy = [...alike.values()].map((group) => ({ ...group[0], hosts: group.flatMap(({ hosts }) => hosts) }));
     const keepalived = haproxy.length > 0 ? [] : await discoverKeepalived(remote, hosts, endpoint);
     const parsed = balancersSchema.safeParse({ haproxy, ...(keepalived.length > 0 && { keepalived }) });
@@ -148,7 +147,7 @@ function isApiServer({ controlPlanes }: Cluster, node: string, port: number | un
 }
 
 function serverEntries(servers: readonly NodeServer[], { nodes }: Cluster): Pick<FileBackend, "servers" | "addresses"> {
-    const others = [...groupBy(servers, ({ node }) => node)]
+    const others = [...Map.groupBy(servers, ({ node }) => node)]
         .map(([node, own]): [string, string[]] => [node, [...new Set(own.map(({ address }) => address))]])
         .filter(([node, addresses]) => addresses.join() !== nodes.find(({ name }) => name === node)?.address);
     return {

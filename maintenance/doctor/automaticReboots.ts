@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { shortList } from "../base/shortList";
 import { automaticReboots } from "../checks/automaticReboots";
 import type { ReportedFinding } from "../report/statusShape";
@@ -7,7 +6,7 @@ import type { Diagnosis } from "./diagnosis";
 /** The warnings of `quorate status` about hosts that reboot themselves; one for all hosts with the same cause and fix. */
 export function automaticRebootWarnings(status: readonly ReportedFinding[]): Diagnosis[] {
     const findings = status.filter(({ check }) => check === automaticReboots.name);
-    return [...groupBy(findings, ({ found, next }) => `${found} ${next}`).values()].flatMap((same) =>
+    return [...Map.groupBy(findings, ({ found, next }) => `${found} ${next}`).values()].flatMap((same) =>
         same.slice(0, 1).map(({ check, found, expected, next }) => ({
             subject: `${same.length === 1 ? "host" : "hosts"} ${shortList(same.map(({ subject }) => subject))}`,
             rule: check,

@@ -1,5 +1,4 @@
 import { isIP } from "node:net";
-import { groupBy } from "../../model/groupBy";
 import { remediesFor } from "../distributions/distribution";
 import { plural } from "../report/availability/words";
 import type { Diagnosis } from "./diagnosis";
@@ -17,7 +16,7 @@ export function blockedSourceWarnings({ inventory, hosts }: Pick<Examination, "i
             return isIP(address) === 0 ? [] : [{ host, address, packets: Number(packets) }];
         }),
     );
-    const sources = [...groupBy(records, ({ address }) => address)]
+    const sources = [...Map.groupBy(records, ({ address }) => address)]
         .map(([address, own]) => ({
             address,
             packets: own.reduce((sum, { packets }) => sum + packets, 0),

@@ -1,5 +1,4 @@
 import { ConfigError } from "../../model/configError";
-import { groupBy } from "../../model/groupBy";
 import { isNode } from "../../model/hosts";
 import { inService } from "../../model/inventory";
 import { suggestHost } from "../base/suggestHost";
@@ -141,9 +140,9 @@ async function podDiagnoses(
 ): Promise<Diagnosis[]> {
     const { pods, events, now } = cluster;
     const remedies = remediesFor(cluster.inventory);
-    const eventsByUid = groupBy(events, ({ involvedObject }) => involvedObject.uid ?? "");
+    const eventsByUid = Map.groupBy(events, ({ involvedObject }) => involvedObject.uid ?? "");
     const ofClaims = events.filter(({ involvedObject }) => involvedObject.kind === "PersistentVolumeClaim");
-    const claimEventsByNamespace = groupBy(ofClaims, ({ involvedObject }) => involvedObject.namespace ?? "");
+    const claimEventsByNamespace = Map.groupBy(ofClaims, ({ involvedObject }) => involvedObject.namespace ?? "");
     const unhealthy = pods.flatMap((pod) => {
         const subject = subjectOf("pod", pod);
         if (scope?.includes(subject) === false) return [];
@@ -162,7 +161,7 @@ async function podDiagnoses(
         host.affects.push(subject);
         return [];
     });
-    const groups = groupBy(unhealthy, ({ subject, cause, group }) => `${cause.rule} ${group ?? subject}`);
+    const groups = Map.groupBy(unhealthy, ({ subject, cause, group }) => `${cause.rule} ${group ?? subject}`);
     const diagnoses = [...groups.values()].map(async ([first, ...others], index) => {
         if (first === undefined) return [];
         const { container, ...cause } = first.cause;

@@ -8,7 +8,6 @@ import type {
 } from "@kubernetes/client-node";
 import pLimit from "p-limit";
 import { Duration } from "../../model/duration";
-import { groupBy } from "../../model/groupBy";
 import { layoutOf } from "../../model/hostLayout";
 import { isNode } from "../../model/hosts";
 import { type ClusterInventory, inService, type InventoryHost } from "../../model/inventory";
@@ -147,7 +146,7 @@ async function withRuntimeConfirmed(remote: Remote, host: InventoryHost, lines: 
 /** Reads the output of examine.sh. */
 function parseLines(output: string): HostState["lines"] {
     const pairs = [...output.matchAll(/^([^\t\n]+)\t(.*)$/gm)].map(([, key = "", value = ""]) => ({ key, value }));
-    const grouped = [...groupBy(pairs, ({ key }) => key)];
+    const grouped = [...Map.groupBy(pairs, ({ key }) => key)];
     return Object.fromEntries(grouped.map(([key, own]) => [key, own.map(({ value }) => value)]));
 }
 

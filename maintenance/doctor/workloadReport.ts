@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import type { Resources } from "../adapters/kubernetes/clusterReads";
 import { NO_PERMISSION } from "../adapters/kubernetes/partialReads";
 import { liveFactsOf } from "../checks/disruption/liveFacts";
@@ -94,7 +93,7 @@ function otherNamespaces({ namespace }: WorkloadFacts, { isConfined }: WorkloadR
 function unread({ failures }: WorkloadFacts): NotChecked[] {
     // If pods cannot be read, report only that.
     const relevant = [...failures].filter(([resource]) => resource === "v1/pods" || !failures.has("v1/pods")).sort();
-    return [...groupBy(relevant, ([resource]) => NEEDED_FOR[resource] ?? REPLICAS)].map(([what, same]) => ({
+    return [...Map.groupBy(relevant, ([resource]) => NEEDED_FOR[resource] ?? REPLICAS)].map(([what, same]) => ({
         what,
         why: same.map(([, reason]) => reason).join("; "),
     }));

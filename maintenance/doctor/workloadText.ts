@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import type { ObjectName, WorkloadFinding } from "../../policies/checkWorkloads";
 import { oneLine } from "../base/textWidth";
 import { verbatim } from "../base/verbatim";
@@ -87,7 +86,7 @@ export function reportLines({ main, advice, exempted, notChecked }: ReportParts,
  * @param limit the most workloads that a section about a mere risk lists
  */
 function findingLines(findings: readonly WorkloadFinding[], paint: Paint, limit = Infinity): string[] {
-    const sections = groupBy(findings, ({ rule, effect, heading, fix, handled }) =>
+    const sections = Map.groupBy(findings, ({ rule, effect, heading, fix, handled }) =>
         [rule, effect, heading, fix, handled].join("\n"),
     );
     return [...sections.values()].flatMap((section) =>

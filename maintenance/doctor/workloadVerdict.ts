@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import {
     checkWorkloads,
     type ObjectName,
@@ -57,7 +56,7 @@ export function workloadVerdict(objects: readonly object[], options: WorkloadOpt
         impact: reported.filter(({ effect }) => effect !== "risk"),
         risks: reported.filter(({ effect }) => effect === "risk"),
         exempted: [...exempted, ...findings.filter(isGivenUp)],
-        notChecked: [...groupBy(skipped, ({ why }) => why)].map(([why, same]) => ({
+        notChecked: [...Map.groupBy(skipped, ({ why }) => why)].map(([why, same]) => ({
             what: [...new Set(same.map(({ rule }) => rule))].join(", "),
             why,
             objects: distinct(same),

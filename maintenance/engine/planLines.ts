@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { MAX_LISTED, shortList } from "../base/shortList";
 import type { Context } from "../phases/hostScope";
 import { allSteps, sequenceFor, type Sequences } from "./action";
@@ -32,7 +31,7 @@ export function roundLines(steps: readonly Step[]): string[] {
     const first = rounds[0]?.hosts.length === 1 ? `${workers[0]} alone, then ` : "";
     const pace = largest === 1 ? "one at a time" : `${first}up to ${largest} at a time (--max-parallel-workers)`;
     const limited = rounds.filter(({ limitedBy }) => limitedBy !== undefined);
-    const reasons = [...groupBy(limited, ({ limitedBy }) => limitedBy)].map(([why, same]) => {
+    const reasons = [...Map.groupBy(limited, ({ limitedBy }) => limitedBy)].map(([why, same]) => {
         const numbers = shortList(same.map((step) => String(steps.indexOf(step) + 1)));
         return `  Small batch in ${same.length === 1 ? "step" : "steps"} ${numbers}: ${why}`;
     });
@@ -93,7 +92,7 @@ function sequenceName({ sequence, role }: Step): string {
 /** A line for each skipped host; for each reason if there are many. */
 export function skippedLines(skipped: RunPlan["skipped"]): string[] {
     if (skipped.length <= MAX_LISTED) return skipped.map(({ host, why }) => `Skipped: ${host} (${why})`);
-    return [...groupBy(skipped, ({ why }) => why)].map(
+    return [...Map.groupBy(skipped, ({ why }) => why)].map(
         ([why, same]) => `Skipped: ${shortList(same.map(({ host }) => host))} (${why})`,
     );
 }

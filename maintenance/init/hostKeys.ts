@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { fingerprint } from "../../model/hostKey";
 import { sshAddressOf } from "../../model/hosts";
 import { RefusedError } from "../base/refusedError";
@@ -94,7 +93,7 @@ export async function withKeys(
 
 /** Hosts that share a key are the same machine or clones, and each could impersonate the others. */
 function sharedKeys(hosts: readonly KeyedHost[]): Finding[] {
-    const groups = groupBy(
+    const groups = Map.groupBy(
         hosts.filter(({ hostKey }) => hostKey !== ""),
         ({ hostKey }) => hostKey,
     );

@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { ApiError, type ApiCaller, NoAnswerError } from "../adapters/kubernetes/apiCaller";
 import { type ApiResource, collectionPath } from "../adapters/kubernetes/apiResources";
 import { METADATA_ONLY, type MetadataOnly } from "../adapters/kubernetes/clusterReads";
@@ -17,7 +16,7 @@ export async function surveyObjects(
     objects: readonly ApiObject[],
 ): Promise<ReadonlyMap<ApiObject, Listed>> {
     const known = new Map<ApiObject, Listed>();
-    const kinds = groupBy(objects, ({ apiVersion, kind }) => `${apiVersion} ${kind}`);
+    const kinds = Map.groupBy(objects, ({ apiVersion, kind }) => `${apiVersion} ${kind}`);
     for (const resource of resources) {
         const wanted = kinds.get(`${resource.apiVersion} ${resource.kind}`) ?? [];
         if (wanted.length < MANY) continue;

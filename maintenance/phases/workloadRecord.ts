@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { isServingOwner, kindToAwait, ownerLabel } from "../cluster/awaitedOwners";
 import { ownerKey } from "../cluster/evictionQueues";
 import { boundTest, type EvictablePod, type PodIdentity, settledDisruptions, type Workload } from "../cluster/pods";
@@ -51,7 +50,7 @@ export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | 
     const now = baselineOf(faults).ready;
     const exhausted = new Set(budgets.flatMap((budget) => (settledDisruptions(budget) > 0 ? [] : budget.pods)));
     const records: WorkloadRecord[] = [];
-    for (const [key, own] of groupBy(pods, ownerKey)) {
+    for (const [key, own] of Map.groupBy(pods, ownerKey)) {
         const { namespace, owner } = own[0] as EvictablePod;
         const bound = own
             .filter((pod) => pod.serves && isBound(pod))

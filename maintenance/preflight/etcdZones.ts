@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { joinWithAnd, warning } from "../checks/check";
 import { hostZones } from "../cluster/zones";
 import type { PreflightCheck } from "./check";
@@ -10,7 +9,7 @@ export const etcdZones: PreflightCheck = {
         const zones = hostZones(facts);
         if (new Set(zones.values()).size < 2) return [];
         const members = facts.inventory.etcd.members.map(({ host }) => host);
-        return [...groupBy(members, (host) => zones.get(host))]
+        return [...Map.groupBy(members, (host) => zones.get(host))]
             .filter(([zone, hosts]) => zone !== undefined && hosts.length * 2 >= members.length)
             .map(([zone, hosts]) =>
                 warning({

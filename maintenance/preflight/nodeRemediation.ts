@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { shortList } from "../base/shortList";
 import { blocker, type Finding, withSeverity } from "../checks/check";
 import { type NodeHealthCheck, REMEDIATION_EXCLUSION, type Remediators } from "../cluster/nodes";
@@ -48,7 +47,7 @@ function remediations({ name, remediating }: NodeHealthCheck, { inventory }: Pla
 }
 
 function exclusions({ name, nodes }: NodeHealthCheck, cordoned: ReadonlySet<string>): Finding[] {
-    const byLabel = groupBy(
+    const byLabel = Map.groupBy(
         nodes.filter((node) => cordoned.has(node.name) && node.exclusion !== "true"),
         ({ exclusion }) => exclusion !== undefined,
     );
@@ -66,7 +65,7 @@ function exclusions({ name, nodes }: NodeHealthCheck, cordoned: ReadonlySet<stri
 }
 
 function machineFindings(machines: Remediators["machines"]): Finding[] {
-    return [...groupBy(machines, ({ namespace }) => namespace)].map(([namespace, same]) => {
+    return [...Map.groupBy(machines, ({ namespace }) => namespace)].map(([namespace, same]) => {
         const annotate = `kubectl -n ${namespace} annotate machine ${same.map(({ name }) => name).join(" ")}`;
         return blocker(
             `Cluster API manages ${shortList(same.map(({ node }) => node))}, and a MachineHealthCheck may replace a node that stays NotReady`,

@@ -1,7 +1,6 @@
 import pLimit from "p-limit";
 import { hasOwnCni } from "../../model/cluster/network";
 import { Duration } from "../../model/duration";
-import { groupBy } from "../../model/groupBy";
 import type { InventoryHost } from "../../model/inventory";
 import { errorLine } from "../base/errorLine";
 import type { Failures, Phase } from "../base/phase";
@@ -132,7 +131,7 @@ async function tryPhases(run: Run, verification: Required<Verification>): Promis
               ...describe(failed, "; this already fails, so it is not required afterwards"),
               ...describe(untried, "; it could not be tried, and is still required afterwards"),
           ]);
-    const keys = [...groupBy(failed, ({ host }) => host.name)].map(
+    const keys = [...Map.groupBy(failed, ({ host }) => host.name)].map(
         ([host, trials]) => [host, trials.flatMap(({ failures }) => Object.keys(failures))] as const,
     );
     return { findings, stored: keys.length === 0 ? {} : { failedBefore: Object.fromEntries(keys) } };
@@ -152,7 +151,7 @@ function trialsOf({ inventory, plan }: Run, { sequences, probed }: Required<Veri
 
 /** A line for each phase, with the failures of its first host: hundreds of hosts may share one cause. */
 function describe(trials: readonly Trial[], next = ""): string[] {
-    return [...groupBy(trials, ({ phase }) => phase.name)].map(([name, same]) => {
+    return [...Map.groupBy(trials, ({ phase }) => phase.name)].map(([name, same]) => {
         const hosts = shortList(same.map(({ host }) => host.name));
         return `the check ${name} fails for ${hosts}: ${same[0]?.error ?? Object.values(same[0]?.failures ?? {}).join("; ")}${next}`;
     });

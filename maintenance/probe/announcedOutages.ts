@@ -1,5 +1,4 @@
 import { z } from "zod";
-import { groupBy } from "../../model/groupBy";
 import { ownerLabel } from "../cluster/awaitedOwners";
 import type { Span } from "./impact";
 import type { OutageEvent } from "./maintenanceEvents";
@@ -81,7 +80,7 @@ interface OutageTimes {
 
 /** Each outage, with the latest time of each of its events. */
 export function timesOf(events: readonly OutageEvent[]): OutageTimes[] {
-    return [...groupBy(events, ({ pod }) => pod).values()].flatMap((own) => {
+    return [...Map.groupBy(events, ({ pod }) => pod).values()].flatMap((own) => {
         const at = (state: OutageEvent["outage"]) => own.findLast(({ outage }) => outage === state)?.time;
         return own.slice(0, 1).map((event) => ({ event, down: at("down"), over: at("over"), overdue: at("overdue") }));
     });

@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import type { Sample } from "./sample";
 
 /** What one kind of client saw. */
@@ -39,7 +38,7 @@ export function impactOf(samples: readonly Sample[], span: Span): Impact {
             outageSeconds: Math.round(longestWait(own, isIn, span.start) / 100) / 10,
         };
     };
-    const kinds = [...groupBy(samples.filter(isIn), ({ kind }) => kind).values()];
+    const kinds = [...Map.groupBy(samples.filter(isIn), ({ kind }) => kind).values()];
     const shares = kinds.map((own) => own.filter(({ judged }) => judged).length / own.length);
     return {
         api: of("api-read", "api-write"),

@@ -1,5 +1,3 @@
-import { groupBy } from "../../model/groupBy";
-
 /** The part of a sample that outages are computed from. */
 export interface Outcome {
     readonly channel: number;
@@ -12,7 +10,7 @@ export interface Outcome {
  * planned times. Each keep-alive connection is evaluated separately, because healthy ones would hide a broken one.
  */
 export function longestOutage(outcomes: readonly Outcome[], runEnd: number): number {
-    const channels = groupBy(outcomes, ({ channel }) => channel);
+    const channels = Map.groupBy(outcomes, ({ channel }) => channel);
     return Math.max(0, ...[...channels.values()].map((channel) => longestIn(channel, runEnd)));
 }
 

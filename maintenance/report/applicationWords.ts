@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import type { TargetReport } from "../probe/reportShape";
 
 /** Legend lines of the form `APPLICATION is URL`. A probe target's name starts with its application. Empty for a single application. */
@@ -29,7 +28,7 @@ export function formatRequests(targets: readonly TargetReport[]): string {
 
 /** The failures of each protocol, if there are failures and several protocols; resent streams; WebSocket sessions. */
 export function protocolFigures(targets: readonly TargetReport[]): string[] {
-    const byProtocol = groupBy(targets, ({ protocol }) => protocol);
+    const byProtocol = Map.groupBy(targets, ({ protocol }) => protocol);
     const sum = (own: readonly TargetReport[], key: "failed" | "retriedOnFreshConnection") =>
         own.reduce((total, target) => total + target[key], 0);
     const failed = [...byProtocol].map(([protocol, own]) => `${sum(own, "failed")} over ${protocol}`);

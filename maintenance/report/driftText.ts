@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { cutTo, printable } from "../base/textWidth";
 import type { Drift } from "../cluster/drift";
 import type { Paint } from "./paint";
@@ -10,7 +9,9 @@ const IN_CLUSTER: readonly Drift["kind"][] = ["object", "taint", "node"];
 
 /** Differences by host, without a final newline. */
 export function driftText(drift: readonly Drift[], paint: Paint): string {
-    const places = groupBy(drift, ({ kind, host }) => (IN_CLUSTER.includes(kind) ? "In the cluster" : `On ${host}`));
+    const places = Map.groupBy(drift, ({ kind, host }) =>
+        IN_CLUSTER.includes(kind) ? "In the cluster" : `On ${host}`,
+    );
     return [...places]
         .flatMap(([place, own]) => [paint.title(printable(place)), ...own.flatMap((each) => lines(each, paint))])
         .join("\n");

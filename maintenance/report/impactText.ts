@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { PLAN_RULES } from "../../policies/rules/workloadRules";
 import { cutTo, printable } from "../base/textWidth";
 import { ownerLabel } from "../cluster/awaitedOwners";
@@ -16,7 +15,7 @@ const COLUMNS = { summary: 120, wrapped: 360 };
 export function impactText(impact: readonly Impact[], title: string, jsonOptions: string): string {
     const sections = PLAN_RULES.flatMap(({ name, consequence }) => {
         const own = impact.filter(({ check }) => check === name);
-        return [...groupBy(own, ({ fix }) => fix)].map(([fix, all]) => ({
+        return [...Map.groupBy(own, ({ fix }) => fix)].map(([fix, all]) => ({
             rule: { ...consequence, fix },
             all,
             shown: 0,

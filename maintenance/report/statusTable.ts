@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { QUORATE_VERSION } from "../../model/quorateVersion";
 import { Version } from "../../model/version";
 import { MAX_LISTED, shortList } from "../base/shortList";
@@ -35,7 +34,7 @@ function stackLines({ appliedBy }: StatusReport): string[] {
 function findingLines({ findings }: StatusReport, paint: Paint): string[] {
     if (findings.length === 0) return [];
     const keyOf = ({ check, subject }: NonNullable<ReportedFinding["causedBy"]>) => `${check} ${subject}`;
-    const byCause = groupBy(findings, ({ causedBy }) => causedBy && keyOf(causedBy));
+    const byCause = Map.groupBy(findings, ({ causedBy }) => causedBy && keyOf(causedBy));
     const lines = merged(byCause.get(null) ?? [], (finding) => byCause.has(keyOf(finding))).flatMap((finding) => {
         const related = byCause.get(keyOf(finding)) ?? [];
         // Of findings with the same check and subject, the first is the cause.
@@ -52,7 +51,7 @@ function merged(
     isCause: (finding: ReportedFinding) => boolean,
 ): ReportedFinding[] {
     const rest = ({ subject, message }: ReportedFinding) => message.slice(subject.length);
-    const alike = groupBy(
+    const alike = Map.groupBy(
         findings.filter((finding) => !isCause(finding)),
         rest,
     );
@@ -66,7 +65,7 @@ function merged(
 
 /** One line for each check: its first finding, and how many more there are on which subjects. */
 function folded(findings: readonly ReportedFinding[]): string[] {
-    return [...groupBy(findings, ({ check }) => check).values()].flatMap(([first, ...others]) => {
+    return [...Map.groupBy(findings, ({ check }) => check).values()].flatMap(([first, ...others]) => {
         if (first === undefined) return [];
         const subjects = shortList([...new Set(others.map(({ subject }) => subject))]);
         const more = others.length === 0 ? "" : ` (and ${count(others.length, "more finding")} on ${subjects})`;

@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import type { HostRow } from "./runView";
 
 /**
@@ -6,14 +5,14 @@ import type { HostRow } from "./runView";
  * or else all. Undefined before the first has finished, and if no step is left or a host has failed. Pure.
  */
 export function timeLeft(rows: readonly HostRow[], now: number): number | undefined {
-    const planned = [...groupBy(rows, (row) => row.step ?? row).values()];
+    const planned = [...Map.groupBy(rows, (row) => row.step ?? row).values()];
     // A resumed run has finished the steps before its first one earlier.
     const steps = planned.slice(planned.findIndex((step) => startOf(step) < Infinity));
     const isOver = (step: readonly HostRow[]) => step.every(({ state }) => state === "done" || state === "skipped");
     const finished = steps.filter((step) => isOver(step) && step.some(({ state }) => state === "done"));
     const open = steps.filter((step) => !isOver(step));
     if (finished.length === 0 || open.length === 0 || rows.some(({ state }) => state === "failed")) return undefined;
-    const byRole = groupBy(finished, ([row]) => row?.role);
+    const byRole = Map.groupBy(finished, ([row]) => row?.role);
     const means = new Map([...byRole].map(([role, same]) => [role, meanTime(same)]));
     const overall = meanTime(finished);
     const left = open.map((step) => {

@@ -1,6 +1,5 @@
 import pLimit from "p-limit";
 import { Duration } from "../../model/duration";
-import { groupBy } from "../../model/groupBy";
 import { unlessLockLost } from "../base/lockErrors";
 import { interruptibleClock } from "../base/stopRequest";
 import { untilOrLast } from "../base/until";
@@ -42,7 +41,7 @@ export async function restoreSpread(run: PlanRun): Promise<AfterHosts> {
     const why = await rounds.run(start + TIME_LIMIT.milliseconds).catch(unlessLockLost);
     if (why !== "" && rounds.violated.length === 0) reporter.warn(`the spread of pods was not checked: ${why}`);
     const reasonOf = (each: Workload): string => rounds.reasons.get(ownerKey(each)) ?? (why || "it was not evicted");
-    for (const [reason, same] of groupBy(rounds.violated, reasonOf))
+    for (const [reason, same] of Map.groupBy(rounds.violated, reasonOf))
         reporter.warn(`the spread of ${same.map(ownerLabel).join(", ")} is not restored: ${reason}`);
     rounds.end();
     const { moved, violated, missing } = rounds;
@@ -156,7 +155,7 @@ class Rounds {
 
     /** @returns the pods that were evicted */
     private async evict(pods: readonly EvictablePod[]): Promise<EvictablePod[]> {
-        const byNode = groupBy(pods, ({ node }) => node);
+        const byNode = Map.groupBy(pods, ({ node }) => node);
         const workloadOf = (pod: EvictablePod) => this.violated.find((each) => ownerKey(each) === ownerKey(pod));
         const evicted: EvictablePod[] = [];
         const onEvicted = (pod: EvictablePod): void => {

@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { type Plan, withFirstWorkerAlone } from "../engine/plan";
 
 /** What `--unattended` adds to the request for a rolling run. */
@@ -19,6 +18,6 @@ export function longestWaitingFirst<P extends Plan>(plan: P, { waitingSince }: U
     const sorted = plan.steps
         .map((step) => ({ ...step, hosts: step.hosts.toSorted((a, b) => since(a) - since(b)) }))
         .sort((a, b) => since(a.hosts[0]) - since(b.hosts[0]));
-    const zones = groupBy(sorted, (step) => (step.zone === undefined ? step : `${step.role} ${step.zone}`));
+    const zones = Map.groupBy(sorted, (step) => (step.zone === undefined ? step : `${step.role} ${step.zone}`));
     return { ...plan, steps: withFirstWorkerAlone([...zones.values()].flat()) };
 }

@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { NOT_CHECKED, resourcesIn } from "../engine/notChecked";
 import type { Rule } from "../rules/rule";
 import { type Preview, type Violation, previewOf } from "./previewOf";
@@ -68,7 +67,7 @@ function blocksOf(stack: string, preview: Preview, rules: readonly Rule[]): Bloc
 }
 
 function byRule(violations: readonly Violation[], rules: readonly Rule[]): Block[] {
-    return [...groupBy(violations, ({ rule }) => rule)].map(([name, found]) => {
+    return [...Map.groupBy(violations, ({ rule }) => rule)].map(([name, found]) => {
         const url = rules.find((rule) => rule.name === name)?.source.url;
         const label = url === undefined ? escaped(name) : `[${name}](${url})`;
         return { lead: `**${label}** (${found.length})`, items: textsOf(found) };

@@ -1,5 +1,4 @@
 import type { PolicyResource, StackValidationPolicy } from "@pulumi/policy";
-import { groupBy } from "../../model/groupBy";
 import { kindOf, nameOf } from "../graph/resource";
 import type { Skip } from "../rules/finding";
 import { rendersObjects } from "./previewResources";
@@ -31,8 +30,8 @@ export function notCheckedPolicy(skips: readonly SkippedRule[]): StackValidation
             for (const resource of unrendered(resources)) {
                 report(`${kindOf(resource)} ${resource.name}: ${UNRENDERED}`, resource.urn);
             }
-            for (const alike of groupBy(skips, ({ resource, why }) => `${kindOf(resource)} ${why}`).values()) {
-                const each = [...groupBy(alike, ({ resource }) => resource.urn).values()];
+            for (const alike of Map.groupBy(skips, ({ resource, why }) => `${kindOf(resource)} ${why}`).values()) {
+                const each = [...Map.groupBy(alike, ({ resource }) => resource.urn).values()];
                 const more = each.length > LISTED ? ` and ${each.length - 1} more` : "";
                 for (const same of more === "" ? each : [alike]) {
                     const rules = [...new Set(same.map(({ rule }) => rule))].join(", ");

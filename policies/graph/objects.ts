@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import type { LiveFacts, LiveWorkload } from "./live";
 import { type GraphResource, controllerOf, kindOf } from "./resource";
 import { type Fields, UNKNOWN, type Value, at, fields, isRecord, text } from "./value";
@@ -51,7 +50,7 @@ export function resourcesOf(
         return workload === undefined ? undefined : { ...name, workload };
     };
     const owned = all.map((resource) => ({ resource, owner: ownerOf(resource) }));
-    const podsOf = groupBy(
+    const podsOf = Map.groupBy(
         owned.filter(({ resource, owner }) => owner && resource.type === POD),
         ({ owner }) => owner && keyOf(owner),
     );

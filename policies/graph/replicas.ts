@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { KIND, type Matches, NAME, NAMESPACE, type Relation, equals, relate } from "./matching";
 import { type GraphResource, type Typed, kindOf, nameOf, sharedByRules } from "./resource";
 import { UNKNOWN, type Value, at, count, isAbsent, text } from "./value";
@@ -97,7 +96,7 @@ export function replicaTotals(): (matches: Matches<Counted>) => Selected {
 }
 
 function selectedOf(all: Iterable<Counted>): Selected {
-    const copies = groupBy(all, ({ resource }) => nameOf(resource));
+    const copies = Map.groupBy(all, ({ resource }) => nameOf(resource));
     const size = ({ least = Infinity }: Counted): number => least;
     const largest = new Map(
         [...copies].map(([name, same]) => [name, same.reduce((one, other) => (size(other) > size(one) ? other : one))]),

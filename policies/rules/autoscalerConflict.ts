@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { isAutoscaler, referencesOf } from "../graph/replicas";
 import { type GraphResource, nameOf, type Typed } from "../graph/resource";
 import { isEqual } from "../graph/selectors";
@@ -40,7 +39,7 @@ export const autoscalerConflict = stackRule({
         const horizontals = verticals.length === 0 ? [] : resources.filter(isAutoscaler);
         if (horizontals.length === 0) return [];
         const targets = referencesOf(verticals, workloadsOf(resources.filter(isReplicated)));
-        const byTarget = groupBy(horizontals, (each) => targetKey(each, "scaleTargetRef"));
+        const byTarget = Map.groupBy(horizontals, (each) => targetKey(each, "scaleTargetRef"));
         const conflicts = verticals.filter(isActive).flatMap((vertical) => {
             const key = targetKey(vertical, "targetRef");
             const [workload] = targets.targetsOf(vertical).sure;

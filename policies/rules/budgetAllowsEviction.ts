@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import { allowanceOf, allowsNoEviction, evictable } from "../graph/budgets";
 import { type Selected, countedOf, mayScale, replicaTotals } from "../graph/replicas";
 import { type GraphResource, controllerOf, nameOf, unknownIn } from "../graph/resource";
@@ -35,7 +34,7 @@ export const budgetAllowsEviction = stackRule({
         );
         const isLive = resources.some(({ live }) => live !== undefined);
         const selections = selectionsOf(budgets, countedOf(resources));
-        const copies = groupBy(budgets, copyKey);
+        const copies = Map.groupBy(budgets, copyKey);
         const [totalOf, summaries] = [replicaTotals(), new Map<Selected, Map<number, Summary>>()];
         return budgets.flatMap((budget) => {
             const matches = selections.targetsOf(budget);

@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import type { Cause, LivePod } from "../graph/live";
 import { type GraphResource, kindOf } from "../graph/resource";
 import { isService } from "../graph/selectors";
@@ -100,7 +99,7 @@ export const nodePods: LiveRule = {
         const scraped = new Set(idle.map(({ resource }) => resource));
         return resources.flatMap((resource) => {
             const pods = scraped.has(resource) ? [] : (resource.live?.nodePods ?? []);
-            return [...groupBy(pods, ({ failsOver }) => failsOver)].map(([failsOver, same]) => {
+            return [...Map.groupBy(pods, ({ failsOver }) => failsOver)].map(([failsOver, same]) => {
                 const [detail, fix] = failsOver
                     ? ["a drain leaves it in its Service", "add a preStop sleep, and enable graceful node shutdown"]
                     : ["its Service does not fail over", "let the Service use a ready pod on another node"];

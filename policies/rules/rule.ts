@@ -1,4 +1,3 @@
-import { groupBy } from "../../model/groupBy";
 import type { GraphResource, Typed } from "../graph/resource";
 import { type Value, hasUnknown } from "../graph/value";
 import { exemptionTest } from "./exemptions";
@@ -122,7 +121,7 @@ export function evaluate(rule: Check, resources: readonly GraphResource[], optio
             ? rule.check(concerned, settings)
             : concerned.flatMap((resource) => rule.check(resource, settings));
     const isExempt = exemptionTest([rule.name, rule.alias ?? rule.name], options.exempt ?? []);
-    const found = groupBy(
+    const found = Map.groupBy(
         verdicts.filter((each) => "message" in each),
         ({ resource }) => isExempt(resource),
     );

@@ -1,7 +1,6 @@
 import { versionsSchema } from "../../model/cluster/programs";
 import type { ClusterConfig, Role } from "../../model/clusterConfig";
 import type { ConfigProblem } from "../../model/configError";
-import { groupBy } from "../../model/groupBy";
 import catalogue from "./catalogueDate.json";
 import {
     type Architecture,
@@ -233,7 +232,7 @@ export function incompleteVersion(
     const release = withoutPackageSuffix(versions, component);
     if (release !== undefined)
         return [{ path, message: `${version} has the suffix of a package or image; write ${release}` }];
-    const byMinor = groupBy(completeVersions(component), (version) => version.split(".", 2).join("."));
+    const byMinor = Map.groupBy(completeVersions(component), (version) => version.split(".", 2).join("."));
     const offered = [...byMinor.values()].map(([newest]) => newest);
     const message =
         `quorate's catalogue (${CATALOGUE_DATE}) lacks checksums or digests for ${version}; ` +
@@ -254,7 +253,7 @@ export function releaseProblems({
 }: Pick<ClusterConfig, "artifacts" | "versions">): ConfigProblem[] {
     if (artifacts.source === "bundle") return [];
     const { checksums = {} } = artifacts;
-    const missing = groupBy(filesWithoutChecksum(versions, checksums), ({ component }) => component);
+    const missing = Map.groupBy(filesWithoutChecksum(versions, checksums), ({ component }) => component);
     const files = upstreamFiles(versions);
     return [
         ...[...missing].flatMap(([component, itsFiles]) =>

@@ -1,7 +1,6 @@
 import { optionalAddons, type SecurityConfig } from "../../model/cluster/security";
 import type { ClusterConfig } from "../../model/clusterConfig";
 import type { ConfigProblem } from "../../model/configError";
-import { groupBy } from "../../model/groupBy";
 import {
     type Image,
     type NodeRole,
@@ -45,7 +44,7 @@ export function digestProblems(config: Settings): ConfigProblem[] {
     // Versions that also lack checksums are already reported by releaseProblems.
     const reported = filesWithoutChecksum(versions, artifacts.checksums).map(({ component }) => component);
     return [
-        ...[...groupBy(missing, ({ version }) => version)].flatMap(([component, itsImages]) => {
+        ...[...Map.groupBy(missing, ({ version }) => version)].flatMap(([component, itsImages]) => {
             const digests = itsImages.map(({ reference }) => ({
                 path: digestKey(reference),
                 message: `is missing; ${lookUp(reference)}`,

@@ -9,7 +9,6 @@
 import { createHash } from "node:crypto";
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
-import { groupBy } from "../../model/groupBy";
 import { CONTAINERD_UNIT, KUBELET_DROP_IN, KUBELET_UNIT } from "../containerRuntime/containerdConfig";
 import { loadScript } from "../hostScript";
 import { podNetworkFiles } from "../network/podNetworkFiles";
@@ -101,7 +100,7 @@ function escaped(step: string): string {
 
 function withIncludes(step: string): string {
     const longestFirst = (): SharedScript[] => [...sharedScripts()].sort((a, b) => b.text.length - a.text.length);
-    byFirstLine ??= groupBy(longestFirst(), ({ text }) => text.replace(/\n.*/s, ""));
+    byFirstLine ??= Map.groupBy(longestFirst(), ({ text }) => text.replace(/\n.*/s, ""));
     let compact = "";
     for (let at = 0; at < step.length;) {
         const end = step.indexOf("\n", at);

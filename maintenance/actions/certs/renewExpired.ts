@@ -1,5 +1,4 @@
 import { Duration } from "../../../model/duration";
-import { groupBy } from "../../../model/groupBy";
 import { StoredFormatError } from "../../../model/storedFormat";
 import { ApiError } from "../../adapters/kubernetes/apiCaller";
 import { RemoteError } from "../../adapters/ssh/remote";
@@ -131,7 +130,7 @@ export function expiredCertificatesJob(
         const { expired, found } = await findExpired(cluster, request.host);
         if (!replaced.some((lock) => lockedCommand(lock) === RENEW_EXPIRED.command))
             await refuseWhileServing(cluster, found);
-        const roles = groupBy(
+        const roles = Map.groupBy(
             inventory.hosts.filter(({ name }) => expired.includes(name)),
             ({ role }) => role,
         );

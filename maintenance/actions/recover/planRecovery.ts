@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import { RefusedError } from "../../base/refusedError";
 import type { LogEntry, MemberData, MemberRemains } from "../../cluster/recovery";
 
@@ -45,7 +44,7 @@ export function planRecovery(members: readonly SurvivingData[], readLog: string)
     );
     // A restored cluster starts a new log, so the log of a host that has missed the restore looks newer.
     const identified = alive.filter(({ data }) => data.clusterId !== undefined);
-    const clusters = [...groupBy(identified, ({ data }) => data.clusterId ?? "").values()];
+    const clusters = [...Map.groupBy(identified, ({ data }) => data.clusterId ?? "").values()];
     if (clusters.length > 1)
         throw refusal(
             `the hosts have data of different etcd clusters (${clusters.map(namesOf).join("; ")}), as when one was off during a restore`,

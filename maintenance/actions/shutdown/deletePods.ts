@@ -1,6 +1,5 @@
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
-import { groupBy } from "../../../model/groupBy";
 import { unlessLockLost } from "../../base/lockErrors";
 import { type EvictablePod, podNames } from "../../cluster/pods";
 import type { RunningCluster } from "../../cluster/wholeCluster";
@@ -83,7 +82,7 @@ function awaitDetached(
     part: Part,
     deleted: readonly EvictablePod[],
 ): Promise<readonly string[]> {
-    const left = groupBy(deleted, ({ node }) => node);
+    const left = Map.groupBy(deleted, ({ node }) => node);
     return missingAfter(scope, scope.settings.limit.cap(part, VOLUMES), async () => {
         const attached: string[] = [];
         for (const [node, pods] of left) {

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import type { InventoryHost } from "../../../model/inventory";
 import { isOlder, minorDistance } from "../../../model/release";
 import { shortList } from "../../base/shortList";
@@ -20,7 +19,7 @@ export interface NodeVersions {
 }
 
 function listed(nodes: readonly NodeVersions[], versionOf: (node: NodeVersions) => string): string {
-    return [...groupBy(nodes, versionOf)]
+    return [...Map.groupBy(nodes, versionOf)]
         .map(([version, same]) => `${version} on ${shortList(same.map(({ host }) => host.name))}`)
         .join("; ");
 }
@@ -101,7 +100,7 @@ export function etcdTargetProblems(nodes: readonly NodeVersions[], target: strin
 export function runtimeWarnings(nodes: readonly Pick<NodeFacts, "name" | "containerRuntimeVersion">[]): string[] {
     const old = nodes.filter(({ containerRuntimeVersion }) => /^containerd:\/\/v?1\./.test(containerRuntimeVersion));
     if (old.length === 0) return [];
-    const found = [...groupBy(old, (node) => node.containerRuntimeVersion.replace("://", " "))].map(
+    const found = [...Map.groupBy(old, (node) => node.containerRuntimeVersion.replace("://", " "))].map(
         ([runtime, same]) => `${runtime} on ${shortList(same.map(({ name }) => name))}`,
     );
     return [

@@ -1,5 +1,4 @@
 import pLimit from "p-limit";
-import { groupBy } from "../../../model/groupBy";
 import { errorLine } from "../../base/errorLine";
 import { LockLostError } from "../../base/lockErrors";
 import { RefusedError } from "../../base/refusedError";
@@ -9,7 +8,7 @@ const PARALLEL = 20;
 
 /** Each distinct line once, starting with the names of its hosts. */
 export function withHosts(lines: readonly { readonly host: string; readonly line: string }[]): string[] {
-    const same = groupBy(lines, ({ host, line }) =>
+    const same = Map.groupBy(lines, ({ host, line }) =>
         line.startsWith(`${host}: `) ? line.slice(host.length + 2) : line,
     );
     return [...same].map(([line, group]) => `${shortList(group.map(({ host }) => host))}: ${line}`);

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import { isNode } from "../../../model/hosts";
 import { type ClusterInventory, inventoryMembers } from "../../../model/inventory";
 import { changedKeys, isOlder, minorDistance, type Release, UNMANAGED } from "../../../model/release";
@@ -26,7 +25,7 @@ function skipsContainerd(from: string, to: string): boolean {
 /** Every version that these hosts run, with `cp1, cp2 run 1.35.4` for a message. */
 function running(hosts: readonly HostFacts[], key: ReportedKey): { version: string; text: string }[] {
     const known = hosts.filter(({ from }) => from !== undefined);
-    return [...groupBy(known, ({ from }) => from?.[key] ?? "")].map(([version, same]) => ({
+    return [...Map.groupBy(known, ({ from }) => from?.[key] ?? "")].map(([version, same]) => ({
         version,
         text: `${same.map(({ host }) => host.name).join(", ")} ${same.length === 1 ? "runs" : "run"} ${version}`,
     }));

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import type { ClusterInventory } from "../../../model/inventory";
 import { shortList } from "../../base/shortList";
 import type { Step } from "../../engine/plan";
@@ -41,7 +40,7 @@ export function upgradeText(
     inventory?: ClusterInventory,
 ): string {
     if (steps.length === 0) return WORDS.nothing;
-    const changes = groupBy(hosts, (host) => {
+    const changes = Map.groupBy(hosts, (host) => {
         const lines = [
             ...host.changes.map(changeText),
             ...labeled("kubelet fields", host.kubeletFields),
@@ -68,9 +67,11 @@ export function upgradeText(
 /** Hosts with the same edits of a file share their lines. */
 export function editLines(edits: NonNullable<UpgradePlan["edits"]>): string[] {
     if (edits.length === 0) return ["Edits by hand: none found."];
-    const lines = [...groupBy(edits, ({ file }) => file)].flatMap(([file, ofFile]) => {
-        const byHost = [...groupBy(ofFile, ({ host = "" }) => host)];
-        const alike = groupBy(byHost, ([, own]) => indented(own.map(({ field, change }) => `  ${field} (${change})`)));
+    const lines = [...Map.groupBy(edits, ({ file }) => file)].flatMap(([file, ofFile]) => {
+        const byHost = [...Map.groupBy(ofFile, ({ host = "" }) => host)];
+        const alike = Map.groupBy(byHost, ([, own]) =>
+            indented(own.map(({ field, change }) => `  ${field} (${change})`)),
+        );
         return [...alike].map(([fields, same]) => {
             const hosts = shortList(same.map(([host]) => host));
             return `  ${file}${hosts && ` on ${hosts}`}:\n${fields}`;

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import { layoutOf } from "../../../model/hostLayout";
 import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../model/inventory";
 import { shellQuote } from "../../../steps/shellQuote";
@@ -22,7 +21,7 @@ export async function encryptionProblems(
         hosts.map(async (host) => ({ host, problem: await problemOn(remote, host, taken) })),
     );
     const failing = found.filter(({ problem }) => problem !== "");
-    return [...groupBy(failing, ({ problem }) => problem)].map(
+    return [...Map.groupBy(failing, ({ problem }) => problem)].map(
         ([problem, same]) => `on ${same.map(({ host }) => host.name).join(", ")}, ${problem}`,
     );
 }

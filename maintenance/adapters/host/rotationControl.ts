@@ -1,7 +1,6 @@
 import { randomBytes, X509Certificate } from "node:crypto";
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
-import { groupBy } from "../../../model/groupBy";
 import { type ClusterInventory, inventoryHosts } from "../../../model/inventory";
 import { KEY_PREFIX, ROTATION } from "../../../steps/keys/keyFunctions";
 import * as scripts from "../../../steps/rotation/rotationScripts";
@@ -61,7 +60,7 @@ export function openRotationControl(
         },
         async distribute(from, hosts, id) {
             const limit = pLimit(PARALLEL);
-            for (const [role, same] of groupBy(hosts, (host) => at(host).role)) {
+            for (const [role, same] of Map.groupBy(hosts, (host) => at(host).role)) {
                 const archive = await secretly(from, scripts.packScript(at(from), id, role), "reading the new keys");
                 await onAllHosts(same, (host) =>
                     limit(() => secretly(host, scripts.unpackScript(at(host), id), "storing the new keys", archive)),

@@ -1,5 +1,4 @@
 import type { V1Pod } from "@kubernetes/client-node";
-import { groupBy } from "../../../model/groupBy";
 import * as scripts from "../../../steps/kubeadmUpgrade/upgradeScripts";
 import type { KubeadmTarget, SettingsCheck } from "../../cluster/kubeadm";
 import { linesOf } from "../host/releaseOutput";
@@ -76,7 +75,7 @@ async function checkManifest(node: NodeFiles, manifest: UpgradedManifest): Promi
         rejected === undefined ? [] : [{ source, rejected }],
     );
     return {
-        problems: [...groupBy(rejections, ({ rejected }) => rejected)].map(([rejected, same]) =>
+        problems: [...Map.groupBy(rejections, ({ rejected }) => rejected)].map(([rejected, same]) =>
             rejectedText(
                 image,
                 same.map(({ source }) => source),

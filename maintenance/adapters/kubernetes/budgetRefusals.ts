@@ -1,5 +1,4 @@
 import type { V1PodDisruptionBudget } from "@kubernetes/client-node";
-import { groupBy } from "../../../model/groupBy";
 import { type BudgetView, type EvictablePod, settledDisruptions } from "../../cluster/pods";
 import type { ClusterReads } from "./clusterReads";
 
@@ -24,7 +23,7 @@ export async function budgetRefusals(
     const lenient = new Set(objects.filter(evictsUnready).map(({ metadata }) => nameOf(metadata ?? {})));
     const pending = new Set(all.filter(({ status }) => status?.phase === "Pending").map((pod) => pod.metadata?.uid));
     const selections = budgets.flatMap((budget) => budget.pods.map((uid) => ({ uid, budget })));
-    const selectionsOf = groupBy(selections, ({ uid }) => uid);
+    const selectionsOf = Map.groupBy(selections, ({ uid }) => uid);
     return pods.flatMap((pod) => {
         const selecting = (selectionsOf.get(pod.uid) ?? []).map(({ budget }) => budget);
         const [first, second] = selecting;

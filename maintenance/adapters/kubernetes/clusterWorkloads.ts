@@ -1,5 +1,4 @@
 import type { V1Pod } from "@kubernetes/client-node";
-import { groupBy } from "../../../model/groupBy";
 import { isServingOwner, kindToAwait } from "../../cluster/awaitedOwners";
 import type { PodFault } from "../../cluster/pods";
 import type { InfrastructurePods } from "../../cluster/wholeCluster";
@@ -22,7 +21,7 @@ export async function infrastructurePods(api: ApiCaller): Promise<Infrastructure
     const drivers = new Set(pods.filter(registersDriver).map(({ metadata }) => metadata?.namespace));
     const storage = pods.filter((pod) => drivers.has(pod.metadata?.namespace) || servesStorage(pod));
     const webhooks = new Map<string, readonly string[]>();
-    await readEach([...groupBy(hooks, ({ service }) => service.namespace)], async ([namespace, own]) => {
+    await readEach([...Map.groupBy(hooks, ({ service }) => service.namespace)], async ([namespace, own]) => {
         for (const { metadata, endpoints } of await reads.list("discovery.k8s.io/v1/endpointslices", { namespace })) {
             const name = metadata?.labels?.["kubernetes.io/service-name"];
             const matched = own.filter(({ service }) => service.name === name).flatMap(({ groups = [] }) => groups);

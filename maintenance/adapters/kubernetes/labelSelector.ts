@@ -1,5 +1,4 @@
 import type { V1LabelSelector } from "@kubernetes/client-node";
-import { groupBy } from "../../../model/groupBy";
 
 /**
  * A test for the labels that a selector matches, as in Kubernetes. An empty selector matches everything (policy/v1).
@@ -22,7 +21,7 @@ export function labelSearch<T extends Labelled>(objects: readonly T[]): (selecto
     const pairs = objects.flatMap((object) =>
         Object.entries(object.metadata?.labels ?? {}).map(([key, value]) => ({ label: `${key}=${value}`, object })),
     );
-    const byLabel = groupBy(pairs, ({ label }) => label);
+    const byLabel = Map.groupBy(pairs, ({ label }) => label);
     return (selector) => {
         const { matchLabels = {}, matchExpressions = [] } = selector;
         const required = [

@@ -1,7 +1,6 @@
 import type { V1Eviction, V1Pod } from "@kubernetes/client-node";
 import { isSidecarPolicy } from "../../../model/containers";
 import { DRAIN_LABEL, STORAGE_FIRST } from "../../../model/drainLabel";
-import { groupBy } from "../../../model/groupBy";
 import type {
     BudgetView,
     EvictablePod,
@@ -200,7 +199,7 @@ async function blockingBudgets(api: ApiCaller, { namespace, uid }: EvictablePod,
 /** With `publishNotReadyAddresses`, a terminating endpoint stays ready. */
 async function readyEndpoints(reads: ClusterReads, namespace: string): Promise<ReadyEndpoints> {
     const slices = await endpointSlices(reads, [namespace]);
-    const services = groupBy(slices, ({ metadata }) => metadata?.labels?.["kubernetes.io/service-name"] ?? "");
+    const services = Map.groupBy(slices, ({ metadata }) => metadata?.labels?.["kubernetes.io/service-name"] ?? "");
     return [...services.values()].map((own) => {
         const ready = own
             .flatMap(({ endpoints }) => endpoints ?? [])

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import { isServingOwner, kindToAwait, ownerLabel } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/evictionQueues";
 import type { PodFault, Workload } from "../../cluster/pods";
@@ -17,7 +16,7 @@ const STARTING_MILLISECONDS = 30_000;
 /** The unhealthy DaemonSet and static pods of these nodes, and the workloads on them that lack pods. */
 export async function podFaults(reads: ClusterReads, nodes: readonly string[]): Promise<PodFault[]> {
     const all = await podsOnNodes(reads, nodes);
-    const own = groupBy(all.filter(belongsToNode), (pod) => `${nodeOf(pod)} ${localPodKey(pod)}`);
+    const own = Map.groupBy(all.filter(belongsToNode), (pod) => `${nodeOf(pod)} ${localPodKey(pod)}`);
     const others = all.filter((pod) => !belongsToNode(pod) && !isFinished(pod));
     const owners = await ownerNames(reads, others);
     const owned = others.map((pod, index) => ({
@@ -25,7 +24,7 @@ export async function podFaults(reads: ClusterReads, nodes: readonly string[]): 
         namespace: pod.metadata?.namespace ?? "",
         owner: owners[index] ?? "",
     }));
-    const ofWorkloads = await readEach([...groupBy(owned, ownerKey).values()], (group) =>
+    const ofWorkloads = await readEach([...Map.groupBy(owned, ownerKey).values()], (group) =>
         workloadFaults(
             reads,
             group[0] as Workload,

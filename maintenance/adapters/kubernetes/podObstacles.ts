@@ -1,5 +1,4 @@
 import type { V1Job, V1Namespace, V1PersistentVolume, V1ResourceQuota } from "@kubernetes/client-node";
-import { groupBy } from "../../../model/groupBy";
 import { isServingOwner, kindToAwait } from "../../cluster/awaitedOwners";
 import type { PodObstacle } from "../../cluster/pods";
 import { type ClusterReads, readEach } from "./clusterReads";
@@ -75,7 +74,7 @@ async function evictionObstacles(reads: ClusterReads, pods: readonly Pod[]): Pro
         exceeded: quotas.filter((quota) => exceededBy(quota).length > 0),
         replicas: replicasOf(neighbors.flat()),
         jobs: new Map(jobs.map((job) => [job.metadata?.uid, job])),
-        jobPods: groupBy(
+        jobPods: Map.groupBy(
             pods.filter((pod) => isOfJob(pod) && !isFinished(pod)),
             jobOnNode,
         ),

@@ -1,6 +1,5 @@
 import type { V1Pod, V1Service } from "@kubernetes/client-node";
 import { isSidecarPolicy } from "../../../model/containers";
-import { groupBy } from "../../../model/groupBy";
 import { objectResource } from "../../../policies/graph/objects";
 import { containersWithPorts, servedOf } from "../../../policies/graph/traffic";
 import { unprobedContainers } from "../../../policies/rules/readinessProbe";
@@ -27,11 +26,11 @@ export async function podRisks(reads: ClusterReads, pods: readonly EvictablePod[
     const eligible = eligibleNodes(nodes);
     const ready = all.filter(serves);
     const owners = (await ownerNames(reads, ready)).map((owner, i) => `${ready[i]?.metadata?.namespace}/${owner}`);
-    const replicas = groupBy(owners, (key) => key);
+    const replicas = Map.groupBy(owners, (key) => key);
     const byUid = new Map(all.map((pod) => [pod.metadata?.uid, pod as V1Pod]));
     const readyOf = ({ namespace, owner }: EvictablePod): number => replicas.get(`${namespace}/${owner}`)?.length ?? 0;
     const unprobed = unprobedByPod(pods, byUid, services, readyOf);
-    const fragile = groupBy([...byUid.values()].filter(restartsAfterOneTimeout), ({ spec }) => spec?.nodeName);
+    const fragile = Map.groupBy([...byUid.values()].filter(restartsAfterOneTimeout), ({ spec }) => spec?.nodeName);
     const singles = pods.filter((pod) => pod.owner.startsWith("Deployment/") && readyOf(pod) === 1);
     const competing = await sharingQuotas(reads, singles);
     const risks: Record<string, PodRisks> = {};
@@ -55,7 +54,7 @@ export async function podRisks(reads: ClusterReads, pods: readonly EvictablePod[
 
 /** The UIDs of those pods whose namespace has a tight quota, and such a pod on another node. */
 async function sharingQuotas(reads: ClusterReads, singles: readonly EvictablePod[]): Promise<ReadonlySet<string>> {
-    const spread = [...groupBy(singles, ({ namespace }) => namespace)].filter(
+    const spread = [...Map.groupBy(singles, ({ namespace }) => namespace)].filter(
         ([, own]) => new Set(own.map(({ node }) => node)).size > 1,
     );
     const found = await readEach(spread, async ([namespace, own]) =>
@@ -82,7 +81,7 @@ function unprobedByPod(
     readyOf: (pod: EvictablePod) => number,
 ): Map<string, readonly string[]> {
     const lacking = pods.filter(({ uid }) => lacksProbe(objects.get(uid)));
-    const alike = groupBy(lacking, ({ namespace, owner, uid }) => {
+    const alike = Map.groupBy(lacking, ({ namespace, owner, uid }) => {
         const labels = objects.get(uid)?.metadata?.labels;
         const revision = labels?.["pod-template-hash"] ?? labels?.["controller-revision-hash"];
         // An operator can give the pods of one revision roles, which Services select.

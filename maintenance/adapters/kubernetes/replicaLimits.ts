@@ -1,5 +1,4 @@
 import type { V1LabelSelector, V1PersistentVolume } from "@kubernetes/client-node";
-import { groupBy } from "../../../model/groupBy";
 import { labelTest } from "./labelSelector";
 import type { Node } from "./node";
 import { schedulingProblem, type SchedulingProblem } from "./placement";
@@ -58,7 +57,7 @@ export type Replicas = ReadonlyMap<string, readonly Pod[]>;
 /** Indexes the pods that are neither terminating nor finished. */
 export function replicasOf(pods: readonly Pod[]): Replicas {
     const staying = pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined && !isFinished(pod));
-    return groupBy(staying, (pod) => ownerNodeKey(pod, pod.spec?.nodeName));
+    return Map.groupBy(staying, (pod) => ownerNodeKey(pod, pod.spec?.nodeName));
 }
 
 /**

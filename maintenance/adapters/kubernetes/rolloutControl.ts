@@ -2,7 +2,6 @@ import pLimit from "p-limit";
 import { ownerKey } from "../../cluster/evictionQueues";
 import type { EvictablePod } from "../../cluster/pods";
 import type { AbandonedPod, MovingPod, RolloutControl, SinglePod, SurgeSettings } from "../../cluster/rollouts";
-import { groupBy } from "../../../model/groupBy";
 import type { ApiCaller } from "./apiCaller";
 import { freshReads, type ClusterReads } from "./clusterReads";
 import { restartedAt } from "./deployment";
@@ -19,7 +18,7 @@ const PARALLEL = 20;
 export function openRolloutControl(api: ApiCaller, reads: ClusterReads = freshReads(api)): RolloutControl {
     return {
         singles(pods, settings) {
-            const alone = [...groupBy(pods, ownerKey).values()].flatMap((siblings) =>
+            const alone = [...Map.groupBy(pods, ownerKey).values()].flatMap((siblings) =>
                 siblings.length === 1 ? siblings : [],
             );
             return ofEach(alone, (pod) => single(api, reads, pod, settings));

@@ -1,6 +1,5 @@
 import type { V1Endpoint, V1EndpointSlice, V1Service } from "@kubernetes/client-node";
 import { isServingPort } from "../../../model/containers";
-import { groupBy } from "../../../model/groupBy";
 import type { PodIdentity, ServingPod } from "../../cluster/pods";
 import { type ApiCaller, ApiError } from "./apiCaller";
 import { patchBody } from "./apiRead";
@@ -29,8 +28,8 @@ export async function servingPods(reads: ClusterReads, nodes: readonly string[])
         orEmpty(reads.list("v1/services", { namespace })),
     );
     const byName = new Map(services.flat().map((each) => [`${each.metadata?.namespace}/${each.metadata?.name}`, each]));
-    const memberships = [...groupBy(slices, serviceOf)].flatMap(([name, own]) => membersOf(own, byName.get(name)));
-    const byPod = groupBy(memberships, ({ uid }) => uid);
+    const memberships = [...Map.groupBy(slices, serviceOf)].flatMap(([name, own]) => membersOf(own, byName.get(name)));
+    const byPod = Map.groupBy(memberships, ({ uid }) => uid);
     return pods.flatMap((pod) => {
         const { namespace = "", name = "", uid = "" } = pod.metadata ?? {};
         const own = byPod.get(uid);

@@ -1,7 +1,6 @@
 import type { Pod } from "./pod";
 import type { ClusterReads, MetadataOnly, Resources, ListFilter } from "./clusterReads";
 import { Duration } from "../../../model/duration";
-import { groupBy } from "../../../model/groupBy";
 import type { Clock } from "../../base/clock";
 
 /** How long a list is cached after it arrives. If reading it took long, it is cached for twice that time instead. */
@@ -73,7 +72,7 @@ function select({ all, indexes }: CachedList, where: ListFilter): readonly Metad
     const keys = (Object.keys(VALUES) as Key[]).filter((key) => where[key] !== undefined);
     const [first, ...others] = keys;
     if (first === undefined) return all;
-    const index = indexes.get(first) ?? groupBy(all, (one) => VALUES[first](one) ?? "");
+    const index = indexes.get(first) ?? Map.groupBy(all, (one) => VALUES[first](one) ?? "");
     indexes.set(first, index);
     const found = index.get(where[first] ?? "") ?? [];
     return found.filter((one) => others.every((key) => VALUES[key](one) === where[key]));

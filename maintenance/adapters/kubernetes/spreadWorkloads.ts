@@ -1,5 +1,4 @@
 import type { V1LabelSelector, V1Pod, V1Service, V1TopologySpreadConstraint } from "@kubernetes/client-node";
-import { groupBy } from "../../../model/groupBy";
 import { ownerKey } from "../../cluster/evictionQueues";
 import type { EvictablePod, Workload } from "../../cluster/pods";
 import type { Spread, SpreadWorkload } from "../../cluster/spread";
@@ -48,7 +47,7 @@ export async function spreadWorkloads(
         repelled: [...new Map(repelled.map((selector) => [JSON.stringify(selector), selector])).values()],
     };
     const owned = declaring.map((object, index) => ({ object, pod: view(object, owners[index] ?? "") }));
-    return [...groupBy(owned, ({ pod }) => ownerKey(pod))].flatMap(([key, own]) => {
+    return [...Map.groupBy(owned, ({ pod }) => ownerKey(pod))].flatMap(([key, own]) => {
         const [first] = own;
         if (first === undefined || !keys.has(key)) return [];
         const { namespace, owner } = first.pod;

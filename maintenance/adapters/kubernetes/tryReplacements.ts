@@ -1,7 +1,6 @@
 import type { V1Pod, V1PodSpec, V1StatefulSet } from "@kubernetes/client-node";
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
-import { groupBy } from "../../../model/groupBy";
 import { errorLine } from "../../base/errorLine";
 import type { ReplacementResult } from "../../cluster/impact";
 import { ownerKey } from "../../cluster/evictionQueues";
@@ -79,7 +78,7 @@ function notListed(error: unknown): Verdict {
 function oneOfEachWorkload(pods: readonly EvictablePod[]): EvictablePod[] {
     const replaced = pods.filter(({ owner, ending }) => owner !== "" && !ending);
     const samples = [...new Map(replaced.map((pod) => [ownerKey(pod), pod])).values()];
-    return [...groupBy(samples, ({ namespace }) => namespace).values()]
+    return [...Map.groupBy(samples, ({ namespace }) => namespace).values()]
         .flatMap((own) => own.map((pod, rank) => ({ pod, rank })))
         .sort((a, b) => a.rank - b.rank)
         .map(({ pod }) => pod);

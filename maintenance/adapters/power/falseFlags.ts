@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import { normalName, type Options, valueOf, without } from "./agentOptions";
 
 // Fence agents test most flags only for presence, so `ssl_insecure=false` would turn certificate verification off.
@@ -21,7 +20,7 @@ export async function withoutFalseFlags(options: Options, metadata: () => Promis
     const isFalse = (names: readonly string[]) => FALSE.test(valueOf(options, names) ?? "");
     if (!options.some(([name]) => isFalse([normalName(name)]))) return options;
     const flags = [...(await metadata()).matchAll(FLAG)].filter(([, , , byDefault = ""]) => !TRUE.test(byDefault));
-    const aliases = [...groupBy(flags, ([, , long]) => long).values()].map((same) =>
+    const aliases = [...Map.groupBy(flags, ([, , long]) => long).values()].map((same) =>
         same.map(([, name = ""]) => normalName(name)),
     );
     // Certificate verification must not depend on the metadata.

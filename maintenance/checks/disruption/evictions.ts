@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import { shortList } from "../../base/shortList";
 import { kindToAwait } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/evictionQueues";
@@ -92,7 +91,7 @@ function tooManyBound(node: string, { obstacles, pods, budgets }: PodFacts): Pod
         .flatMap((pod) =>
             bound.filter((each) => each.pod === `${pod.namespace}/${pod.name}`).map((each) => ({ ...pod, each })),
         );
-    return [...groupBy(pairs, ownerKey).values()].flatMap(([first, ...others]) => {
+    return [...Map.groupBy(pairs, ownerKey).values()].flatMap(([first, ...others]) => {
         const budget = first && budgets.find((each) => !each.isManaged && each.pods.includes(first.uid));
         if (budget === undefined || others.length === 0) return [];
         const allowed = settledDisruptions(budget);
@@ -145,7 +144,7 @@ export const podCaveats: Check<DisruptionFacts> = {
         const caveats = view.obstacles.filter(
             ({ node, isPermanent, isBound, failsJob }) => !isPermanent && !isBound && !failsJob && !staysUp(view, node),
         );
-        return [...groupBy(caveats, (one) => one.groupKey ?? one).values()].flatMap(mergeAlike);
+        return [...Map.groupBy(caveats, (one) => one.groupKey ?? one).values()].flatMap(mergeAlike);
     },
 };
 
@@ -155,12 +154,14 @@ function oncePerReason<T>(
     nameOf: (pod: T) => string,
     findingOf: (pod: T, name: string) => Finding,
 ): Finding[] {
-    return [...groupBy(pods, (pod) => JSON.stringify(findingOf(pod, ""))).values()].flatMap(([first, ...others]) => {
-        if (first === undefined) return [];
-        const finding = findingOf(first, nameOf(first));
-        const also = others.length === 0 ? "" : ` (also ${shortList(others.map(nameOf))})`;
-        return { ...finding, found: finding.found + also };
-    });
+    return [...Map.groupBy(pods, (pod) => JSON.stringify(findingOf(pod, ""))).values()].flatMap(
+        ([first, ...others]) => {
+            if (first === undefined) return [];
+            const finding = findingOf(first, nameOf(first));
+            const also = others.length === 0 ? "" : ` (also ${shortList(others.map(nameOf))})`;
+            return { ...finding, found: finding.found + also };
+        },
+    );
 }
 
 function blockedFindings(blocked: readonly BlockedPod[], next: (each: BlockedPod) => string): Finding[] {

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import { shortList } from "../../base/shortList";
 import { ownerKey } from "../../cluster/evictionQueues";
 import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
@@ -22,7 +21,7 @@ export const knownFaults: Check<DisruptionFacts> = {
 
     findings(view) {
         if (view.baseline === undefined || view.goingDown.length === 0) return [];
-        const faults = groupBy(
+        const faults = Map.groupBy(
             view.faults.filter(({ node }) => !staysUp(view, node)),
             ({ key }) => key,
         );
@@ -30,7 +29,7 @@ export const knownFaults: Check<DisruptionFacts> = {
             ...view.baseline.cordoned.map((node) =>
                 blocker(`${node} is cordoned`, "it stays cordoned, and counts for no capacity"),
             ),
-            ...[...groupBy(view.baseline.downServers ?? [], ({ backend }) => backend)].map(([backend, down]) =>
+            ...[...Map.groupBy(view.baseline.downServers ?? [], ({ backend }) => backend)].map(([backend, down]) =>
                 blocker(
                     `backend ${backend} is down on ${shortList(down.map(({ host }) => host))}`,
                     "the run requires only the servers that are up now",

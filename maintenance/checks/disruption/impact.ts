@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import { checkPlannedDrain } from "../../../policies/checkWorkloads";
 import { shortList } from "../../base/shortList";
 import { ownerLabel } from "../../cluster/awaitedOwners";
@@ -30,7 +29,7 @@ export const replacementsAdmitted: Check<Pick<DisruptionFacts, "pods" | "replace
         if (rejected.length === 0) return [];
         const goingDown = view.pods.filter(({ node, serves }) => serves && !staysUp(view, node));
         const labels = new Map(goingDown.map((pod) => [ownerKey(pod), ownerLabel(pod)]));
-        return [...groupBy(rejected, ({ reason }) => reason)].flatMap(([reason, same]) => {
+        return [...Map.groupBy(rejected, ({ reason }) => reason)].flatMap(([reason, same]) => {
             const names = shortList(same.flatMap(({ workload }) => labels.get(workload) ?? []));
             const found = `new pods of ${names} could not start after a drain of ${view.goingDown.join(" and ")} (${reason})`;
             return names === "" ? [] : [blocker(found, "fix that, or scale the workload to 0")];

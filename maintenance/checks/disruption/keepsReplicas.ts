@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import { isServingOwner, ownerLabel } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/evictionQueues";
 import type { BudgetView, EvictablePod, ServingPod } from "../../cluster/pods";
@@ -34,7 +33,7 @@ function workloadConflicts({ goingDown, pods, risks, budgets }: View): string[] 
         .filter(({ serves, owner }) => serves && isServingOwner(owner));
     const hasBudget = ({ namespace, uid }: EvictablePod): boolean =>
         (budgetsByNamespace(budgets).get(namespace) ?? []).some((budget) => budget.pods.includes(uid));
-    return [...groupBy(leaving, ownerKey).values()].flatMap((own) => {
+    return [...Map.groupBy(leaving, ownerKey).values()].flatMap((own) => {
         const hosts = hostsOf(own);
         const [pod] = own;
         if (pod === undefined || hosts.length < 2) return [];
@@ -50,7 +49,7 @@ function quotaConflicts({ goingDown, pods, risks }: View): string[] {
     const surging = goingDown
         .flatMap((host) => podsByNode(pods).get(host) ?? [])
         .filter(({ uid }) => risks?.[uid]?.sharesQuota);
-    return [...groupBy(surging, ({ namespace }) => namespace)].flatMap(([namespace, own]) => {
+    return [...Map.groupBy(surging, ({ namespace }) => namespace)].flatMap(([namespace, own]) => {
         const hosts = hostsOf(own);
         if (hosts.length < 2) return [];
         return `${joinWithAnd(hosts)} have single replicas, whose second pods may exceed a ResourceQuota in ${namespace}`;
@@ -63,7 +62,7 @@ function hostsOf(pods: readonly { readonly node: string }[]): string[] {
 
 function daemonSetConflicts({ goingDown, serving = [] }: View): string[] {
     const leaving = goingDown.flatMap((host) => servingByNode(serving).get(host) ?? []);
-    return [...groupBy(leaving, ({ nodeWorkload }) => nodeWorkload)].flatMap(([workload, own]) => {
+    return [...Map.groupBy(leaving, ({ nodeWorkload }) => nodeWorkload)].flatMap(([workload, own]) => {
         const hosts = hostsOf(own);
         if (workload === undefined || hosts.length < 2) return [];
         const isAll = own.length === servingByWorkload(serving).get(workload)?.length;

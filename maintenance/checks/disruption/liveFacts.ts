@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import type { Cause, LiveFacts, LiveWorkload } from "../../../policies/graph/live";
 import type { ServingPod } from "../../cluster/pods";
 import type { PodFacts } from "../../facts/disruption/disruptionFacts";
@@ -25,7 +24,10 @@ export function liveFactsOf(gathered: DrainFacts): LiveFacts {
     const nodes = [...new Set(facts.pods.map(({ node }) => node))];
     const refusals = budgetRefusals(facts);
     const decisive = decisiveObstacles({ ...facts, goingDown: nodes, runId: "" });
-    const obstacles = groupBy([...decisive, ...facts.obstacles.filter(({ mayBlock }) => mayBlock)], ({ pod }) => pod);
+    const obstacles = Map.groupBy(
+        [...decisive, ...facts.obstacles.filter(({ mayBlock }) => mayBlock)],
+        ({ pod }) => pod,
+    );
     const running = new Set(
         facts.pods.flatMap(({ namespace, name, ending }) => (ending ? [] : `${namespace}/${name}`)),
     );
@@ -73,7 +75,7 @@ function applicable(facts: DrainFacts): DrainFacts {
 /** By pod, as `namespace/name`. */
 function budgetRefusals(facts: DrainFacts): Map<string, Cause> {
     const selections = facts.budgets.flatMap((budget) => budget.pods.map((uid) => ({ uid, budget })));
-    const selectionsOf = groupBy(selections, ({ uid }) => uid);
+    const selectionsOf = Map.groupBy(selections, ({ uid }) => uid);
     return new Map(
         facts.blocked.map(({ pod, reason }) => {
             const key = `${pod.namespace}/${pod.name}`;
@@ -93,7 +95,7 @@ function budgetRefusals(facts: DrainFacts): Map<string, Cause> {
 /** DaemonSet and static pods behind a Service. */
 function nodeWorkloads({ serving }: DrainFacts): LiveWorkload[] {
     const staying = serving.filter((pod) => pod.nodeWorkload);
-    return [...groupBy(staying, ({ nodeWorkload = "" }) => nodeWorkload)].map(([key, pods]) => {
+    return [...Map.groupBy(staying, ({ nodeWorkload = "" }) => nodeWorkload)].map(([key, pods]) => {
         const [namespace = "", ...owner] = key.split("/");
         const nodePods = pods.map(({ name, node, isReplaceable }) => ({ name, node, failsOver: isReplaceable }));
         return { namespace, owner: owner.join("/"), pods: [], nodePods };

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import type { LivePod, LiveWorkload } from "../../../policies/graph/live";
 import { isServingOwner } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/evictionQueues";
@@ -18,7 +17,7 @@ export function liveWorkloads(facts: ImpactFacts, drained: readonly string[]): L
             return { pod, live, rank: rankOf(pod, live) };
         })
         .sort((a, b) => a.rank - b.rank);
-    return [...groupBy(described, ({ pod }) => `${pod.namespace}/${ownerOf(pod)}`).values()].flatMap((own) =>
+    return [...Map.groupBy(described, ({ pod }) => `${pod.namespace}/${ownerOf(pod)}`).values()].flatMap((own) =>
         own.slice(0, 1).map(({ pod }) => ({
             namespace: pod.namespace,
             owner: ownerOf(pod),
@@ -40,10 +39,10 @@ function rankOf(pod: EvictablePod, live: LivePod): number {
 }
 
 function podDescriber(facts: ImpactFacts, pods: readonly EvictablePod[]): (pod: EvictablePod) => LivePod {
-    const obstaclesOf = groupBy(facts.obstacles, ({ pod }) => pod);
+    const obstaclesOf = Map.groupBy(facts.obstacles, ({ pod }) => pod);
     const singles = new Map(facts.singles.map(({ uid, obstacle }) => [uid, obstacle]));
     const boundPods = pods.filter(boundTest(facts.obstacles)).filter(({ serves }) => serves);
-    const waiting = groupBy(boundPods, (pod) => `${pod.node} ${ownerKey(pod)}`);
+    const waiting = Map.groupBy(boundPods, (pod) => `${pod.node} ${ownerKey(pod)}`);
     return (pod) => {
         const risks = facts.risks?.[pod.uid];
         const obstacles = obstaclesOf.get(`${pod.namespace}/${pod.name}`) ?? [];

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import { kindToAwait } from "../../cluster/awaitedOwners";
 import type { NodeView } from "../../cluster/nodes";
 import type { EvictablePod } from "../../cluster/pods";
@@ -58,7 +57,7 @@ function podToMove(workload: SpreadWorkload, room: Room): EvictablePod | string 
     const tallies = talliesOf(workload);
     const load = (node: string): number => tallies.reduce((sum, tally) => sum + tally.at(node), 0);
     const nodes = openNodes(workload).sort((one, other) => load(one) - load(other));
-    const podsOn = groupBy(workload.pods, ({ node }) => node);
+    const podsOn = Map.groupBy(workload.pods, ({ node }) => node);
     let why = "no node satisfies all of its spread constraints";
     for (const from of nodes.toReversed()) {
         const [pod, sibling] = podsOn.get(from) ?? [];
@@ -95,7 +94,7 @@ function talliesOf(workload: SpreadWorkload): Tally[] {
     const spreads = workload.spreads.filter(({ domains }) => domains.size > 0);
     return spreads.map((spread) => {
         const { domains, placed, maxSkew, strict } = spread;
-        const pods = groupBy(placed, (node) => domains.get(node));
+        const pods = Map.groupBy(placed, (node) => domains.get(node));
         const count = (domain: string | undefined): number => pods.get(domain)?.length ?? 0;
         const open = [...new Set(nodes.map((node) => domains.get(node)))].map(count);
         const all = [...new Set(domains.values())].map(count);

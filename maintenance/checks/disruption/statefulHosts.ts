@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import { kindToAwait } from "../../cluster/awaitedOwners";
 import { ownerKey } from "../../cluster/evictionQueues";
 import type { BudgetView, EvictablePod, PodObstacle } from "../../cluster/pods";
@@ -64,8 +63,8 @@ function conflictingHosts(view: DisruptionFacts & PlannedDisruption, hasSpareNod
     // Operators spread the copies of one data set over several owners, such as a Deployment for each disk.
     const tied = pods.filter(({ isBound, isBlocked, domain }) => isBound || isBlocked || domain !== undefined);
     const conflicts = [
-        ...[...groupBy(tied, ({ namespace }) => namespace).values()].filter((same) => !areGuarded(same)),
-        ...[...groupBy(hasSpareNode ? tied : pods, ownerKey).values()].filter((same) => !areSpareReplicas(same)),
+        ...[...Map.groupBy(tied, ({ namespace }) => namespace).values()].filter((same) => !areGuarded(same)),
+        ...[...Map.groupBy(hasSpareNode ? tied : pods, ownerKey).values()].filter((same) => !areSpareReplicas(same)),
     ];
     return conflicts.map(nodesOf).find((hosts) => hosts.length > 1) ?? [];
 }

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import {
     type ClusterInventory,
     type InventoryHost,
@@ -148,7 +147,7 @@ function endpointGaps(
 
 /** Merges the gaps of hosts that need the same change. */
 function merged(gaps: readonly AvailabilityGap[]): AvailabilityGap[] {
-    const groups = groupBy(gaps, (gap) => JSON.stringify({ ...gap, hosts: [], affects: [] }));
+    const groups = Map.groupBy(gaps, (gap) => JSON.stringify({ ...gap, hosts: [], affects: [] }));
     return [...groups.values()].flatMap((group) => {
         const all = (key: "hosts" | "affects") => [...new Set(group.flatMap((gap) => gap[key]))];
         return group.slice(0, 1).map((gap) => ({ ...gap, hosts: all("hosts"), affects: all("affects") }));

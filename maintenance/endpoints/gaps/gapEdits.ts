@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import type { ConfigLine, Supervisor } from "../../adapters/host/described";
 import type { GapEdit } from "../../cluster/gaps";
 import type { Block } from "../keepalived/keepalivedSetup";
@@ -16,7 +15,7 @@ export function below({ file, text }: ConfigLine, remove: readonly ConfigLine[],
 /** A block's opening brace may be on the next line; new lines then go below one of its settings. */
 export function within(block: Block, remove: readonly ConfigLine[], add: readonly string[]): GapEdit[] {
     const own = remove.filter(({ file }) => file === block.file);
-    const included = [...groupBy(remove, ({ file }) => file)]
+    const included = [...Map.groupBy(remove, ({ file }) => file)]
         .filter(([file]) => file !== block.file)
         .map(([file, lines]) => ({ file, remove: lines.map(({ text }) => text), add: [] }));
     const setting = block.children.find(({ text, children }) => children.length === 0 && !/[{}]/.test(text));

@@ -1,6 +1,5 @@
 import pLimit from "p-limit";
 import type { FileKeepalived } from "../../../model/clusterFileBalancers";
-import { groupBy } from "../../../model/groupBy";
 import type { ClusterInventory, InventoryKeepalived } from "../../../model/inventory";
 import { showListenerScript } from "../../../steps/handWritten/handWrittenScripts";
 import { unreadyApiServer } from "../../adapters/host/apiServerOnHost";
@@ -39,7 +38,7 @@ export async function discoverKeepalived(
         advertIntervalMs,
         ...proxy,
     }));
-    const alike = groupBy(entries, (each) => JSON.stringify({ ...each, hosts: [] }));
+    const alike = Map.groupBy(entries, (each) => JSON.stringify({ ...each, hosts: [] }));
     return [...alike.values()].map((group) =>
         group.reduce((all, each) => ({ ...all, hosts: [...all.hosts, ...each.hosts] })),
     );

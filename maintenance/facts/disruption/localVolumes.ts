@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import { isServingOwner } from "../../cluster/awaitedOwners";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import type { EvictablePod } from "../../cluster/pods";
@@ -30,7 +29,7 @@ export async function withoutEmptyVolumes(
 ): Promise<EvictablePod[]> {
     const directoriesOf = ({ localVolumes = [] }: EvictablePod): string[] =>
         localVolumes.flatMap(({ directory }) => directory ?? []);
-    const podsOn = groupBy(
+    const podsOn = Map.groupBy(
         pods.filter((pod) => directoriesOf(pod).length > 0),
         ({ node }) => node,
     );

@@ -1,5 +1,4 @@
 import pLimit from "p-limit";
-import { groupBy } from "../../../model/groupBy";
 import { alikePods } from "../../cluster/alikePods";
 import { ownerKey } from "../../cluster/evictionQueues";
 import type { BlockedPod } from "./disruptionFacts";
@@ -58,7 +57,7 @@ function alikeForAdmission(pods: readonly EvictablePod[], budgets: readonly Budg
             pods.filter(({ uid }) => guarded.has(uid)),
             budgets,
         ),
-        ...groupBy(
+        ...Map.groupBy(
             pods.filter(({ uid }) => !guarded.has(uid)),
             ownerKey,
         ).values(),
@@ -78,5 +77,5 @@ function alikeForBudgets(pods: readonly EvictablePod[], budgets: readonly Budget
             guarded.add(uid);
         }
     }
-    return [...groupBy(pods, ({ uid, namespace }) => (mayBeBlocked.has(uid) ? uid : namespace)).values()];
+    return [...Map.groupBy(pods, ({ uid, namespace }) => (mayBeBlocked.has(uid) ? uid : namespace)).values()];
 }

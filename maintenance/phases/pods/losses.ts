@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import { DeferredError } from "../../base/deferredError";
 import { RefusedError } from "../../base/refusedError";
 import { oneLine } from "../../base/textWidth";
@@ -43,7 +42,7 @@ export async function localLosses(
     const uncertain = pods.filter((pod) => isOfJob(pod) || pod.localVolumes?.some(({ staysOnNode }) => staysOnNode));
     const nodes = [...new Set(uncertain.map(({ node }) => node))];
     const found = nodes.length === 0 ? [] : await ports.pods.obstacles(nodes);
-    const obstacles = groupBy(forGood ? found.filter(({ isBound }) => !isBound) : found, ({ pod }) => pod);
+    const obstacles = Map.groupBy(forGood ? found.filter(({ isBound }) => !isBound) : found, ({ pod }) => pod);
     return (await withoutEmptyVolumes(pods, ports))
         .flatMap((pod) => lossesOf(pod, obstacles.get(`${pod.namespace}/${pod.name}`) ?? []))
         .filter(isOpen);

@@ -1,6 +1,5 @@
 import type { V1Service } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
-import { groupBy } from "../../../model/groupBy";
 import type { ClusterInventory } from "../../../model/inventory";
 import { type ApiCaller, openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { apiServers } from "../../adapters/kubernetes/apiUrls";
@@ -68,7 +67,7 @@ export function namespaceOf(service: string): string {
  * ones, and one namespace after the other, so that no tenant fills the choice.
  */
 export function candidatesOf({ routes, services }: ClusterRoutes, entryPoints: EntryPoints): Candidate[] {
-    const byService = groupBy(routes, ({ service }) => service);
+    const byService = Map.groupBy(routes, ({ service }) => service);
     const lists = services
         .filter(selectsPods)
         .map((object): Candidate[] => {
@@ -86,7 +85,7 @@ export function candidatesOf({ routes, services }: ClusterRoutes, entryPoints: E
             ];
         })
         .filter((list) => list.length > 0);
-    return interleave(interleave([...groupBy(lists, ([first]) => namespaceOf(first?.service ?? "")).values()]));
+    return interleave(interleave([...Map.groupBy(lists, ([first]) => namespaceOf(first?.service ?? "")).values()]));
 }
 
 /** A path that the route matches; undefined for a regular expression, unless that is the usual one for a prefix. */

@@ -1,6 +1,5 @@
 import { isIP } from "node:net";
 import type { V1Service, V1ServicePort } from "@kubernetes/client-node";
-import { groupBy } from "../../../model/groupBy";
 import { type ClusterInventory, inventoryNodes } from "../../../model/inventory";
 import type { DeclaredRoute } from "../../adapters/proofs/ingressRoutes";
 import { vipOf } from "../../endpoints/design";
@@ -41,7 +40,7 @@ export class EntryPoints {
             .toSorted((left, right) => Number(left.role === "worker") - Number(right.role === "worker"))
             .map(({ address }) => address);
         const exposed = services.flatMap((service) => this.addressesOf(service).map((ip) => ({ ip, service })));
-        this.byAddress = groupBy(exposed, ({ ip }) => ip);
+        this.byAddress = Map.groupBy(exposed, ({ ip }) => ip);
         // A Service with this word in its name may also be an application, so it is tried as both.
         const gateways = services.filter(({ metadata }) => metadata?.name?.includes("gateway"));
         const controllers = new Set([...services.filter(isController), ...gateways]);
@@ -130,7 +129,7 @@ export class EntryPoints {
         // The configuration of an external load balancer is unknown.
         if (loadBalancers.length === 0 && vipOf(this.inventory) === undefined && !this.nodes.includes(endpoint.address))
             return WEB_PORTS.map((port) => ({ secure: port === 443, addresses, port, nodePorts: [] }));
-        return [...groupBy(loadBalancers[0]?.frontends ?? [], ({ port }) => port)].flatMap(([port, frontends]) => {
+        return [...Map.groupBy(loadBalancers[0]?.frontends ?? [], ({ port }) => port)].flatMap(([port, frontends]) => {
             const backends = this.backends().filter(({ name }) => frontends.some(({ backend }) => backend === name));
             const [first] = backends.filter(({ unprobed }) => !unprobed || WEB_PORTS.includes(port));
             if (first === undefined) return [];

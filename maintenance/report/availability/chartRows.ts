@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import type { ProbeReport } from "../../probe/reportShape";
 import type { LaneSpan, PhaseSpan } from "../../probe/spans";
 import { hostStates, type HostState } from "./hostStates";
@@ -32,14 +31,14 @@ const CLUSTER_LANES: readonly LaneSpan["lane"][] = ["virtual-address", "etcd-lea
 export function chartRows({ phases, lanes }: ProbeReport): Row[] {
     const clusterRows = CLUSTER_LANES.flatMap((name) =>
         [
-            ...groupBy(
+            ...Map.groupBy(
                 lanes.filter(({ lane }) => lane === name),
                 ({ subject }) => subject,
             ).values(),
         ].map(clusterRow),
     );
-    const byHost = groupBy(phases, ({ host }) => host);
-    const states = groupBy(hostStates(lanes), ({ host }) => host);
+    const byHost = Map.groupBy(phases, ({ host }) => host);
+    const states = Map.groupBy(hostStates(lanes), ({ host }) => host);
     const colours = purposes(phases);
     const others = [...states.keys()].filter((host) => !byHost.has(host));
     return [

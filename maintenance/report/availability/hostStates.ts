@@ -1,4 +1,3 @@
-import { groupBy } from "../../../model/groupBy";
 import type { LaneSpan } from "../../probe/spans";
 import { stateStyle, type StateStyle } from "./looks";
 import { mergeLanes, type SourceValue, type ValueSpan } from "./mergeLanes";
@@ -17,7 +16,7 @@ export interface HostState {
  */
 export function hostStates(lanes: readonly LaneSpan[]): HostState[] {
     const nodes = [
-        ...groupBy(
+        ...Map.groupBy(
             lanes.filter(({ lane }) => lane === "node"),
             ({ subject }) => subject,
         ),
@@ -45,23 +44,23 @@ function serverSpan({ subject, value, start, end }: LaneSpan): ServerSpan {
 
 /** A load balancer is unreachable when none of its servers could be queried. */
 function balancers(servers: readonly ServerSpan[]): HostState[] {
-    return [...groupBy(servers, ({ balancer }) => balancer)].map(([host, spans]) => ({
+    return [...Map.groupBy(servers, ({ balancer }) => balancer)].map(([host, spans]) => ({
         host,
         name: "balancer",
         spans: mergeLanes(
-            groupBy(spans, ({ backend, host: server }) => `${backend}/${server}`),
+            Map.groupBy(spans, ({ backend, host: server }) => `${backend}/${server}`),
             (values) => (values.every(({ value }) => stateStyle(value) === "silent") ? "no answer" : "reachable"),
         ),
     }));
 }
 
 function backends(servers: readonly ServerSpan[]): HostState[] {
-    return [...groupBy(servers, ({ backend, host }) => `${backend}\n${host}`).values()].flatMap((spans) =>
+    return [...Map.groupBy(servers, ({ backend, host }) => `${backend}\n${host}`).values()].flatMap((spans) =>
         spans.slice(0, 1).map(({ backend, host }) => ({
             host,
             name: backend,
             spans: mergeLanes(
-                groupBy(spans, ({ balancer }) => balancer),
+                Map.groupBy(spans, ({ balancer }) => balancer),
                 onBalancers,
             ),
         })),
@@ -84,7 +83,7 @@ function rank({ value }: SourceValue): number {
 
 /** Merges backends that a host left and rejoined at the same times. */
 function mergeIdentical(states: readonly HostState[]): HostState[] {
-    return [...groupBy(states, ({ host, spans }) => JSON.stringify([host, spans])).values()].flatMap((same) =>
+    return [...Map.groupBy(states, ({ host, spans }) => JSON.stringify([host, spans])).values()].flatMap((same) =>
         same.slice(0, 1).map((first) => ({ ...first, name: same.map(({ name }) => name).join(", ") })),
     );
 }

@@ -1,6 +1,5 @@
 import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
 import type { EvictablePod } from "../../../../../maintenance/cluster/pods";
-import { groupBy } from "../../../../../model/groupBy";
 import type { Random } from "./random";
 import type { Request } from "./simPorts";
 import { schedule, settle } from "./simRollouts";
@@ -57,7 +56,9 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
         readyEndpoints: request(() => {
             settle(world);
             const ready = [...world.pods.values()].filter(({ node, readyAt }) => isServing(world, node, readyAt));
-            return [...groupBy(ready, ({ owner }) => owner).values()].map((own) => new Set(own.map(({ uid }) => uid)));
+            return [...Map.groupBy(ready, ({ owner }) => owner).values()].map(
+                (own) => new Set(own.map(({ uid }) => uid)),
+            );
         }),
         serving: request((names: readonly string[]) =>
             names

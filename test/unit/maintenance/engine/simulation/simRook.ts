@@ -1,6 +1,5 @@
 import type { HealthResult } from "../../../../../maintenance/cluster/health";
 import type { BudgetView, StorageLayout } from "../../../../../maintenance/cluster/pods";
-import { groupBy } from "../../../../../model/groupBy";
 import { resourceChecks } from "../../../../../model/resourceChecks";
 import type { SimPod, World } from "./world";
 import { degradedCopies } from "./worldRules";
@@ -54,7 +53,7 @@ export class SimRook {
         });
         if (this.draining === undefined) return [budget("rook-ceph-osd", this.osds, degraded === undefined ? 1 : 0)];
         const others = this.osds.filter(({ domain }) => domain !== this.draining);
-        return [...groupBy(others, ({ domain }) => domain)].map(([domain, osds]) =>
+        return [...Map.groupBy(others, ({ domain }) => domain)].map(([domain, osds]) =>
             budget(`rook-ceph-osd-${domain}`, osds, 0),
         );
     }
