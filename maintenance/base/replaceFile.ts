@@ -2,10 +2,10 @@ import { randomUUID } from "node:crypto";
 import * as fs from "node:fs";
 import { dirname, resolve } from "node:path";
 import { ConfigError } from "../../model/configError";
-import { PIPE_SAFE } from "./textFile";
 
 /**
  * Writes a user's file atomically: after a crash it has the old content or the new. Follows symbolic links, and keeps the owner.
+ * Not write-file-atomic or atomically: both take a short write, as on a full disk, for a complete one.
  * @param mode of the result; by default that of the existing file
  * @throws Error for a file that is read-only or not a regular file
  */
@@ -32,7 +32,7 @@ export function replaceFile(path: string, content: string | Buffer, mode?: numbe
 /** Checks before long work that {@link replaceFile} could write this file. @throws ConfigError naming the option */
 export function refuseUnwritable(path: string, option: string): void {
     try {
-        const before = fs.statSync(path, { ...PIPE_SAFE, throwIfNoEntry: false });
+        const before = fs.statSync(path, { throwIfNoEntry: false });
         if (path === "" || before?.isFile() === false) throw new Error("it is not a regular file");
         for (const each of [dirname(linkTarget(path)), ...(before ? [path] : [])])
             fs.accessSync(each, fs.constants.W_OK);

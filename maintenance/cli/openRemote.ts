@@ -9,7 +9,7 @@ import { openSsh } from "../adapters/ssh/ssh";
 import { SudoPassword, SudoPasswordError } from "../adapters/ssh/sudoPassword";
 import type { Io } from "../base/io";
 import { RefusedError } from "../base/refusedError";
-import { PIPE_SAFE, readTextFile } from "../base/textFile";
+import { readTextFile } from "../base/textFile";
 import { distributionOf } from "../distributions/distribution";
 import { sshIdentity } from "./clusterSource";
 import type { ClusterOptions } from "./options/commonOptions";
@@ -73,7 +73,7 @@ function system({ sshConfig: configFile, identity: identityFile }: RemoteOptions
 
 function isRereadable(path: string): boolean {
     try {
-        return path === "/dev/null" || statSync(path, PIPE_SAFE).isFile();
+        return path === "/dev/null" || statSync(path).isFile();
     } catch {
         return false;
     }

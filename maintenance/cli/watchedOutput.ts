@@ -23,7 +23,6 @@ export function watchedOutput(stream: typeof process.stdout): WatchedOutput {
         const stats = fstatSync(stream.fd);
         if (stats.isFile() && (stats.mode & 0o077) !== 0) fchmodSync(stream.fd, stats.mode & 0o700);
     };
-    // Not by fstat: after one of a pipe, Node.js resolves the symbolic links of the next module wrongly.
     const isPipeOrTerminal: boolean = stream instanceof Socket;
     return { output: isPipeOrTerminal ? stream : { write, makePrivate }, failure: () => failure };
 }

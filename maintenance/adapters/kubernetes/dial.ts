@@ -67,9 +67,8 @@ function destroying(attempt: { destroy(): void }): (error: unknown) => never {
 }
 
 /**
- * Makes TLS delay its handshake until the request has the socket, as it does for a socket of its own. Current releases
- * of Node.js 22 and 24 fail a request with "socket hang up" if its socket already has unread data, such as a fast
- * server's handshake.
+ * Makes TLS delay its handshake until the request has the socket, as it does for a socket of its own. Node.js fails a
+ * request with "socket hang up" if its socket already has unread data, such as a fast server's handshake.
  */
 function asConnecting(socket: Duplex): Duplex {
     setImmediate(() => {

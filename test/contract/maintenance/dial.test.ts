@@ -15,7 +15,7 @@ describe("an HTTPS agent with a custom dial function", () => {
     });
     after(() => server.close());
 
-    // Only Node.js 22 and later fail the request otherwise, and only if the server is fast enough.
+    // Node.js fails the request otherwise, but only if the server is fast enough.
     it("sends nothing before the request has a socket", async () => {
         let connection, sent;
         const agent = new Agent({ rejectUnauthorized: false });

@@ -23,14 +23,14 @@ describe("an error that terminates the program", () => {
         assert.equal(defaultErrorMessage(programError(new pulumi.RunError("no such layer"))), "no such layer");
     });
 
-    it("keeps its stack, without the frames that Node cannot colour", () => {
+    it("keeps its stack, and prints it also with frames directly in a scope or in node_modules", () => {
         const error = new Error("unforeseen");
         const own = "    at program (/site/stacks/index.ts:20:46)";
         const deep = "    at async Object.runProgram (/site/node_modules/@pulumi/cmd/run/run.ts:579:20)";
         const flat = "    at /site/node_modules/single.js:1:1";
         error.stack = ["Error: unforeseen", own, deep, SDK_FRAME, flat].join("\n");
         assert.equal(programError(error), error);
-        assert.equal(error.stack, ["Error: unforeseen", own, deep].join("\n"));
+        assert.match(defaultErrorMessage(error), /index\.ts[^]*run\.ts[^]*resource\.ts[^]*single\.js/);
     });
 
     it("may be any thrown value", () => assert.equal(programError("thrown text"), "thrown text"));
