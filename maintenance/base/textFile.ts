@@ -1,4 +1,3 @@
-import { isUtf8 } from "node:buffer";
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { ConfigError } from "../../model/configError";
 
@@ -14,13 +13,8 @@ export interface TextFileKind {
     readonly lenient?: boolean;
 }
 
-/**
- * Options for a `stat` of what may be a pipe. Node.js keeps the last ordinary result in a buffer that `realpathSync` also
- * reads: after a pipe, it does not resolve the symbolic links of the next module. BigInt results have their own buffer.
- */
-export const PIPE_SAFE = { bigint: true } as const;
-
 const CHUNK_BYTES = 64 * 1024;
+const UTF16_BY_MARK: Readonly<Record<string, string>> = { fffe: "utf-16le", feff: "utf-16be" };
 
 /** A supposed path that may be a secret: several lines, JSON, a PEM or age key, or a long run of Base64. */
 const CONTENT = /\n|^\s*\{|PRIVATE KEY|(SECRET-KEY|secret-key)-|[A-Z0-9]{50}|[A-Za-z0-9+=]{65}/;
@@ -29,7 +23,7 @@ const CONTENT = /\n|^\s*\{|PRIVATE KEY|(SECRET-KEY|secret-key)-|[A-Z0-9]{50}|[A-
 const streams = new Map<string, Buffer>();
 
 /**
- * Reads a text file as editors and shells save it: UTF-8 or UTF-16, with or without a byte order mark, with any line ending.
+ * Reads a text file as editors and shells save it: UTF-8, or UTF-16 with a byte order mark, with any line ending.
  * The result has no byte order mark and LF line endings. Pipes work, and `-` is standard input.
  * @throws ConfigError that names the file and the cause, and never quotes the content
  */
@@ -61,18 +55,18 @@ export function streamedBytes(path: string): Buffer | undefined {
 
 /** The decoding half of `readTextFile`. @throws ConfigError */
 export function decodeText(bytes: Buffer, path: string, kind: TextFileKind): string {
-    const encoding = encodingOf(bytes);
     const refuse = (cause: string): ConfigError => fileError(path, kind, `${cause}; save it as UTF-8 text`);
-    if (encoding === "utf-32") throw refuse("is UTF-32 or binary data");
+    const encoding = encodingOf(bytes);
+    const decode = (fatal: boolean): string => new TextDecoder(encoding, { fatal }).decode(bytes);
     let text: string;
     try {
-        text = new TextDecoder(encoding, { fatal: kind.lenient !== true }).decode(bytes);
+        text = decode(kind.lenient !== true);
     } catch {
-        throw refuse(
-            encoding === "utf-8" ? `line ${firstInvalidLine(bytes)} is not valid UTF-8` : "is not valid UTF-16",
-        );
+        const line = decode(false).split("\uFFFD", 1).join().split("\n").length;
+        throw refuse(`line ${line} is not valid ${encoding.toUpperCase()}`);
     }
-    if (kind.lenient !== true && text.includes("\0")) throw refuse("contains NUL bytes, so it is not a text file");
+    if ((kind.lenient ? text.slice(0, 2) : text).includes("\0"))
+        throw refuse("contains NUL bytes, so it is binary data, UTF-32, or UTF-16 without a byte order mark");
     return text.replace(/\r\r\n|\r\n?/g, "\n");
 }
 
@@ -86,12 +80,8 @@ export function encodeLike(original: Buffer, text: string): Buffer {
     return encoding === "utf-16le" ? Buffer.from(saved, "utf16le") : Buffer.from(saved, "utf16le").swap16();
 }
 
-/** By the byte order mark, or else by the zero bytes of the first character, as YAML 1.2 detects it. */
-function encodingOf(bytes: Buffer): "utf-8" | "utf-16le" | "utf-16be" | "utf-32" {
-    const start = bytes.toString("hex", 0, 4);
-    if (/^(0000|fffe0000|..000000)/.test(start)) return "utf-32";
-    if (/^(feff|00..)/.test(start)) return "utf-16be";
-    return /^(fffe|..00)/.test(start) ? "utf-16le" : "utf-8";
+function encodingOf(bytes: Buffer): string {
+    return UTF16_BY_MARK[bytes.toString("hex", 0, 2)] ?? "utf-8";
 }
 
 function readOnce(path: string, limit: number): Buffer | undefined {
@@ -99,7 +89,7 @@ function readOnce(path: string, limit: number): Buffer | undefined {
     const inherited = path === "-" || path === "/dev/stdin" ? "0" : /^\/(?:dev|proc\/self)\/fd\/(\d+)$/.exec(path)?.[1];
     const descriptor = inherited === undefined ? openSync(path, "r") : Number(inherited);
     try {
-        const stats = fstatSync(descriptor, PIPE_SAFE);
+        const stats = fstatSync(descriptor);
         const bytes = stats.size > limit ? undefined : readUpTo(descriptor, limit);
         if (bytes && (inherited !== undefined || !stats.isFile())) streams.set(path, bytes);
         return bytes;
@@ -130,14 +120,6 @@ function readChunk(descriptor: number, buffer: Buffer): number {
             if ((error as NodeJS.ErrnoException).code !== "EAGAIN") throw error;
             Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
         }
-    }
-}
-
-function firstInvalidLine(bytes: Buffer): number {
-    for (let line = 1, start = 0; ; line++) {
-        const end = bytes.indexOf("\n", start);
-        if (end === -1 || !isUtf8(bytes.subarray(start, end))) return line;
-        start = end + 1;
     }
 }
 

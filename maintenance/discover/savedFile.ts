@@ -1,4 +1,3 @@
-import { isUtf8 } from "node:buffer";
 import { existsSync, statSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { parse } from "yaml";
@@ -23,7 +22,7 @@ export interface SavedFile {
     save(discovered: string): string;
 }
 
-const KIND = { source: "--save", maxMiB: 4, lenient: true };
+const KIND = { source: "--save", maxMiB: 4 };
 
 /** @throws ConfigError for a file that cannot be written, or that holds anything but a cluster file */
 export function openSavedFile(path: string): SavedFile {
@@ -36,9 +35,6 @@ export function openSavedFile(path: string): SavedFile {
     const previous = isNew ? {} : parseClusterYaml(text, subject);
     refuseNewerFormat("clusterFile", previous, subject);
     parseConfig(clusterFileSchema.partial(), previous, subject);
-    // Latin-1 preserves the bytes of a comment in any 8-bit encoding.
-    const isLegacy = text.includes("\uFFFD") && !isUtf8(bytes);
-    const original = isLegacy ? Buffer.from(bytes.toString("latin1")) : bytes;
     return {
         previous: withDestinations(previous),
         save(discovered) {
@@ -51,12 +47,11 @@ export function openSavedFile(path: string): SavedFile {
             }
             const file: unknown = parse(discovered);
             const wanted = withWrittenDefaults(file, previous, parseClusterFile(file, subject));
-            const edit = editYaml(decodeText(original, path, KIND), wanted as object);
+            const edit = editYaml(text, wanted as object);
             if (edit.changes.length === 0) return `${path} is up to date`;
             readClusterText(edit.text, subject);
-            const encoded = encodeLike(original, edit.text);
             replaceFile(`${path}.bak`, bytes, statSync(path).mode);
-            replaceFile(path, isLegacy ? Buffer.from(encoded.toString(), "latin1") : encoded);
+            replaceFile(path, encodeLike(bytes, edit.text));
             return [`updated ${path}; the previous version is ${path}.bak`, ...edit.changes].join("\n  ");
         },
     };

@@ -40,8 +40,8 @@ describe("reading a user's text file", () => {
         "UTF-16LE": (text: string) => Buffer.from(text, "utf16le"),
         "UTF-16BE": (text: string) => Buffer.from(text, "utf16le").swap16(),
     })) {
-        it(`reads ${name} with or without a byte order mark, with any line ending`, () => {
-            for (const mark of ["", "\uFEFF"]) {
+        it(`reads ${name} with any line ending`, () => {
+            for (const mark of name === "UTF-8" ? ["", "\uFEFF"] : ["\uFEFF"]) {
                 for (const ending of ["\n", "\r\n", "\r", "\r\r\n"]) {
                     assert.equal(readTextFile(saveFile(encode(mark + TEXT.replaceAll("\n", ending))), KIND), TEXT);
                 }
@@ -54,7 +54,8 @@ describe("reading a user's text file", () => {
     for (const [name, content, message] of [
         ["Latin-1", Buffer.from("a\nhunter2 é\n", "latin1"), /--file .*file: line 2 is not valid UTF-8; save it as/],
         ["truncated UTF-16", Buffer.from("\uFEFFhunter2", "utf16le").subarray(0, -1), /is not valid UTF-16/],
-        ["UTF-32", Buffer.from("fffe000061000000", "hex"), /is UTF-32/],
+        ["UTF-32", Buffer.from("fffe000061000000", "hex"), /contains NUL bytes.*UTF-32/],
+        ["UTF-16 without a mark", Buffer.from("hunter2", "utf16le"), /UTF-16 without a byte order mark; save it as/],
         ["binary data", Buffer.from("hunter2\0\0"), /contains NUL bytes/],
     ] as const) {
         it(`refuses ${name} without quoting the content`, () => {

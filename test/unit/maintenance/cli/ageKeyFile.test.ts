@@ -30,13 +30,15 @@ describe("the age key file", () => {
         "with CR": CLEAN.replaceAll("\n", "\r"),
         "in UTF-16LE": utf16(`\uFEFF${CLEAN}`),
         "in UTF-16BE": utf16(`\uFEFF${CLEAN}`).swap16(),
-        "in UTF-16LE without a BOM": utf16(CLEAN),
         "with a Latin-1 comment": Buffer.from(`# Schlüssel\n${KEY}`, "latin1"),
         "indented and in lower case": `  ${KEY.toLowerCase()} \n\n`,
         "copied from the terminal": `Public key: ${RECIPIENTS[0]}\n${CLEAN}`,
     };
     for (const [how, content] of Object.entries(ordinary))
         it(`is read ${how}`, () => assert.equal(readAgeKeyFile(saveFile(content)), KEY));
+
+    it("is refused in UTF-16 without a BOM, with the cause", () =>
+        assert.throws(() => readAgeKeyFile(saveFile(utf16(CLEAN))), /UTF-16 without a byte order mark/));
 
     it("may hold several keys", () => {
         assert.equal(readAgeKeyFile(saveFile(`${CLEAN}${secretKey(8)}\n`)), `${KEY}\n${secretKey(8)}`);

@@ -94,7 +94,6 @@ describe("quorate discover --save", function () {
     for (const [how, encode] of Object.entries({
         "UTF-8": (content) => Buffer.from(content),
         "UTF-16 with CRLF": (content) => Buffer.from(`\uFEFF${content.replaceAll("\n", "\r\n")}`, "utf16le"),
-        "Latin-1": (content) => Buffer.from(content, "latin1"),
     }))
         it(`adds a node to a file in ${how}, and keeps every other byte`, async () => {
             await save();
@@ -112,6 +111,11 @@ describe("quorate discover --save", function () {
             assert.equal(readFileSync(path(), "latin1"), encode(before.replace("# rack 4", added)).toString("latin1"));
             assert.deepEqual(readFileSync(`${path()}.bak`), encode(before));
         });
+
+    it("refuses a file in Latin-1, whose bytes it would not keep", () => {
+        writeFileSync(path(), OWN_KEYS + CLUSTER_FILE, "latin1");
+        assert.throws(() => openSavedFile(path()), /line 1 is not valid UTF-8; save it as UTF-8/);
+    });
 
     it("logs in with the file's settings, and keeps the entry of a worker in repair", async () => {
         await save();
