@@ -3,7 +3,7 @@ import { sshAddressOf } from "../../model/hosts";
 import { RefusedError } from "../base/refusedError";
 import { handshakeLimit } from "../base/staggered";
 import type { NamedHost } from "./answers";
-import { knownHostStatus, knownKeys } from "./knownHosts";
+import { knownHost } from "./knownHosts";
 
 /** Where host keys come from: a scan of the host, and the operator's known_hosts. */
 export interface KeySources {
@@ -73,10 +73,10 @@ export async function withKeys(
             const address = sshAddressOf(host);
             const found = (shows: string, next: string) =>
                 findings.push({ hosts: [host], seen: `${name} (${address}) shows ${shows}`, next });
+            const { keyTypes, statusOf } = knownHost(knownHosts, address, port);
             try {
-                const types = knownKeys(knownHosts, address, port).map(({ type }) => type);
-                const hostKey = await inTurn(() => scan(address, port, types));
-                const status = knownHostStatus(knownHosts, address, port, hostKey);
+                const hostKey = await inTurn(() => scan(address, port, keyTypes));
+                const status = statusOf(hostKey);
                 if (status === "changed") found("an SSH key that differs from the one in known_hosts", ifChanged(port));
                 if (status === "revoked") found("an SSH key that known_hosts marks @revoked", IF_REVOKED);
                 return { ...host, hostKey, known: status === "known" };

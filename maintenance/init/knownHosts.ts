@@ -1,42 +1,35 @@
-import { createHmac } from "node:crypto";
-import { matchesWildcard } from "../../model/matchesWildcard";
+import { spawnSync } from "node:child_process";
 
-/** How a host key compares with known_hosts. */
-export type KnownHostStatus = "known" | "new" | "changed" | "revoked";
+/** The type and key of a line that is neither a comment nor marked, as a CA is. */
+const ENTRY = /^[ \t]*[^#@\s]\S*[ \t]+(\S+)[ \t]+(\S+)/gm;
 
-/**
- * Looks a host key up in known_hosts (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT"): `known` if it is listed, `changed` if
- * only other keys are, of any type, and `revoked` if it is marked so for any host. Ignores CAs.
- */
-export function knownHostStatus(knownHosts: string, address: string, port: number, hostKey: string): KnownHostStatus {
-    const [, key] = hostKey.split(" ");
-    if (linesOf(knownHosts).some(([marker, , , itsKey]) => marker === "@revoked" && itsKey === key)) return "revoked";
-    const known = knownKeys(knownHosts, address, port);
-    if (known.length === 0) return "new";
-    return known.some((each) => each.key === key) ? "known" : "changed";
+/** What known_hosts says about one host. */
+export interface KnownHost {
+    readonly keyTypes: readonly string[];
+    /** `known` if the key is listed, `changed` if only others are, of any type, and `revoked` if it is marked so for any host. */
+    statusOf(hostKey: string): "known" | "new" | "changed" | "revoked";
 }
 
-/** The keys that known_hosts has for a host. */
-export function knownKeys(
-    knownHosts: string,
-    address: string,
-    port: number,
-): readonly { readonly type: string; readonly key: string }[] {
+/** Looks a host up in the content of known_hosts, with OpenSSH. Ignores CAs. @throws Error if ssh-keygen fails */
+export function knownHost(knownHosts: string, address: string, port: number): KnownHost {
     const host = (port === 22 ? address : `[${address}]:${port}`).toLowerCase();
-    return linesOf(knownHosts)
-        .filter(([names = "", , key]) => key !== undefined && !/^[#@]/.test(names) && isNamed(host, names))
-        .map(([, type = "", key = ""]) => ({ type, key }));
+    const entries = knownHosts === "" ? [] : [...linesFor(host, knownHosts).matchAll(ENTRY)];
+    return {
+        keyTypes: entries.map(([, type = ""]) => type),
+        statusOf(hostKey) {
+            const [, key = ""] = hostKey.split(" ");
+            if (new RegExp(`^[ \\t]*@revoked\\s.*${RegExp.escape(key)}`, "m").test(knownHosts)) return "revoked";
+            if (entries.length === 0) return "new";
+            return entries.some(([, , known]) => known === key) ? "known" : "changed";
+        },
+    };
 }
 
-function linesOf(knownHosts: string): string[][] {
-    return knownHosts.split("\n").map((line) => line.trim().split(/\s+/));
-}
-
-function isNamed(host: string, names: string): boolean {
-    const [, version, salt = "", digest] = names.split("|");
-    if (version === "1")
-        return createHmac("sha1", Buffer.from(salt, "base64")).update(host).digest("base64") === digest;
-    const patterns = names.toLowerCase().split(",");
-    const matching = patterns.filter((pattern) => matchesWildcard(host, pattern.replace(/^!/, "")));
-    return matching.length > 0 && !matching.some((pattern) => pattern.startsWith("!"));
+function linesFor(host: string, input: string): string {
+    // ssh-keygen cannot open the socket that Node.js gives a child as its input.
+    const lookup = ["-c", 'cat | ssh-keygen -F "$0" -f /dev/stdin', host];
+    const { status, stdout, stderr, error } = spawnSync("sh", lookup, { input, encoding: "utf8" });
+    // Status 1 means that the host is not listed.
+    if (status === 0 || status === 1) return stdout;
+    throw new Error(`cannot search known_hosts: ${stderr?.trim() || error?.message}; install OpenSSH's ssh-keygen`);
 }

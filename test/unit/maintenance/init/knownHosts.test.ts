@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { knownHostStatus } from "../../../../maintenance/init/knownHosts";
+import { knownHost } from "../../../../maintenance/init/knownHosts";
 import { HOST_KEY, OTHER_HOST_KEY } from "../../model/sampleConfig";
 
 const HASHED_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAILuDgZFGfcOYCCJSiFTebT/+ABL4na81gwm+kDCNFf7B";
@@ -14,6 +14,8 @@ describe("the key of a host", () => {
         ["known", "the address is hashed", HASHED, "10.0.0.11", 22, HASHED_KEY],
         ["known", "address and port are hashed", HASHED, "10.0.0.12", 2222, HASHED_KEY],
         ["new", "only another port is known", HASHED, "10.0.0.12", 22, HASHED_KEY],
+        ["new", "it is a CA's", `@cert-authority * ${HOST_KEY}\n`, "10.0.0.11", 22, HOST_KEY],
+        ["changed", "a damaged line comes first", `junk\n10.0.0.11 ${OTHER_HOST_KEY}\n`, "10.0.0.11", 22, HOST_KEY],
         ["new", "nobody is known", "", "10.0.0.11", 22, HOST_KEY],
         ["changed", "a pattern has another key", `10.0.?.* ${OTHER_HOST_KEY}`, "10.0.0.11", 22, HOST_KEY],
         ["new", "a pattern excludes it", `10.*,!10.0.0.11 ${OTHER_HOST_KEY}`, "10.0.0.11", 22, HOST_KEY],
@@ -25,6 +27,16 @@ describe("the key of a host", () => {
         ["new", "another key is revoked", `@revoked 10.0.0.11 ${OTHER_HOST_KEY}\n`, "10.0.0.11", 22, HOST_KEY],
         ["changed", "another key is known", `10.0.0.11 ${OTHER_HOST_KEY}\n`, "10.0.0.11", 22, HOST_KEY],
     ] as const) {
-        it(`is ${verdict} when ${when}`, () => assert.equal(knownHostStatus(text, address, port, key), verdict));
+        it(`is ${verdict} when ${when}`, () => assert.equal(knownHost(text, address, port).statusOf(key), verdict));
     }
+
+    it("is not taken for a new one when known_hosts cannot be searched", () => {
+        const { PATH } = process.env;
+        process.env["PATH"] = "/nonexistent";
+        try {
+            assert.throws(() => knownHost(HASHED, "10.0.0.11", 22), /cannot search known_hosts.*ssh-keygen/);
+        } finally {
+            process.env["PATH"] = PATH;
+        }
+    });
 });
