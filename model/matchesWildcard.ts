@@ -2,7 +2,7 @@
 export function matchesWildcard(text: string, pattern: string): boolean {
     if (!/[*?]/.test(pattern)) return pattern === text;
     const source = pattern
-        .replace(/[^\w*?]/g, "\\$&")
+        .replace(/[^*?]+/g, RegExp.escape)
         .replaceAll("?", ".")
         .replace(/\*+/g, ".*");
     return new RegExp(`^${source}$`).test(text);

@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import os from "node:os";
 import { createInterface } from "node:readline";
 import type { Writable } from "node:stream";
+import { text as readAll } from "node:stream/consumers";
 import { EXIT } from "../base/exitCodes";
 import type { Io } from "../base/io";
 import { systemClock } from "../base/clock";
@@ -38,7 +39,7 @@ export async function runProcess(work: (io: Io) => Promise<number>): Promise<nev
         environment,
         stdout: watched.output,
         stderr,
-        readStdin,
+        readStdin: () => readAll(process.stdin),
         ...(stdin.isTTY && { ask }),
         askSecret,
         exit: () => undefined,
@@ -98,12 +99,6 @@ async function showOnTerminal(question: string): Promise<void> {
     if (stdout.isTTY) return void stdout.write(text);
     await systemClock.pause(PIPE_DELAY_MS);
     await writeFile("/dev/tty", text, { flag: "r+" }).catch(() => stderr.write(text));
-}
-
-async function readStdin(): Promise<string> {
-    const chunks: Buffer[] = [];
-    for await (const chunk of process.stdin) chunks.push(chunk as Buffer);
-    return Buffer.concat(chunks).toString("utf8");
 }
 
 /** Best effort, because the user may not be allowed to raise priorities. The prober detects its own stalls. */

@@ -1,10 +1,3 @@
-import { randomUUID } from "node:crypto";
-
-/** Carries a bigint through `JSON`, which has no hook for the text of a number before Node.js 21. */
-const MARK = `${randomUUID()}:`;
-const MARKED = new RegExp(`"${MARK}(-?\\d+)"`, "g");
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-
 /**
  * Characters that JSON allows in a string, but that a YAML 1.1 parser rejects or reads as a line break. The API server parses the
  * body of a server-side apply as YAML.
@@ -18,11 +11,12 @@ export function exactInteger(value: bigint): number | bigint {
 
 /** Parses JSON without rounding: integers beyond 2^53 become bigints. @throws SyntaxError */
 export function parseExact(text: string): unknown {
-    if (!/\d{16}/.test(text)) return JSON.parse(text);
-    const marked = text.replace(STRING_OR_NUMBER, (token) => (/^-?\d{16,}$/.test(token) ? `"${MARK}${token}"` : token));
-    return JSON.parse(marked, (_, value: unknown) =>
-        typeof value === "string" && value.startsWith(MARK) ? exactInteger(BigInt(value.slice(MARK.length))) : value,
-    );
+    // A reviver is several times slower, and few texts have such a number.
+    return JSON.parse(text, /\d{16}/.test(text) ? withEveryDigit : undefined);
+}
+
+function withEveryDigit(_: string, value: unknown, { source = "" } = {}): unknown {
+    return /^-?\d{16,}$/.test(source) ? exactInteger(BigInt(source)) : value;
 }
 
 /** JSON with every digit of a bigint, and with strings that a YAML parser reads the same way. */
@@ -38,9 +32,8 @@ function withBigints(value: unknown): string {
     try {
         return JSON.stringify(value);
     } catch {
-        const marked = JSON.stringify(value, (_, inner: unknown) =>
-            typeof inner === "bigint" ? `${MARK}${inner}` : inner,
+        return JSON.stringify(value, (_, inner: unknown) =>
+            typeof inner === "bigint" ? JSON.rawJSON(`${inner}`) : inner,
         );
-        return marked.replace(MARKED, "$1");
     }
 }

@@ -42,8 +42,7 @@ class ClientConnection implements Connection {
         const { client, host } = this;
         let channel: ClientChannel | undefined;
         let isAborted = false;
-        let announce: () => void;
-        const opened = new Promise<void>((resolve) => (announce = resolve));
+        const { promise: opened, resolve: announce } = Promise.withResolvers<void>();
         let lost: () => void;
         const exit = new Promise<number | undefined>((resolve, reject) => {
             lost = () => resolve(undefined);
