@@ -1,9 +1,6 @@
-import { type IncomingMessage, request as requestHttp } from "node:http";
-import { request as requestHttps } from "node:https";
+import * as http from "node:http";
+import * as https from "node:https";
 import { unescape } from "node:querystring";
-import { checkServerIdentity, type PeerCertificate } from "node:tls";
-import { HttpProxyAgent } from "http-proxy-agent";
-import { HttpsProxyAgent } from "https-proxy-agent";
 import { Duration } from "../../../model/duration";
 import { QUORATE_VERSION } from "../../../model/quorateVersion";
 import { proxyFor } from "./proxyFor";
@@ -53,8 +50,8 @@ function redirectTarget(from: URL, location: string | undefined): URL | undefine
     return [from.protocol, "https:"].includes(next.protocol) ? next : undefined;
 }
 
-function post(url: URL, body: object, proxy: URL | undefined, signal: AbortSignal): Promise<IncomingMessage> {
-    const isSecure = url.protocol === "https:";
+function post(url: URL, body: object, proxy: URL | undefined, signal: AbortSignal): Promise<http.IncomingMessage> {
+    const client = url.protocol === "https:" ? https : http;
     const login = Buffer.from(unescape(`${url.username}:${url.password}`)).toString("base64");
     const json = JSON.stringify(body);
     const headers = {
@@ -63,19 +60,15 @@ function post(url: URL, body: object, proxy: URL | undefined, signal: AbortSigna
         "user-agent": `quorate/${QUORATE_VERSION}`,
         ...((url.username || url.password) && { authorization: `Basic ${login}` }),
     };
-    // The request's own signal does not reach a connection that the proxy has not yet opened.
-    const agent = proxy ? new (isSecure ? HttpsProxyAgent : HttpProxyAgent)(proxy, { signal }) : false;
-    // For an IP address, HttpsProxyAgent would check the certificate against another name.
-    const host = url.hostname.replace(/[[\]]/g, "");
-    const tls = { checkServerIdentity: (_: string, peer: PeerCertificate) => checkServerIdentity(host, peer) };
-    const request: typeof requestHttps = isSecure ? requestHttps : requestHttp;
+    // The request's signal does not reach a tunnel: the timeout ends its CONNECT, and the agent's signal its handshake.
+    const limits = { timeout: TIMEOUT.milliseconds, signal };
+    const agent = new client.Agent({ proxyEnv: { http_proxy: proxy?.href, https_proxy: proxy?.href }, ...limits });
     return new Promise((resolve, reject) => {
-        request(url.origin + url.pathname + url.search, { method: "POST", headers, agent, signal, ...tls })
-            .on("proxyConnect", ({ statusCode }: { statusCode: number }) => {
-                if (statusCode !== 200) reject(new Error(`the proxy responded with ${statusCode} (check https_proxy)`));
-            })
+        client
+            .request(url.origin + url.pathname + url.search, { method: "POST", headers, agent, signal })
             .on("response", (response) => resolve(response.destroy()))
-            .on("error", ({ code = "connection closed" }: NodeJS.ErrnoException) => {
+            .on("error", ({ code = "connection closed", statusCode }: { code?: string; statusCode?: number }) => {
+                if (statusCode) return reject(new Error(`the proxy responded with ${statusCode} (check https_proxy)`));
                 const details = [signal.aborted ? `no response within ${TIMEOUT}` : code, hintFor(code)];
                 const route = proxy ? ` through the proxy ${proxy.host}` : "";
                 reject(new Error(`the webhook is unreachable (${details.filter(Boolean).join("; ")})${route}`));

@@ -4,6 +4,7 @@ const THIS_MACHINE = ["localhost", "127.0.0.1", "::1"];
 
 /**
  * The proxy that `https_proxy` or `http_proxy` names for a URL, unless `no_proxy` excludes it. Upper case works too.
+ * Node.js would read `no_proxy` differently from curl and kubectl: it matches no networks, and no subdomains of `example.org`.
  * @throws Error for a value that is not a proxy's URL; it is not quoted, because it may hold a password
  */
 export function proxyFor(target: URL, environment: NodeJS.ProcessEnv): URL | undefined {

@@ -214,15 +214,22 @@ describe("notifications", () => {
         assert.equal(received.length, 1);
     });
 
-    it("give up on a proxy that never responds @slow", async () => {
-        const silent = createServer().on("connect", (_, client) => client.resume().on("end", () => client.end()));
-        await once(silent.listen(0, "127.0.0.1"), "listening");
-        assert.match(
-            await send(`https://${hostOf(secure)}/`, { https_proxy: urlOf("", silent) }),
-            /no response within/,
-        );
-        await once(silent.close(), "close");
-    });
+    for (const [who, reply] of [
+        ["a proxy", ""],
+        ["a webhook behind a proxy", "HTTP/1.1 200 OK\r\n\r\n"],
+    ])
+        it(`give up on ${who} that never responds @slow`, async () => {
+            const silent = createServer().on("connect", (_, client) => {
+                client.resume().on("end", () => client.end());
+                client.write(reply);
+            });
+            await once(silent.listen(0, "127.0.0.1"), "listening");
+            assert.match(
+                await send(`https://${hostOf(secure)}/`, { https_proxy: urlOf("", silent) }),
+                /no response within/,
+            );
+            await once(silent.close(), "close");
+        });
 
     it("can be tested with `quorate notify`", async () => {
         const test = async (path, ...args) => {
