@@ -1,6 +1,6 @@
 import { CommanderError } from "commander";
 import { ConfigError } from "../../model/configError";
-import { printable } from "./textWidth";
+import { printable } from "./printable";
 import { InterruptedError } from "./interruptedError";
 import { LockHeldError, LockLostError } from "./lockErrors";
 import { RefusedError } from "./refusedError";

@@ -3,7 +3,7 @@ import { Duration } from "../../model/duration";
 import { layoutOf } from "../../model/hostLayout";
 import type { ClusterInventory } from "../../model/inventory";
 import { QUORATE_REMEDIES } from "../../model/remedies";
-import { cutTo } from "../base/textWidth";
+import { cutTo } from "../base/cutTo";
 import { valueOf } from "../facts/queryResult";
 import type { ClusterFacts, Observation } from "../facts/clusterFacts";
 import { problem, warning, type Check, type Finding } from "./check";

@@ -1,7 +1,7 @@
 import { ConfigError } from "../../model/configError";
 import { parseRuleConfiguration, type RuleConfiguration } from "../../policies/rules/configuration";
 import { readTextFile } from "../base/textFile";
-import { oneLine } from "../base/textWidth";
+import { oneLine } from "../base/printable";
 
 const SOURCE = "--policy-config";
 

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { errorLine } from "../base/errorLine";
 import { replaceFile } from "../base/replaceFile";
-import { printable } from "../base/textWidth";
+import { printable } from "../base/printable";
 import type { MaintenanceCluster } from "../engine/session";
 import { applicationsOf } from "../probe/applications";
 import { choiceLines, NO_ROUTES, type RouteChoice, routeChoiceSchema } from "../probe/routes/routeChoice";

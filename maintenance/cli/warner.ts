@@ -1,5 +1,5 @@
 import type { Io } from "../base/io";
-import { oneLine } from "../base/textWidth";
+import { oneLine } from "../base/printable";
 
 const MAX_WARNINGS = 20;
 

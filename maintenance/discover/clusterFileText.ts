@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { Document, isScalar, visit } from "yaml";
 import type { ClusterFileInput } from "../../model/clusterFile";
 import { FLOW_WIDTH } from "../base/editYaml";
-import { printable } from "../base/textWidth";
+import { printable } from "../base/printable";
 
 const HEADER = ` Written by \`quorate discover\`. Review it, and pass it to each command with --cluster.
  It contains no secret. Keep a copy: a restore needs it while the API is down.`;

@@ -1,4 +1,5 @@
-import { cutTo, printable } from "../base/textWidth";
+import { cutTo } from "../base/cutTo";
+import { printable } from "../base/printable";
 import { verbatim } from "../base/verbatim";
 import type { AvailabilityGap } from "../cluster/gaps";
 import { plural } from "../report/availability/words";

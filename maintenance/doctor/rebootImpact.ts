@@ -3,7 +3,7 @@ import { type ClusterInventory, inService } from "../../model/inventory";
 import type { WorkloadFinding } from "../../policies/checkWorkloads";
 import type { RuleConfiguration } from "../../policies/rules/configuration";
 import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
-import { oneLine } from "../base/textWidth";
+import { oneLine } from "../base/printable";
 import { ownerLabel } from "../cluster/awaitedOwners";
 import type { Diagnosis } from "./diagnosis";
 import { gatherWorkloadFacts } from "./workloadFacts";

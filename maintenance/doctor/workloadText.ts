@@ -1,5 +1,5 @@
 import type { ObjectName, WorkloadFinding } from "../../policies/checkWorkloads";
-import { oneLine } from "../base/textWidth";
+import { oneLine } from "../base/printable";
 import { verbatim } from "../base/verbatim";
 import { ownerLabel } from "../cluster/awaitedOwners";
 import { plural } from "../report/availability/words";

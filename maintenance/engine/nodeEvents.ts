@@ -1,6 +1,6 @@
 import { inventoryNodes } from "../../model/inventory";
 import { type RunReporter, combineReporters } from "../base/runReporter";
-import { cutTo } from "../base/textWidth";
+import { cutTo } from "../base/cutTo";
 import type { NodeEvent, NodeEvents } from "../cluster/nodes";
 import type { Context } from "../phases/hostScope";
 

@@ -3,7 +3,7 @@ import { readdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { ConfigError, type ConfigProblem } from "../../model/configError";
 import { readBytes, readTextFile } from "../base/textFile";
-import { oneLine } from "../base/textWidth";
+import { oneLine } from "../base/printable";
 import type { ApiObject } from "./apiObject";
 import { MARKER, readMarker } from "./exportFolder";
 import { type Leniency, NotAManifestError, parseManifests } from "./parseManifests";

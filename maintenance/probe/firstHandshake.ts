@@ -1,7 +1,7 @@
 import type { TLSSocket } from "node:tls";
 import { ConfigError } from "../../model/configError";
 import { errorLine } from "../base/errorLine";
-import { printable } from "../base/textWidth";
+import { printable } from "../base/printable";
 import { awakeTimeout } from "./awakeTimeout";
 import { ATTEMPTS } from "./precheckTarget";
 import { unwatched } from "./stallWatch";

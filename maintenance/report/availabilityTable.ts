@@ -3,7 +3,7 @@ import { statusCodesText } from "./statusCodesText";
 import { applicationLines, formatSessions } from "./applicationWords";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
-import { printable } from "../base/textWidth";
+import { printable } from "../base/printable";
 import { formatVerdict, scopeLines } from "./runVerdict";
 import { totals } from "./totals";
 

@@ -1,4 +1,5 @@
-import { cutTo, printable } from "../base/textWidth";
+import { cutTo } from "../base/cutTo";
+import { printable } from "../base/printable";
 import type { Drift } from "../cluster/drift";
 import type { Paint } from "./paint";
 import { verbatim } from "../base/verbatim";

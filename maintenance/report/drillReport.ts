@@ -5,7 +5,7 @@ import { clockTime, plural } from "./availability/words";
 import { gapsText } from "./gapsText";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
-import { printable } from "../base/textWidth";
+import { printable } from "../base/printable";
 
 /** `quorate drill -o json` */
 export interface DrillReport {

@@ -1,4 +1,4 @@
-import { printable } from "../base/textWidth";
+import { printable } from "../base/printable";
 import type { AvailabilityGap, GapEdit } from "../cluster/gaps";
 
 /** The gaps for a terminal, with their edits in the manner of a diff, and without a final newline. Empty if there are none. */

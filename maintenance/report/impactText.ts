@@ -1,5 +1,6 @@
 import { PLAN_RULES } from "../../policies/rules/workloadRules";
-import { cutTo, printable } from "../base/textWidth";
+import { cutTo } from "../base/cutTo";
+import { printable } from "../base/printable";
 import { ownerLabel } from "../cluster/awaitedOwners";
 import type { Impact } from "../cluster/impact";
 

@@ -3,7 +3,7 @@ import type { Imported } from "../objects/importObjects";
 import { OBJECTS_LEFT_OUT } from "../objects/exclusions";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
-import { printable } from "../base/textWidth";
+import { printable } from "../base/printable";
 
 /** The summary of what was exported and excluded, without a final newline. */
 export function exportText(folder: string, summary: ExportSummary, paint: Paint): string {

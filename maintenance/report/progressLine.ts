@@ -1,5 +1,6 @@
 import { isCapable } from "./paint";
-import { cutTo, printable } from "../base/textWidth";
+import { cutTo } from "../base/cutTo";
+import { printable } from "../base/printable";
 import type { Io } from "../base/io";
 
 /** Shows progress: as one updating line on a terminal, and otherwise as one line per step. */

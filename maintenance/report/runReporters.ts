@@ -1,7 +1,9 @@
 import { stripVTControlCharacters } from "node:util";
+import stringWidth from "string-width";
 import type { Clock } from "../base/clock";
 import type { RunReporter } from "../base/runReporter";
-import { cutTo, printable, textWidth } from "../base/textWidth";
+import { cutTo } from "../base/cutTo";
+import { printable } from "../base/printable";
 import type { RequestCounts } from "../probe/requestCounts";
 import type { Paint } from "./paint";
 import { countsText, isOverBudget } from "./runCounts";
@@ -103,6 +105,6 @@ export function liveReporter(view: RunView, terminal: Terminal, paint: Paint, cl
 
 /** Erases the table and anything typed below it, allowing for lines that a narrowed window has wrapped. */
 function clear(drawn: readonly string[], columns: number): string {
-    const rows = drawn.reduce((sum, line) => sum + Math.max(1, Math.ceil(textWidth(line) / columns)), 0);
+    const rows = drawn.reduce((sum, line) => sum + Math.max(1, Math.ceil(stringWidth(line) / columns)), 0);
     return rows === 0 ? "" : `\r\u001b[${rows}A\u001b[J`;
 }

@@ -1,7 +1,8 @@
 import type { Paint } from "./paint";
 import type { HostRow, RunView } from "./runView";
 import { timeLeft } from "./timeLeft";
-import { cutTo, printable } from "../base/textWidth";
+import { cutTo } from "../base/cutTo";
+import { printable } from "../base/printable";
 
 export interface TableSize {
     readonly columns: number;

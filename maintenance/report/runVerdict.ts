@@ -1,5 +1,5 @@
 import { MAX_LISTED } from "../base/shortList";
-import { printable } from "../base/textWidth";
+import { printable } from "../base/printable";
 import type { AnnouncedOutage } from "../probe/announcedOutages";
 import type { ProbeReport, TargetReport } from "../probe/reportShape";
 import { protocolFigures, formatRequests } from "./applicationWords";

@@ -1,5 +1,5 @@
 import type { ClusterInventory } from "../../model/inventory";
-import { printable } from "../base/textWidth";
+import { printable } from "../base/printable";
 import { unreadIn, type PlaceContents, type SnapshotManifest } from "../cluster/snapshots";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";

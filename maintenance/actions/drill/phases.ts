@@ -4,7 +4,7 @@ import { FAULT_DELAY, FAULT_UNIT } from "../../../steps/drill/faultScripts";
 import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
-import { printable } from "../../base/textWidth";
+import { printable } from "../../base/printable";
 import { DeadlineError, until, untilOrLast } from "../../base/until";
 import { isRenewed } from "../../checks/leases";
 import { requireUpdates } from "../../cluster/health";

@@ -1,6 +1,6 @@
 import { disposableLines, isDisposable } from "../../../model/disposable";
 import type { ClusterInventory } from "../../../model/inventory";
-import { oneLine } from "../../base/textWidth";
+import { oneLine } from "../../base/printable";
 import { ownerLabel } from "../../cluster/awaitedOwners";
 import type { EvictablePod, PodObstacle } from "../../cluster/pods";
 import { remediesFor } from "../../distributions/distribution";

@@ -33,7 +33,7 @@ import { availabilityPage } from "../../report/availabilityPage";
 import { availabilityTable } from "../../report/availabilityTable";
 import { dataText } from "../../report/dataText";
 import { paintFor } from "../../report/paint";
-import { printable } from "../../base/textWidth";
+import { printable } from "../../base/printable";
 import { readTextFile } from "../../base/textFile";
 import type { ProbeOptions } from "./probeCommand";
 

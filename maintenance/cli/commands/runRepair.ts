@@ -11,7 +11,7 @@ import { InterruptedError } from "../../base/interruptedError";
 import type { Io } from "../../base/io";
 import { LockHeldError } from "../../base/lockErrors";
 import { redactLines } from "../../base/redact";
-import { printable } from "../../base/textWidth";
+import { printable } from "../../base/printable";
 import type { ClusterPorts } from "../../cluster/clusterPorts";
 import { type FailedRepair, MAX_REASON } from "../../cluster/unattended";
 import { HostRunFailed } from "../../engine/hostRun";

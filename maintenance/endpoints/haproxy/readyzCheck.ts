@@ -1,5 +1,5 @@
 import { tryReadyzScript } from "../../../steps/handWritten/handWrittenScripts";
-import { printable } from "../../base/textWidth";
+import { printable } from "../../base/printable";
 import type { AvailabilityGap } from "../../cluster/gaps";
 import type { Remote, RemoteHost } from "../../adapters/ssh/remote";
 import { type ScriptDescription, describedBy, parseDescribed } from "../../adapters/host/described";

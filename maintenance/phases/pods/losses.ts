@@ -1,6 +1,6 @@
 import { DeferredError } from "../../base/deferredError";
 import { RefusedError } from "../../base/refusedError";
-import { oneLine } from "../../base/textWidth";
+import { oneLine } from "../../base/printable";
 import { blocker, findingLines } from "../../checks/check";
 import { fitTogether, type FitFacts } from "../../checks/disruption/fitTogether";
 import { replacementsAdmitted } from "../../checks/disruption/impact";

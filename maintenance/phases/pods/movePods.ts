@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { InterruptedError } from "../../base/interruptedError";
 import { unlessLockLost } from "../../base/lockErrors";
-import { oneLine } from "../../base/textWidth";
+import { oneLine } from "../../base/printable";
 import { untilOrLast } from "../../base/until";
 import { ownerKey } from "../../cluster/evictionQueues";
 import type { EvictablePod, EvictionResult } from "../../cluster/pods";

@@ -5,7 +5,7 @@ import { TYPESCRIPT } from "../../runner/typescript";
 
 const ROOT = join(__dirname, "../../..");
 /** Packages that are slow to load, and that help does not need. `quorate --help` may take half a second. */
-const HEAVY = ["@kubernetes/client-node", "@pulumi/", "ssh2", "cli-table3", "p-limit"];
+const HEAVY = ["@kubernetes/client-node", "@pulumi/", "ssh2", "cli-table3", "p-limit", "string-width"];
 
 /** quorate's own modules that commands load only when they run. */
 const WORK = ["phases", "adapters", "engine"].map((directory) => join(ROOT, "maintenance", directory));

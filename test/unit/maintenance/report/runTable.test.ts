@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
+import stringWidth from "string-width";
 import { noColours } from "../../../../maintenance/report/paint";
 import { liveReporter } from "../../../../maintenance/report/runReporters";
 import { runTable } from "../../../../maintenance/report/runTable";
 import { emptyView, withEnd, withEvent, withNote, type RunView } from "../../../../maintenance/report/runView";
-import { textWidth } from "../../../../maintenance/base/textWidth";
 import type { RunEvent } from "../../../../maintenance/base/runReporter";
 import { fakeClock } from "../../../fakes/fakeClock";
 
@@ -94,7 +94,7 @@ describe("the table of a run", () => {
         const view = withNote(emptyView(HOSTS), "w1", `\u001b[2J\r\n${"\u5f85\u6a5f".repeat(40)}`);
         const [, line = ""] = table(view, 0, { columns: 80, rows: 20 });
         assert.match(line, /waiting {2} \[2J {2}(\u5f85\u6a5f)+.*\.\.\.$/);
-        assert.ok(textWidth(line) < 80 && textWidth(line) > 75, `${textWidth(line)}`);
+        assert.ok(stringWidth(line) < 80 && stringWidth(line) > 75, `${stringWidth(line)}`);
     });
 
     it("reads the window's size at each redraw, and clears lines that a narrower one has wrapped", () => {
