@@ -167,7 +167,7 @@ describe("quorate export and import", function () {
 
     it("preserve any string, number and key", async () => {
         from.isExact = to.isExact = true;
-        const specs = fc.sample(awkwardSpec, { seed: 29, numRuns: 150 });
+        const specs = await fc.sample(awkwardSpec, { seed: 29, numRuns: 150 });
         for (const [index, spec] of specs.entries())
             from.put({ ...SHOP[0]!, metadata: { name: `w${index}`, namespace: "shop" }, spec }, "kubectl");
         await runExport();

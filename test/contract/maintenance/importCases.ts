@@ -79,7 +79,9 @@ export function importCases(current: () => RoundTrip & { readonly kubectlPath: s
 
     it("keep any string, number and key, through import and through kubectl", async () => {
         const numRuns = Number(process.env["QUORATE_SAMPLES"] ?? 300);
-        const widgets = fc.sample(awkwardSpec, { seed: 29, numRuns }).map((spec, index) => widget(`w${index}`, spec));
+        const widgets = (await fc.sample(awkwardSpec, { seed: 29, numRuns })).map((spec, index) =>
+            widget(`w${index}`, spec),
+        );
         kubectl(from, "create --validate=false -f -", list(widgets));
         const original = specs(from, "widgets");
         await runExport();
