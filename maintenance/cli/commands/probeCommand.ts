@@ -76,7 +76,7 @@ const OPTIONS: readonly Option[] = [
         "ingress requests per second, half of them on keep-alive connections",
         PROBER_DEFAULTS.rate,
     ),
-    new Option("--no-api", "do not probe the API; needs no kubeconfig"),
+    new Option("--no-api", "do not probe the API; needs no kubeconfig").default(true),
     rateOption("--api-rate <number>", "API reads and writes per second", 8),
     rateOption("--backend-rate <number>", "direct requests per second to each backend server", 1),
     new Option("-n, --namespace <name>", "namespace of the ConfigMaps that the probe writes and watches").default(

@@ -22,7 +22,7 @@ export function rotateCommand(io: Io): Command {
         ]),
         ...NEW_RUN_OPTIONS,
         ...inGroup("The run:", [
-            new Option("--no-snapshot", "take no etcd snapshot before and after the rotation"),
+            new Option("--no-snapshot", "take no etcd snapshot before and after the rotation").default(true),
             batchOption(),
             strictOption(),
             acceptDowntimeOption(),

@@ -31,7 +31,7 @@ const WHAT: readonly Option[] = [
     new Option("--reboot <when>", "reboot hosts whose packages or kernel require it, all hosts, or none")
         .choices(["required", "always", "never"])
         .default("required"),
-    new Option("--no-snapshot", "take no etcd snapshot before a new version of Kubernetes or etcd"),
+    new Option("--no-snapshot", "take no etcd snapshot before a new version of Kubernetes or etcd").default(true),
 ];
 
 /** @throws ConfigError if an unattended run would upgrade more than packages */

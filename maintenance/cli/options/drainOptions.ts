@@ -89,7 +89,9 @@ export function drainOptions(policy: Option): readonly Option[] {
             "--accept-faults <run>",
             "continue although what this earlier run broke has not recovered",
         ).argParser((runs: string, earlier: readonly string[] = []) => [...earlier, ...runs.split(",")]),
-        new Option("--no-surge", "evict a Deployment's only pod, instead of starting its replacement first"),
+        new Option("--no-surge", "evict a Deployment's only pod, instead of starting its replacement first").default(
+            true,
+        ),
         new Option("--surge", "start the replacement first even if both pods then write to one volume").implies({
             surgeShared: true,
         }),

@@ -128,7 +128,7 @@ export const RUN_OPTIONS: readonly Option[] = [
         new Option("--verbose", "list the phases in the plan, and each probed target in the result"),
     ]),
     ...inGroup("Measurement:", [
-        new Option("--no-probe", "do not measure availability during the run"),
+        new Option("--no-probe", "do not measure availability during the run").default(true),
         ...PROBER_OPTIONS,
     ]),
 ];
