@@ -76,7 +76,7 @@ export function recoveryCases(current: () => Operator): void {
             await nothingLeft(operator);
             const { balancerServers } = JSON.parse((await operator.succeeds("status", "--json")).stdout);
             const serving = balancerServers.filter(
-                (each) => each.purpose === "api" && each.up && each.administrative === "ready",
+                (each) => each.backend === "kube_api" && each.operational === "up" && each.administrative === "ready",
             );
             assert.equal(serving.length, 3 * operator.balancers.length);
             for (const host of LOST) await hasWrite(host);
