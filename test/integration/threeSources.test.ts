@@ -90,7 +90,7 @@ describe("the workload rules in a preview, on manifests and on a real API server
     it("find the same, except for facts that only a cluster has", async () => {
         const seen = new Set();
         let runs = 0;
-        const property = fc.asyncProperty(applications, exemptions, async (apps, configuration) => {
+        const property = fc.property(applications, exemptions, async (apps, configuration) => {
             const namespace = `run-${runs++}`;
             const objects = manifestsOf(apps, namespace);
             await plant.namespace(namespace);

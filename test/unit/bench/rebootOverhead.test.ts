@@ -57,7 +57,7 @@ describe("the overhead ratio of a rolling reboot", () => {
         assert.equal(overhead([], { start: 0, end: 1000 }).ratio, null);
     });
 
-    it("accounts for every millisecond when hosts reboot one at a time", () => {
+    it("accounts for every millisecond when hosts reboot one at a time", async () => {
         const phases = fc.array(
             fc.record({
                 phase: fc.constantFrom("gate", "cordon", "uncordon", ...NEEDED),
@@ -65,7 +65,7 @@ describe("the overhead ratio of a rolling reboot", () => {
                 length: fc.nat(20_000),
             }),
         );
-        fc.assert(
+        await fc.assert(
             fc.property(phases, fc.nat(1000), (list, tail) => {
                 let now = 0;
                 const spans = list.map(({ phase, idle, length }) => {
@@ -79,14 +79,14 @@ describe("the overhead ratio of a rolling reboot", () => {
         );
     });
 
-    it("is never below 1, whatever overlaps", () => {
+    it("is never below 1, whatever overlaps", async () => {
         const random = fc.record({
             host: fc.constantFrom("w1", "w2"),
             phase: fc.constantFrom("gate", "reboot", "evict-rest"),
             start: fc.nat(10_000),
             length: fc.nat(10_000),
         });
-        fc.assert(
+        await fc.assert(
             fc.property(fc.array(random), fc.integer({ min: 1, max: 20_000 }), (list, end) => {
                 const spans = list.map(({ host, phase, start, length }) => span(host, phase, start, start + length));
                 const { ratio, needed, wall, rest } = overhead(spans, { start: 0, end });
@@ -115,8 +115,8 @@ describe("the count of pods that were moved twice", () => {
         assert.equal(movedTwice(0, [2, 2, 1]), 0);
     });
 
-    it("has a minimum that some order of the nodes reaches", () => {
-        fc.assert(
+    it("has a minimum that some order of the nodes reaches", async () => {
+        await fc.assert(
             fc.property(fc.array(fc.nat(5), { minLength: 2, maxLength: 5 }), (byNode) => {
                 const order = byNode.map((_, node) => node).sort((left, right) => byNode[left]! - byNode[right]!);
                 const now = [...byNode];

@@ -27,18 +27,18 @@ describe("an address", () => {
 });
 
 describe("a network", () => {
-    it("is written as it was read", () => {
-        fc.assert(
+    it("is written as it was read", async () => {
+        await fc.assert(
             fc.property(networks, (network) => assert.equal(Cidr.parse(text(network)).toString(), text(network))),
         );
     });
 
-    it("with host bits is refused with the network that is meant", () => {
+    it("with host bits is refused with the network that is meant", async () => {
         assert.throws(() => Cidr.parse("10.244.3.9/16"), {
             name: "RangeError",
             message: '"10.244.3.9/16" has host bits set; write 10.244.0.0/16',
         });
-        fc.assert(
+        await fc.assert(
             fc.property(networks, fc.nat(), (network, offset) => {
                 fc.pre(offset % size(network.prefix) !== 0);
                 const address = dotted(network.first + (offset % size(network.prefix)));
@@ -57,8 +57,8 @@ describe("a network", () => {
         });
     }
 
-    it("contains its first and last address and not their neighbours", () => {
-        fc.assert(
+    it("contains its first and last address and not their neighbours", async () => {
+        await fc.assert(
             fc.property(networks, (network) => {
                 const cidr = Cidr.parse(text(network));
                 const after = network.first + size(network.prefix);
@@ -70,12 +70,12 @@ describe("a network", () => {
         );
     });
 
-    it("overlaps another exactly when they share an address, in either order", () => {
+    it("overlaps another exactly when they share an address, in either order", async () => {
         // Small numbers, so that both results are common.
         const small = fc
             .tuple(fc.nat(63), fc.integer({ min: 26, max: 32 }))
             .map(([number, prefix]) => ({ first: Math.floor(number / size(prefix)) * size(prefix), prefix }));
-        fc.assert(
+        await fc.assert(
             fc.property(small, small, (left, right) => {
                 const shared =
                     Math.max(left.first, right.first) <

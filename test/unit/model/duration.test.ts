@@ -34,8 +34,8 @@ describe("a duration", () => {
         assert.throws(() => Duration.milliseconds(0.5), RangeError);
     });
 
-    it("reads what it writes", () => {
-        fc.assert(
+    it("reads what it writes", async () => {
+        await fc.assert(
             fc.property(fc.nat({ max: 2 ** 45 }), (milliseconds) => {
                 const written = Duration.milliseconds(milliseconds).toString();
                 assert.equal(Duration.parse(written).milliseconds, milliseconds);
@@ -44,8 +44,8 @@ describe("a duration", () => {
         );
     });
 
-    it("sums the units it is written in", () => {
-        fc.assert(
+    it("sums the units it is written in", async () => {
+        await fc.assert(
             fc.property(fc.nat(1000), fc.nat(59), fc.nat(59), fc.nat(999), (h, m, s, ms) => {
                 const sum = ((h * 60 + m) * 60 + s) * 1000 + ms;
                 assert.equal(Duration.parse(`${h}h${m}m${s}s${ms}ms`).milliseconds, sum);

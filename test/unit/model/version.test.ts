@@ -21,8 +21,8 @@ describe("a version", () => {
         });
     }
 
-    it("reads what it writes, in both notations", () => {
-        fc.assert(
+    it("reads what it writes, in both notations", async () => {
+        await fc.assert(
             fc.property(versions, (parts) => {
                 const version = Version.parse(parts.join("."));
                 assert.ok(Version.parse(version.toString()).equals(version));
@@ -32,9 +32,9 @@ describe("a version", () => {
         );
     });
 
-    it("is ordered numerically, not lexically", () => {
+    it("is ordered numerically, not lexically", async () => {
         assert.equal(Version.parse("1.9.0").compare(Version.parse("1.10.0")), -1);
-        fc.assert(
+        await fc.assert(
             fc.property(versions, versions, (left, right) => {
                 const difference = left.map((part, index) => part - (right[index] ?? 0)).find((part) => part !== 0);
                 assert.equal(

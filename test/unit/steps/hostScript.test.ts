@@ -21,8 +21,8 @@ const script = { step: "test", body: "true" };
 describe("a quoted word", () => {
     const host = bashHost();
 
-    it("reaches a program unchanged, whatever it contains", () => {
-        fc.assert(
+    it("reaches a program unchanged, whatever it contains", async () => {
+        await fc.assert(
             fc.property(many, (words) => {
                 const { stdout } = host().run(`printf '%s\\0' ${words.map(shellQuote).join(" ")}`);
                 assert.deepEqual(stdout.split("\0").slice(0, -1), words);
@@ -41,8 +41,8 @@ describe("a quoted word", () => {
 describe("the rendered script of a step", () => {
     const host = bashHost();
 
-    it("gives the body its settings as variables, lists as arrays", () => {
-        fc.assert(
+    it("gives the body its settings as variables, lists as arrays", async () => {
+        await fc.assert(
             fc.property(text, many, fc.boolean(), fc.integer(), (word, list, flag, number) => {
                 const { code, stdout, stderr } = host().step({
                     settings: { word, list, flag, number },
@@ -56,9 +56,9 @@ describe("the rendered script of a step", () => {
         );
     });
 
-    it("writes files unchanged, with a final newline", () => {
+    it("writes files unchanged, with a final newline", async () => {
         const target = (index: number) => `/etc/quorate test/it's ${index}.conf`;
-        fc.assert(
+        await fc.assert(
             fc.property(many, (contents) => {
                 const files = contents.map((content, index) => ({ path: target(index), mode: "0640", content }));
                 assert.equal(host().changes({ files }).length, contents.length);

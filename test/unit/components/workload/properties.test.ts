@@ -81,8 +81,8 @@ function render(args: PlainWorkloadArgs): Changeable {
 }
 
 describe("for any arguments, a workload", () => {
-    it("is accepted if and only if they are valid", () => {
-        fc.assert(
+    it("is accepted if and only if they are valid", async () => {
+        await fc.assert(
             fc.property(drawn, (given) => assert.equal(render(argsOf(given)) !== undefined, isValid(given))),
             { numRuns: 1000 },
         );

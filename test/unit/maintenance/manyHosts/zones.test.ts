@@ -50,7 +50,7 @@ describe("a plan for a cluster with zones", () => {
         assert.equal(summary(planOf(factsOf("abab", {}, { pods, budgets }), 1)), "b:w2 b:w4 a:w3 a:w1");
     });
 
-    it("has each host once, in a batch of its zone, and returns to no zone, whichever host has waited longest", () => {
+    it("has each host once, in a batch of its zone, and returns to no zone, whichever host has waited longest", async () => {
         const worker = fc.record({ zone: fc.constantFrom(..."abc-"), day: fc.option(fc.integer({ min: 1, max: 9 })) });
         const property = (workers, size) => {
             const labels = workers.map(({ zone }) => zone).join("");
@@ -67,7 +67,7 @@ describe("a plan for a cluster with zones", () => {
             assert.ok(plan.steps[0].hosts.some((host) => waitingSince[host] === oldest));
         };
         const workers = fc.array(worker, { minLength: 1, maxLength: 12 });
-        fc.assert(fc.property(workers, fc.integer({ min: 1, max: 4 }), property), { seed: 1 });
+        await fc.assert(fc.property(workers, fc.integer({ min: 1, max: 4 }), property), { seed: 1 });
     });
 
     it("shows every zone, also of many steps, and stores it", () => {

@@ -32,9 +32,9 @@ describe("an object's file", () => {
         assert.equal(pathOf("x", "aux").split("/")[0], "%61ux");
     });
 
-    it("has a unique name, even on a case-insensitive file system", () => {
+    it("has a unique name, even on a case-insensitive file system", async () => {
         const names = fc.string({ unit: fc.constantFrom("a", "A", ":", ".", "-", "ä", "\\", " "), maxLength: 253 });
-        fc.assert(
+        await fc.assert(
             fc.property(names, names, (one, other) => {
                 fc.pre(one !== other);
                 assert.notEqual(pathOf(one).toLowerCase(), pathOf(other).toLowerCase());
@@ -45,8 +45,8 @@ describe("an object's file", () => {
         assert.ok((pathOf(`${long}b`).split("/").at(-1) ?? "").length < 255);
     });
 
-    it("round-trips the object, whatever strings, numbers and keys it contains", () => {
-        fc.assert(
+    it("round-trips the object, whatever strings, numbers and keys it contains", async () => {
+        await fc.assert(
             fc.property(awkwardSpec, (spec) => {
                 const given = { ...object("x"), spec };
                 assert.deepEqual(parseYaml(objectFile(ROLES, given).text, assert.fail)[0]?.value, given);

@@ -106,9 +106,9 @@ describe("the phase that a failure is blamed on", () => {
 
     it("is none before the first phase", () => assert.deepEqual(suspectsAt(100), []));
 
-    it("never started after the failure was over", () => {
+    it("never started after the failure was over", async () => {
         const anySpans = fc.array(fc.tuple(fc.nat(10_000), fc.nat(5000)));
-        fc.assert(
+        await fc.assert(
             fc.property(anySpans, fc.nat(20_000), fc.nat(5000), (list, planned, length) => {
                 const phases = list.map(([start, long], index) => span(`h${index}`, "x", start, start + long));
                 for (const { host, relation } of suspectPhases({ planned, end: planned + length }, phases)) {

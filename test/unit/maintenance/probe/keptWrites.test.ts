@@ -19,8 +19,8 @@ describe("acknowledged writes", () => {
         assert.equal(writes.missing(states[200]!, end), undefined);
     });
 
-    it("are reported missing from any older state, even after further writes", () => {
-        fc.assert(
+    it("are reported missing from any older state, even after further writes", async () => {
+        await fc.assert(
             fc.property(fc.integer({ min: 1, max: 200 }), fc.nat(200), fc.nat(50), (count, back, more) => {
                 const { writes, states, end } = acknowledgeWrites(count);
                 const restored = states[Math.max(0, count - 1 - back)]!;

@@ -30,10 +30,10 @@ describe("the longest outage", () => {
         assert.equal(longestOutage(outcomes, 1000), 980);
     });
 
-    it("does not depend on the order of responses, and never exceeds the run", () => {
+    it("does not depend on the order of responses, and never exceeds the run", async () => {
         const outcomes = fc.array(fc.record({ planned: fc.nat(1000), ok: fc.boolean(), channel: fc.nat(2) }));
         const distinct = outcomes.map((list) => [...new Map(list.map((one) => [one.planned, one])).values()]);
-        fc.assert(
+        await fc.assert(
             fc.property(distinct, (list) => {
                 const longest = longestOutage(list, 1000);
                 assert.equal(longestOutage(list.toReversed(), 1000), longest);
@@ -64,8 +64,8 @@ describe("percentiles", () => {
         assert.deepEqual(percentiles([]), { p50: 0, p95: 0, p99: 0, max: 0 });
     });
 
-    it("increase, and have three significant digits, except for the exact maximum", () => {
-        fc.assert(
+    it("increase, and have three significant digits, except for the exact maximum", async () => {
+        await fc.assert(
             fc.property(fc.array(fc.nat(100_000), { minLength: 1 }), (values) => {
                 const found = percentiles(values);
                 assert.ok(found.p50 <= found.p95 && found.p95 <= found.p99 && found.p99 <= found.max);

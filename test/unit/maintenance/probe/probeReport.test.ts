@@ -112,8 +112,8 @@ describe("the probe's report", () => {
         assert.deepEqual(sendLag, { p99: 300, max: 300 });
     });
 
-    it("keeps every sample in its timeline", () => {
-        fc.assert(
+    it("keeps every sample in its timeline", async () => {
+        await fc.assert(
             fc.property(fc.array(fc.tuple(fc.nat(9999), fc.boolean())), (list) => {
                 const samples = list.map(([planned, ok]) => sample({ planned, ok }));
                 const { timeline, targets } = probeReport(measurement(samples), BUDGET);

@@ -9,8 +9,8 @@ const schedules = fc.record({
 });
 
 describe("the schedule of requests", () => {
-    it("keeps order and rate: every request is within 40 % of the middle of its slot", () => {
-        fc.assert(
+    it("keeps order and rate: every request is within 40 % of the middle of its slot", async () => {
+        await fc.assert(
             fc.property(schedules, fc.nat(10_000_000), (schedule, index) => {
                 const interval = 1000 / schedule.rate;
                 const middle = (index + 0.5) * interval;

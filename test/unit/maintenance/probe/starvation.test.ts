@@ -21,17 +21,17 @@ const failures = ({ samples }: ReturnType<typeof starvedProber>) =>
     samples.filter(({ judged, ok }) => judged && !ok).length;
 
 describe("a prober that is starved of CPU", () => {
-    it("never blames the cluster for its own stalls, however slow the responses within the limit", () => {
-        fc.assert(
+    it("never blames the cluster for its own stalls, however slow the responses within the limit", async () => {
+        await fc.assert(
             fc.property(stallsUpTo(3000), fc.integer({ min: 1, max: TIMEOUT - 200 }), (stalls, latency) => {
                 assert.equal(failures(starvedProber({ stalls, latency, outage: NEVER })), 0);
             }),
         );
     });
 
-    it("counts every request that got no response, despite its own stalls", () => {
+    it("counts every request that got no response, despite its own stalls", async () => {
         const outages = fc.tuple(fc.nat(15_000), fc.nat(5000)).map(([from, length]): Span => [from, from + length]);
-        fc.assert(
+        await fc.assert(
             fc.property(stallsUpTo(TIMEOUT / 10), outages, (stalls, outage) => {
                 const found = starvedProber({ stalls, outage, latency: 20 });
                 assert.equal(failures(found), found.unanswered);
@@ -39,9 +39,9 @@ describe("a prober that is starved of CPU", () => {
         );
     });
 
-    it("always detects an outage longer than its stalls, if no request spans two of them", () => {
+    it("always detects an outage longer than its stalls, if no request spans two of them", async () => {
         const apart = stallsUpTo(900, TIMEOUT + 2 * TICK);
-        fc.assert(
+        await fc.assert(
             fc.property(apart, fc.nat(12_000), fc.nat(2000), (stalls, from, more) => {
                 const longest = Math.max(0, ...stalls.map(([start, end]) => end - start));
                 const outage: Span = [from, from + longest + 2 * INTERVAL + more];

@@ -40,9 +40,9 @@ describe("the prober's clock", () => {
         assert.equal(now(), 1_000_300);
     });
 
-    it("never goes back, and stays accurate to two seconds whatever happens to the machine", () => {
+    it("never goes back, and stays accurate to two seconds whatever happens to the machine", async () => {
         const event = fc.tuple(fc.constantFrom("works", "sleeps", "isCorrected"), fc.integer({ min: 3000, max: 1e7 }));
-        fc.assert(
+        await fc.assert(
             fc.property(fc.array(event), (events) => {
                 const { now, ...happens } = machine();
                 let [last, passed] = [now(), 0];

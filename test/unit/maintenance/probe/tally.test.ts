@@ -23,7 +23,7 @@ describe("the tally of a long measurement", () => {
         assert.deepEqual([timeline.width, sent.length, sent[0], failed.indexOf(1)], [256_000, 338, 256, 19]);
     });
 
-    it("gives the verdict and the report of one that holds every sample", () => {
+    it("gives the verdict and the report of one that holds every sample", async () => {
         const second = fc.nat(SECONDS);
         const trouble = fc.record({
             from: second,
@@ -52,12 +52,12 @@ describe("the tally of a long measurement", () => {
             });
             assert.deepEqual(pruned, whole);
         });
-        fc.assert(found, { numRuns: 40, seed: 1 });
+        await fc.assert(found, { numRuns: 40, seed: 1 });
     });
 });
 
 describe("the phases near each failure", () => {
-    it("give the same suspects as all phases", () => {
+    it("give the same suspects as all phases", async () => {
         const spans = fc
             .array(fc.tuple(fc.nat(100), fc.nat(20)))
             .map((all) => all.map(([at, length]) => ({ start: at * 1000, end: (at + length) * 1000 })))
@@ -68,6 +68,6 @@ describe("the phases near each failure", () => {
             const expected = failures.map((failure) => suspectPhases(failure, phases));
             assert.deepEqual(failures.map(suspectFinder(phases)), expected);
         });
-        fc.assert(same, { seed: 1 });
+        await fc.assert(same, { seed: 1 });
     });
 });

@@ -88,9 +88,9 @@ describe("the ledger of writes", () => {
         assert.equal(book.awaited, 1);
     });
 
-    it("settles every acknowledged write exactly once, whatever happens", () => {
+    it("settles every acknowledged write exactly once, whatever happens", async () => {
         const step = fc.tuple(fc.constantFrom("acknowledge", "see", "expire", "catchUp"), fc.nat(20));
-        fc.assert(
+        await fc.assert(
             fc.property(fc.array(step), (steps) => {
                 const { settled, book } = ledger(5);
                 const acknowledged = new Set<number>();

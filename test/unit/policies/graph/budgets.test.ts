@@ -7,8 +7,8 @@ const percentage = fc.integer({ min: 0, max: 100 });
 const field = fc.constantFrom("maxUnavailable" as const, "minAvailable" as const);
 
 describe("the evictions that a PDB allows", () => {
-    it("and the pods that it keeps add up to all replicas, for absolute numbers", () => {
-        fc.assert(
+    it("and the pods that it keeps add up to all replicas, for absolute numbers", async () => {
+        await fc.assert(
             fc.property(replicas, replicas, (all, value) => {
                 const gone = evictable({ field: "maxUnavailable", value }, all) ?? 0;
                 const kept = evictable({ field: "minAvailable", value }, all) ?? 0;
@@ -17,8 +17,8 @@ describe("the evictions that a PDB allows", () => {
         );
     });
 
-    it("are rounded up for percentages, for both minAvailable and maxUnavailable", () => {
-        fc.assert(
+    it("are rounded up for percentages, for both minAvailable and maxUnavailable", async () => {
+        await fc.assert(
             fc.property(replicas, percentage, (all, percent) => {
                 const value = `${percent}%`;
                 const share = (all * percent) / 100;
@@ -29,8 +29,8 @@ describe("the evictions that a PDB allows", () => {
         );
     });
 
-    it("are none for any number of replicas if the PDB allows none", () => {
-        fc.assert(
+    it("are none for any number of replicas if the PDB allows none", async () => {
+        await fc.assert(
             fc.property(replicas, field, percentage, (all, of, percent) => {
                 const allowance = { field: of, value: `${percent}%` };
                 if (allowsNoEviction(allowance)) assert.equal(evictable(allowance, all), 0);

@@ -83,15 +83,15 @@ describe("the retention of snapshots @slow", function () {
         assert.deepEqual(retained(host(), [], keep, pruned), [onDemand[2], scheduled[2], scheduled[1], onDemand[1]]);
     });
 
-    it("never deletes the newest", () => {
+    it("never deletes the newest", async () => {
         const check = fc.property(histories, choices, (times, keep) => {
             const names = times.map(nameAt);
             assert.equal(retained(host(), names, keep)[0], names.at(-1));
         });
-        fc.assert(check, RUNS);
+        await fc.assert(check, RUNS);
     });
 
-    it("keeps no fewer snapshots when the retention is increased", () => {
+    it("keeps no fewer snapshots when the retention is increased", async () => {
         const check = fc.property(
             histories,
             choices,
@@ -105,16 +105,16 @@ describe("the retention of snapshots @slow", function () {
                 );
             },
         );
-        fc.assert(check, RUNS);
+        await fc.assert(check, RUNS);
     });
 
-    it("gives the same result whether it runs after each snapshot or once at the end", () => {
+    it("gives the same result whether it runs after each snapshot or once at the end", async () => {
         const eachTime =
             '{ all=; while read -r new; do all=$(printf "%s\\n" "$new" $all | stay); done; printf "%s\\n" "$all"; }';
         const check = fc.property(histories, choices, (times, keep) => {
             const names = times.map(nameAt);
             assert.deepEqual(retained(host(), names, keep, eachTime), retained(host(), names, keep));
         });
-        fc.assert(check, { numRuns: 8 });
+        await fc.assert(check, { numRuns: 8 });
     });
 });

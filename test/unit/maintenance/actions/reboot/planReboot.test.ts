@@ -147,8 +147,8 @@ describe("the plan of a rolling reboot", () => {
         assert.match(forced.warnings.join(), /^kube-system\/flannel-1 is not ready, and w1 would wait/);
     });
 
-    it("takes under a second for 300 hosts, with each host once and ingress hosts one at a time", () => {
-        fc.assert(
+    it("takes under a second for 300 hosts, with each host once and ingress hosts one at a time", async () => {
+        await fc.assert(
             fc.property(
                 fc.integer({ min: 1, max: 294 }),
                 fc.integer({ min: 1, max: 10 }),

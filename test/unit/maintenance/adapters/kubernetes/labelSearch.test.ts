@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { labelSearch, labelTest } from "../../../../../maintenance/adapters/kubernetes/labelSelector";
 
 describe("a search by label selector", () => {
-    it("finds what a test of every object finds, each object once", () => {
+    it("finds what a test of every object finds, each object once", async () => {
         const [key, value] = [fc.constantFrom("a", "b", "c"), fc.constantFrom("1", "2", "")];
         const labels = fc.dictionary(key, value, { maxKeys: 3 });
         const operator = fc.constantFrom("In", "NotIn", "Exists", "DoesNotExist");
@@ -21,7 +21,7 @@ describe("a search by label selector", () => {
                 objects.filter(({ metadata }) => labelTest(selector)(metadata.labels)),
             );
         });
-        fc.assert(property, { seed: 1, numRuns: 200 });
+        await fc.assert(property, { seed: 1, numRuns: 200 });
     });
 
     it("reads only the objects with the rarest label", () => {

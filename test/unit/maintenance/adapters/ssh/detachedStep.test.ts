@@ -192,7 +192,7 @@ describe("a detached step (F50)", () => {
             code: fc.constantFrom(0, 1),
         });
         await fc.assert(
-            fc.asyncProperty(cases, async ({ faults, takes, code }) => {
+            fc.property(cases, async ({ faults, takes, code }) => {
                 const { remote, run } = host({ faults, takes, result: { ...SUCCESS, code } });
                 const error = await run().catch((error: unknown) => error);
                 assert.ok(remote.ran.length <= 1, `ran ${remote.ran.length} times`);

@@ -125,11 +125,11 @@ describe("the observer of a run", () => {
         assert.equal(polls, 1);
     });
 
-    it("emits enough to reconstruct every state at any time", () => {
+    it("emits enough to reconstruct every state at any time", async () => {
         const value = fc.constantFrom("up", "down", "maint");
         const round = fc.array(fc.record({ subject: fc.constantFrom("a", "b", "c"), value }), { maxLength: 3 });
         const distinct = round.map((values) => [...new Map(values.map((one) => [one.subject, one])).values()]);
-        fc.assert(
+        await fc.assert(
             fc.property(fc.array(distinct), (rounds: readonly LaneValue[][]) => {
                 const known = new Map<string, string>();
                 const lastValues = new Map<string, string>();

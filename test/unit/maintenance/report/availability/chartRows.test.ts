@@ -74,7 +74,7 @@ describe("the states of a host below its phases", () => {
 });
 
 describe("merged lanes", () => {
-    it("have the joined value at each time, and no equal neighbours", () => {
+    it("have the joined value at each time, and no equal neighbours", async () => {
         const cuts = fc
             .uniqueArray(fc.nat(50), { minLength: 2, maxLength: 8 })
             .map((list) => list.toSorted((a, b) => a - b));
@@ -90,7 +90,7 @@ describe("merged lanes", () => {
         );
         const join = (values: readonly { readonly source: string; readonly value: string }[]) =>
             values.map(({ source, value }) => `${source} ${value}`).join();
-        fc.assert(
+        await fc.assert(
             fc.property(spans, spans, (one, two) => {
                 const lanes = new Map([
                     ["one", one],
@@ -127,11 +127,11 @@ describe("overlapping phases", () => {
         );
     });
 
-    it("never cover each other", () => {
+    it("never cover each other", async () => {
         const any = fc
             .tuple(fc.nat(100), fc.integer({ min: 1, max: 30 }))
             .map(([start, long]) => span(start, start + long));
-        fc.assert(
+        await fc.assert(
             fc.property(fc.array(any, { maxLength: 12 }), (spans) => {
                 const placed = sideBySide(spans);
                 assert.equal(placed.length, spans.length);
