@@ -97,23 +97,23 @@ describe("for any accepted arguments, a workload", () => {
         );
     const podOf = (objects: Changeable) => objects.deployment.spec.template.spec;
 
-    it("lets drains evict at least one pod, and keeps at least one", () => {
-        assertInvariant(({ deployment, autoscaler, budget }) => {
+    it("lets drains evict at least one pod, and keeps at least one", async () => {
+        await assertInvariant(({ deployment, autoscaler, budget }) => {
             const fewest: number = deployment.spec.replicas ?? autoscaler.spec.minReplicas;
             assert.ok(budget.spec.maxUnavailable >= 1);
             assert.ok(fewest - budget.spec.maxUnavailable >= 1);
         });
     });
 
-    it("gets SIGTERM before it is killed", () => {
-        assertInvariant((objects) => {
+    it("gets SIGTERM before it is killed", async () => {
+        await assertInvariant((objects) => {
             const { terminationGracePeriodSeconds, containers } = podOf(objects);
             assert.ok(containers[0].lifecycle.preStop.sleep.seconds < terminationGracePeriodSeconds);
         });
     });
 
-    it("leaves the Service before it is restarted", () => {
-        assertInvariant((objects) => {
+    it("leaves the Service before it is restarted", async () => {
+        await assertInvariant((objects) => {
             const [{ readinessProbe, livenessProbe }] = podOf(objects).containers;
             const limit = (probe: Changeable) => probe.periodSeconds * probe.failureThreshold;
             assert.ok(limit(livenessProbe) > limit(readinessProbe));
@@ -121,14 +121,14 @@ describe("for any accepted arguments, a workload", () => {
         });
     });
 
-    it("sets its number of replicas in one place", () => {
-        assertInvariant(({ deployment, autoscaler }) => {
+    it("sets its number of replicas in one place", async () => {
+        await assertInvariant(({ deployment, autoscaler }) => {
             assert.equal("replicas" in deployment.spec, autoscaler === undefined);
         });
     });
 
-    it("selects exactly its own pods", () => {
-        assertInvariant(({ deployment, service, budget }) => {
+    it("selects exactly its own pods", async () => {
+        await assertInvariant(({ deployment, service, budget }) => {
             const { labels } = deployment.spec.template.metadata;
             for (const selector of [
                 deployment.spec.selector.matchLabels,
