@@ -4,6 +4,7 @@ import { rotationCases } from "../cluster/rotated";
 import { kubeadmSite, stackSite } from "../cluster/rotationSites";
 import { healthy } from "../cluster/healthy";
 import { describeProfile, suiteCluster } from "../clusterLab";
+import { closeGaps } from "../existing/hosts";
 import { Operator } from "../existing/operator";
 import { API, APPLICATION, whileProbing } from "../probing";
 
@@ -20,7 +21,7 @@ describeProfile("kubeadm", HOUR, () => {
     let operator: Operator;
     before(async () => {
         operator = new Operator(lab);
-        await operator.discover();
+        await closeGaps(operator);
     });
     after(() => operator?.remove());
 
