@@ -59,9 +59,45 @@ export interface Owner {
     readonly host: string;
 }
 
-/** Reads a shell script from the directory of its renderer. */
+/** A shell file: what its header declares, and the text that hosts get. */
+export interface ScriptFile {
+    /** The variables that it reads and does not set, and as `name()` the functions that its renderer chooses. */
+    readonly inputs: readonly string[];
+    /** The paths of the files that `loadScript` puts before it. */
+    readonly includes: readonly string[];
+    /** The paths of the files that it calls, and that its renderer or the script that includes it brings. */
+    readonly requires: readonly string[];
+    /** Without the header, so that a change of the header alone reruns no step. */
+    readonly text: string;
+}
+
+const HEADER = /(?<=^|^#!.*\n)(?:# (?:Inputs|Includes|Requires): .*\n)+\n?/;
+
+/** Reads one shell file, without the files that it includes. */
+export function readScript(file: string): ScriptFile {
+    const source = readFileSync(file, "utf8");
+    const lines = HEADER.exec(source)?.[0].split("\n") ?? [];
+    const words = (key: string): string[] =>
+        lines.flatMap((line) => (line.startsWith(`# ${key}: `) ? line.trim().split(/ +/).slice(2) : []));
+    const paths = (key: string): string[] => words(key).map((name) => path.join(path.dirname(file), name));
+    return {
+        inputs: words("Inputs"),
+        includes: paths("Includes"),
+        requires: paths("Requires"),
+        text: source.replace(HEADER, ""),
+    };
+}
+
+/** Reads a shell script from the directory of its renderer, after the files that it includes, each of them once. */
 export function loadScript(directory: string, name: string): string {
-    return readFileSync(path.join(directory, name), "utf8");
+    const loaded = new Set<string>();
+    const load = (file: string): string => {
+        if (loaded.has(file)) return "";
+        loaded.add(file);
+        const { includes, text } = readScript(file);
+        return includes.map(load).join("") + text;
+    };
+    return load(path.join(directory, name));
 }
 
 /** The body of a step whose files all belong to one unit: starts the unit, and restarts it if any of them has changed. */

@@ -4,8 +4,6 @@ import { loadScript, renderSettings, type ShellSettings, stepLibrary } from "./h
 export const HOST_LOCK = loadScript(__dirname, "hostLock.sh");
 /** The function `retry`, for scripts that wait. */
 export const RETRY = loadScript(__dirname, "retry.sh");
-/** The function `unload`, for scripts that reuse the name of a transient unit; needs `retry`. */
-export const UNLOAD = loadScript(__dirname, "unload.sh");
 /** The function `own_servers`, for scripts that stop control plane components. */
 export const OWN_SERVERS = loadScript(__dirname, "ownServers.sh");
 /** The function `end_servers`; needs `retry` and `own_servers`. */

@@ -1,3 +1,6 @@
+# Inputs: baseline pending restart_anyway step
+# Requires: steps.sh
+
 # Restarts a service of a running node without leaving the cluster worse than before. The Pulumi graph runs such steps on one host at
 # a time, so a step that fails stops the rollout. Needs steps.sh.
 # Both outlive an interrupted run, whose restart may have broken the node.

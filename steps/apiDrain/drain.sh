@@ -1,3 +1,6 @@
+# Inputs: admin_socket backend drain_seconds server
+# Includes: ../retry.sh ../unload.sh ../connections/admin.sh
+
 # On a load balancer: drains an API server until it stops. A systemd unit both starts and ends the drain, so no caller has to come
 # back. From the stop on, health checks keep the server out of rotation. Needs retry.sh, unload.sh and admin.sh.
 unit=quorate-api-drain-$server

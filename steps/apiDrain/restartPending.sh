@@ -1,3 +1,6 @@
+# Inputs: active_release configuration
+# Includes: ../manifests/write.sh ../manifests/render.sh ../manifests/copies.sh
+
 # Prints `restart` if this control plane's `member` step is about to restart its API server. Changes nothing. Needs steps.sh,
 # release.sh, write.sh and render.sh.
 [[ -e /etc/kubernetes/quorate/formed && -e /etc/kubernetes/quorate/member ]] || exit 0

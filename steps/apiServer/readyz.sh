@@ -1,3 +1,5 @@
+# Inputs: client readyz_url
+
 # readyz SECONDS: prints what this host's API server returns for /readyz, and the HTTP status as the last line. If the server refuses
 # anonymous requests and $client names a certificate, it is queried again with that.
 readyz() {

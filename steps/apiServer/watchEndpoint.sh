@@ -1,3 +1,6 @@
+# Inputs: endpoint_address endpoint_url failover_seconds must_watch restore_files() stop_server()
+# Requires: ../endServers.sh ../retry.sh
+
 # Runs stop_server, and starts the API server again if the cluster's endpoint stays down without it. The host decides this alone:
 # without the API, quorate may be unable to confirm its lock, and then sends no command. Prints `endpoint down` after such a
 # rollback, and `endpoint unwatched` if this host cannot tell. Needs endServers.sh, stop_server and restore_files.

@@ -1,7 +1,6 @@
 import { Duration } from "../../model/duration";
 import { type HostLayout, layoutOf } from "../../model/hostLayout";
 import {
-    API_FLAG,
     API_SERVER_START_DEADLINE,
     API_SERVER_STOP_DEADLINE,
     START_API_SERVER,
@@ -53,7 +52,7 @@ export function showCertificatesScript(declared: HostLayout | undefined): string
     if (profileOf(host).hasManagedPki) return SHOW_CERTIFICATES;
     const layout = layoutOf(host);
     const settings = { ...pkiOf(layout), etcd_client: layout.etcdCertFile };
-    return maintenanceScript("show-certificates", settings, API_FLAG, load("kubeadmOwns.sh"), load("showKubeadm.sh"));
+    return maintenanceScript("show-certificates", settings, load("showKubeadm.sh"));
 }
 
 const RENEWAL_CONFIG = "/run/quorate-kubeadm.yaml";
@@ -71,7 +70,7 @@ function configurationOf({ address, layout, kubeadm }: KubeadmHost) {
             configuration: RENEWAL_CONFIG,
             cluster_settings: lines.join("\n"),
         },
-        texts: [load("kubeadmOwns.sh"), load("kubeadmConfiguration.sh")],
+        texts: [load("kubeadmConfiguration.sh")],
     };
 }
 

@@ -1,3 +1,6 @@
+# Inputs: address ca_directory cluster_settings configuration
+# Includes: kubeadmOwns.sh
+
 # Writes $configuration with all that a renewal reads: kubeadm copies subjects and SANs from the current certificates. Left to itself, it
 # would query an API server that may be stopped, and then use its defaults. Needs kubeadmOwns.sh.
 api_version=$(timeout 60 kubeadm config print init-defaults | sed -n 's/^apiVersion: //p' | tail -n 1)

@@ -1,3 +1,5 @@
+# Inputs: ca_directory etcd_ca etcd_unit kept manifest
+
 # Which certificates of another installer's host can be renewed. Needs $ca_directory, $etcd_ca, $etcd_unit, $manifest and $kept.
 has_cluster_ca() { [[ -e /etc/kubernetes/manifests/kube-apiserver.yaml && -s $ca_directory/ca.key && -s $ca_directory/front-proxy-ca.key ]]; }
 has_etcd_ca() {

@@ -1,3 +1,6 @@
+# Inputs: ca_directory etcd_ca etcd_client
+# Includes: ../apiServer/apiFlag.sh kubeadmOwns.sh
+
 # show.sh for another installer's host. The line `unmanaged` marks what a renewal leaves alone. Needs kubeadmOwns.sh and apiFlag.sh.
 declare -A shown
 

@@ -1,3 +1,5 @@
+# Inputs: pki
+
 # Older kubeadm embedded kubelet's first certificate in kubelet.conf. kubelet runs with the one that it rotates, but does not start once the
 # embedded one has expired (kubernetes/kubeadm#2054). Needs $pki.
 kubelet_conf=$(readlink -f /etc/kubernetes/kubelet.conf)

@@ -1,3 +1,5 @@
+# Inputs: dns_address dns_question
+
 # A question for the API service's own name, asked as DNS does: header, then the name label by label, type A, class IN.
 dns_answers() {
     local reply

@@ -1,3 +1,6 @@
+# Inputs: out_of_service out_of_service_taint
+# Requires: ../steps.sh
+
 # Keeps new pods off the workers that are out of service: one that boots may lack the images of kube-proxy and flannel. The annotation
 # makes nodes.sh remove the taint when the worker is back in service. Follows nodes.sh.
 taint_if_registered() {

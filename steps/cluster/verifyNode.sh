@@ -1,3 +1,6 @@
+# Inputs: dns_address dns_question has_certificate pod_network
+# Requires: dnsAnswers.sh ../steps.sh
+
 # What only a node can verify of itself. Needs steps.sh and dnsAnswers.sh.
 
 # The reply of a pod on the same node crosses only the bridge, so it is lost without br_netfilter, while the host's own

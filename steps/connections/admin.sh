@@ -1,3 +1,5 @@
+# Inputs: admin_socket
+
 # Sends standard input to HAProxy's `admin_socket` and prints the response. Hosts of other installers may lack socat.
 # A master socket stays open until the client shuts down its side.
 admin() {

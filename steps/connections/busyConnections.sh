@@ -1,3 +1,6 @@
+# Inputs: seconds sockets
+# Includes: admin.sh
+
 # Prints "busy", a tab, a port and a count: the connections that are older than `seconds`, and whose client has sent data in the last
 # five seconds. Needs admin.sh.
 { admin <<<"show sess"; echo clients; ss -HtinO state established "$sockets"; } | awk -v seconds="$seconds" '

@@ -56,5 +56,5 @@ export function endServerConnectionsScript(
 /** Counts, for each of these ports, the connections that are in use and older than so many seconds. */
 export function busyConnectionsScript(adminSocket: string, ports: readonly number[], seconds: number): string {
     const settings = { admin_socket: adminSocket, sockets: atPorts(ports), seconds };
-    return maintenanceScript("busy-connections", settings, ADMIN, loadScript(__dirname, "busyConnections.sh"));
+    return maintenanceScript("busy-connections", settings, loadScript(__dirname, "busyConnections.sh"));
 }

@@ -1,3 +1,7 @@
+# Inputs: default_binaries drop_ins proxy_file
+# Includes: ../restartGate.sh
+# Requires: ../steps.sh
+
 # Runs before containerd's files are replaced. Needs steps.sh and restartGate.sh.
 for binary in "${default_binaries[@]}"; do
     type -P -- "$binary" >/dev/null ||

@@ -1,3 +1,6 @@
+# Inputs: bundle hosts_directory images optional_images registry
+# Requires: ../steps.sh
+
 # Makes sure that the images are on this node. Needs steps.sh.
 
 # has_image REFERENCE [DIGEST]: whether it is here, as this and nothing else.

@@ -1,3 +1,6 @@
+# Inputs: baseline hosts_directory is_configured kubelet_logins marker
+# Requires: removeRegistries.sh ../steps.sh
+
 # Writes the registries' files from standard input; runtime.sh restarts containerd for the first entry. Needs steps.sh and removeRegistries.sh.
 config=/etc/containerd/conf.d/20-registries.toml
 

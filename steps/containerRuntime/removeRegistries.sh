@@ -1,3 +1,6 @@
+# Inputs: baseline hosts_directory kubelet_logins marker
+# Requires: ../steps.sh
+
 # remove_registries "KEPT...": deletes quorate's files below $hosts_directory, except those with these relative paths, and
 # $kubelet_logins, unless `kubelet` is among them. Needs steps.sh.
 remove_registries() {

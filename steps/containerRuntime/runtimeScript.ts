@@ -4,7 +4,6 @@ import { optionalAddons } from "../../model/cluster/security";
 import { type ClusterConfig, type PoolConfig, balancerHosts } from "../../model/clusterConfig";
 import { type NodeRole, pauseImage } from "../artifacts/catalogue";
 import { type PinnedImage, pinnedImages } from "../artifacts/digests";
-import { RESTART_GATE } from "../restartGate";
 import { type HostScript, loadScript } from "../hostScript";
 import { POD_NETWORK_UNITS, podNetworkFiles } from "../network/podNetworkFiles";
 import { balancingNodeRules, nodeRules, packetFilterBody, packetFilterFiles } from "../packetFilter/packetFilter";
@@ -45,7 +44,7 @@ export function renderRuntime(role: NodeRole, config: ClusterConfig, pool?: Pool
             release: releaseLines(declaredRelease(config)),
             units: hasOwnCni({ network }) ? [] : POD_NETWORK_UNITS,
         },
-        prelude: RESTART_GATE + loadScript(__dirname, "beforeRuntime.sh"),
+        prelude: loadScript(__dirname, "beforeRuntime.sh"),
         files: [
             {
                 path: "/etc/containerd/config.toml",

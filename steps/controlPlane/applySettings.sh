@@ -1,3 +1,9 @@
+# Inputs: active_release address addresses configuration control_plane failed failure_log is_external kubernetes
+# Inputs: manifest_state manifests name other_servers private rendered restart_anyway settling
+# Requires: declaredSettings.sh member.sh membership.sh secrets.sh servingCertificate.sh ../manifests/apply.sh
+# Requires: ../manifests/leadership.sh ../manifests/render.sh ../manifests/write.sh ../release/release.sh ../retry.sh
+# Requires: ../steps.sh
+
 # Applies changed settings to a control plane's static pods, and rolls them back if one does not come up. Part of member.sh; needs apply.sh
 # and leadership.sh.
 

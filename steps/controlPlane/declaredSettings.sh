@@ -1,3 +1,6 @@
+# Inputs: active_release rendered
+# Requires: ../manifests/render.sh ../manifests/write.sh
+
 # The settings of this pulumi up. Needs write.sh and render.sh.
 
 render_declared() { render_manifests "$rendered" declared "$active_release" kubeadm; }

@@ -1,3 +1,6 @@
+# Inputs: peer
+# Includes: ../ownServers.sh ../apiServer/apiFlag.sh
+
 # Prints `KEY VALUE` lines about a host that another installer has set up, and changes nothing. Arguments and variables of a process may
 # hold secrets, so only the named ones are printed. Needs ownServers.sh, apiFlag.sh and $peer.
 

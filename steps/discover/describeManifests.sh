@@ -1,3 +1,6 @@
+# Inputs: snapshots
+# Includes: ../apiServer/apiFlag.sh
+
 # Prints the keys of describe.sh from the static pod manifests, for a control plane whose servers may be down. Needs apiFlag.sh and $snapshots.
 manifests=/etc/kubernetes/manifests
 [ -f "$manifests/kube-apiserver.yaml" ] || exit 0

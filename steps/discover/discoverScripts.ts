@@ -1,20 +1,18 @@
 import type { HostLayout } from "../../model/hostLayout";
-import { API_FLAG } from "../apiServer/apiServerScripts";
 import { loadScript } from "../hostScript";
-import { maintenanceScript, OWN_SERVERS } from "../maintenanceScript";
+import { maintenanceScript } from "../maintenanceScript";
 import { hasDataFunction, MEMBER_SETTINGS, memberProcess } from "../members/memberProcess";
 import { SNAPSHOT_DIRECTORY } from "../snapshot/uninstalledProgram";
 
 /** Prints how a host is set up; see describe.sh. @param peer an IPv4 address; the host's address towards it is printed too */
 export function describeScript(peer = ""): string {
-    return maintenanceScript("describe-host", { peer }, OWN_SERVERS, API_FLAG, loadScript(__dirname, "describe.sh"));
+    return maintenanceScript("describe-host", { peer }, loadScript(__dirname, "describe.sh"));
 }
 
 /** Prints a control plane's layout, from its static pod manifests. */
 export const DESCRIBE_MANIFESTS = maintenanceScript(
     "describe-manifests",
     { snapshots: SNAPSHOT_DIRECTORY },
-    API_FLAG,
     loadScript(__dirname, "describeManifests.sh"),
 );
 

@@ -1,3 +1,5 @@
+# Requires: ../members/hasData.sh ../members/memberSettings.sh
+
 # Prints the members that this host's etcd member knows, as JSON; `no data` if it has lost the cluster's. Only the peer port responds
 # without quorum in every version. Needs memberSettings.sh and has_data.
 has_data || { echo "no data"; exit; }

@@ -1,4 +1,3 @@
-import path from "node:path";
 import { Cidr } from "../../model/address";
 import { type HostLayout, layoutOf } from "../../model/hostLayout";
 import type { ClusterInventory } from "../../model/inventory";
@@ -8,10 +7,9 @@ import { loadScript } from "../hostScript";
 import { maintenanceScript, RETRY } from "../maintenanceScript";
 import { dnsAddress } from "../network/coredns";
 import { FIREWALL_TABLE } from "../firewall/firewallRules";
-import { BLOCKED_SOURCES } from "../firewall/firewallScript";
-import { PREVIOUS_BOOT, PREVIOUS_BOOT_SETTINGS } from "../power/powerScripts";
+import { PREVIOUS_BOOT_SETTINGS } from "../power/powerScripts";
 
-const DNS = [loadScript(path.join(__dirname, "../cluster"), "dnsAnswers.sh"), loadScript(__dirname, "resolves.sh")];
+const DNS = loadScript(__dirname, "resolves.sh");
 
 interface ExaminedHost {
     readonly isNode: boolean;
@@ -28,7 +26,7 @@ function dnsSettings({ network }: ClusterInventory) {
 
 /** Prints why the cluster's DNS Service resolves no name for this node, within about 2 s; nothing if it does. */
 export function dnsScript(inventory: ClusterInventory): string {
-    return maintenanceScript("query-dns", dnsSettings(inventory), ...DNS, "resolves || true");
+    return maintenanceScript("query-dns", dnsSettings(inventory), DNS, "resolves || true");
 }
 
 /** The command that checks whether a host's container runtime responds. */
@@ -53,10 +51,8 @@ export function examineScript(
         "examine",
         { ...settings, ...paths, ...PREVIOUS_BOOT_SETTINGS },
         RETRY,
-        ...DNS,
+        DNS,
         activeFault,
-        PREVIOUS_BOOT,
-        BLOCKED_SOURCES,
         loadScript(__dirname, "examine.sh"),
     );
 }

@@ -1,3 +1,7 @@
+# Inputs: etcd_data firewall_table is_node runtime_query units active_fault()
+# Includes: ../power/previousBoot.sh ../firewall/blockedSources.sh
+# Requires: ../retry.sh
+
 # Prints what `quorate doctor` reads from a host, as lines of a key, a tab and a value. Changes nothing. Needs retry.sh, resolves.sh, previousBoot.sh, blockedSources.sh and active_fault.
 say() { sed -n "s|^.|$1\t&|p" | cut -c1-600; }
 

@@ -1,3 +1,6 @@
+# Inputs: dns_address
+# Includes: ../cluster/dnsAnswers.sh
+
 # resolves: one reply to three queries is enough, because a CoreDNS pod may just be moving. Needs dnsAnswers.sh.
 resolves() {
     local replies

@@ -1,3 +1,5 @@
+# Inputs: timers units
+
 # Keeps a drained host's services stopped until its next boot or `quorate undrain`. Changes nothing on disk.
 for timer in "${timers[@]}"; do
     # Its service may already be waiting to start a unit.

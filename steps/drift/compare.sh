@@ -1,3 +1,7 @@
+# Inputs: active_release control_plane manifests why
+# Requires: podSubnet.sh ../host/missingPackages.sh ../kernel/isLoaded.sh ../manifests/render.sh ../manifests/write.sh
+# Requires: ../release/release.sh
+
 # Compares a host with what its steps have recorded (steps.sh). Prints a line for each difference: kind, step, name, summary and a
 # diff in base64, separated by tabs. Changes nothing. Needs release.sh, missingPackages.sh, isLoaded.sh, render.sh and podSubnet.sh.
 set -uo pipefail

@@ -1,3 +1,7 @@
+# Inputs: active_release applying baseline control_plane failed failure_log previous rendered
+# Includes: ../manifests/apply.sh
+# Requires: ../steps.sh
+
 # Reverts edits of a control plane's settings and manifests. The step `found` could bootstrap a cluster, so it is not run again. Needs
 # steps.sh, release.sh and apply.sh.
 while read -r -u 5 kind path; do

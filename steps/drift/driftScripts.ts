@@ -2,7 +2,7 @@ import { MISSING_PACKAGES } from "../host/hostPackages";
 import { type HostScript, loadScript, RELEASE_LIBRARY, renderHostScript } from "../hostScript";
 import { IS_LOADED } from "../kernel/kernelScript";
 import { maintenanceScript, RETRY } from "../maintenanceScript";
-import { APPLY_MANIFESTS, MANIFESTS } from "../manifests/manifestScripts";
+import { MANIFESTS } from "../manifests/manifestScripts";
 import { FLANNEL_ANNOTATION, REBUILD_POD_NETWORK } from "../network/podNetworkFiles";
 
 const load = (name: string) => loadScript(__dirname, name);
@@ -47,7 +47,7 @@ export const RECONCILE_CONTROL_PLANE: HostScript = {
     step: "reconcile",
     bringsLibrary: true,
     usesRelease: true,
-    body: [APPLY_MANIFESTS, load("controlPlane.sh")].join("\n"),
+    body: load("controlPlane.sh"),
 };
 
 /** Repairs the drift of these steps and units. Idempotent. */

@@ -1,3 +1,5 @@
+# Inputs: flannel_annotation
+
 # has_pod_subnet: whether flannel and the bridge match this host's Node, which loses flannel's annotations and may get another podCIDR
 # when it is deleted and registers again. On failure it sets `node`, `subnet` and `why`; it returns 2 if the Node cannot be read.
 has_pod_subnet() {

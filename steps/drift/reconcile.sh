@@ -1,3 +1,6 @@
+# Inputs: control_plane_step node steps units why rebuild_pod_network()
+# Requires: podSubnet.sh ../retry.sh
+
 # Runs the recorded $steps again, as pulumi up would, and starts $units. Needs retry.sh, podSubnet.sh and rebuild_pod_network.
 set -euo pipefail
 baseline=/var/lib/quorate/baseline

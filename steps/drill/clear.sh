@@ -1,3 +1,6 @@
+# Inputs: state unit
+# Includes: ../retry.sh ../unload.sh
+
 # Reverts a fault that has not expired yet. Prints `injected`, `rebooted`, `stopped` if something else has stopped it early,
 # or the log of a fault that could not be injected. Needs unload.sh.
 [ ! -e "$state" ] || touch "$state/clearing"

@@ -1,3 +1,6 @@
+# Inputs: address delay directory fault fills_shared_disk port servers state units vip
+# Includes: ../ownServers.sh
+
 # One fault: `check` prints why this host cannot have it, `begin` injects it and keeps running, `end` reverts it. Needs ownServers.sh.
 # Nothing outlives a boot: the state is in /run, and the file that fills a disk has no name.
 set -euo pipefail

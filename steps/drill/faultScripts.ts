@@ -1,6 +1,6 @@
 import { Duration } from "../../model/duration";
 import { loadScript } from "../hostScript";
-import { maintenanceScript, OWN_SERVERS, RETRY, UNLOAD } from "../maintenanceScript";
+import { maintenanceScript } from "../maintenanceScript";
 
 /** What a drill does to one host. */
 export interface Fault {
@@ -49,18 +49,18 @@ export function faultScript(fault: Fault, address: string): string {
         state: PLACE.state,
         delay: FAULT_DELAY.wholeSeconds,
     };
-    return maintenanceScript("fault", settings, OWN_SERVERS, load("fault.sh"));
+    return maintenanceScript("fault", settings, load("fault.sh"));
 }
 
 /** Injects a fault that the host reverts by itself after `lifetime`. */
 export function injectScript(fault: Fault, address: string, lifetime: Duration): string {
     const seconds = lifetime.plus(FAULT_DELAY).wholeSeconds;
     const settings = { ...PLACE, lifetime: seconds, program: faultScript(fault, address) };
-    return maintenanceScript("inject-fault", settings, RETRY, UNLOAD, load("inject.sh"));
+    return maintenanceScript("inject-fault", settings, load("inject.sh"));
 }
 
 /** Reverts the fault, and prints what became of it. Idempotent. */
-export const CLEAR_FAULT = maintenanceScript("clear-fault", PLACE, RETRY, UNLOAD, load("clear.sh"));
+export const CLEAR_FAULT = maintenanceScript("clear-fault", PLACE, load("clear.sh"));
 
 /** Prints the host's state if a fault is still active there. */
 export const ACTIVE_FAULT = `timeout 10 systemctl is-active ${PLACE.unit} | grep -xE '(de)?activ(e|ating)' || true`;

@@ -1,3 +1,6 @@
+# Inputs: lifetime program state unit
+# Includes: ../retry.sh ../unload.sh
+
 # Starts $program, a fault, as a transient unit. systemd reverts it after $lifetime seconds, whatever happens to quorate.
 # Needs unload.sh.
 set -euo pipefail

@@ -1,3 +1,5 @@
+# Requires: ../ownServers.sh
+
 # find_etcd_tool NAME: makes etcdctl or etcdutl callable through PATH, and installs nothing. Takes the host's, else the one in the container
 # of the running member, which disappears when the member stops. Needs ownServers.sh.
 find_etcd_tool() {

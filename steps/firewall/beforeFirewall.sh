@@ -1,3 +1,7 @@
+# Inputs: allow_from baseline ports rules rules_file trial trial_seconds trial_table
+# Includes: blockedSources.sh
+# Requires: ../steps.sh
+
 # Refuses rules that would cut off a client, before anything is written. Needs steps.sh and blockedSources.sh.
 #
 # The rules run for a while without their verdicts. Unlike conntrack's table, that works on hosts that track nothing, and unlike a list of

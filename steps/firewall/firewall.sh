@@ -1,3 +1,6 @@
+# Inputs: rules rules_file table
+# Requires: ../steps.sh
+
 # Loads the firewall's rules, now and at every boot. Needs steps.sh.
 put_file 0644 "$rules_file" <<<"$rules"
 if is_changed /etc/systemd/system/; then limited 60 systemctl daemon-reload; fi

@@ -8,9 +8,6 @@ import { FIREWALL_DROP_IN, FIREWALL_RULES_FILE, FIREWALL_UNIT } from "../packetF
 /** Longer than Prometheus' default scrape interval, and than the period of TCP keep-alives in Go's servers. */
 const TRIAL_SECONDS = 65;
 
-/** The function `blocked_sources`. */
-export const BLOCKED_SOURCES = loadScript(__dirname, "blockedSources.sh");
-
 /**
  * The step that turns the firewall on or off. Before it closes anything on a host that is in use, it watches the
  * traffic, and refuses if a client would be cut off. It restarts nothing.
@@ -34,7 +31,7 @@ export function renderFirewall(host: HostConfig, config: ClusterConfig): HostScr
             }),
         },
         ...(isOn && {
-            prelude: BLOCKED_SOURCES + loadScript(__dirname, "beforeFirewall.sh"),
+            prelude: loadScript(__dirname, "beforeFirewall.sh"),
             files: [
                 { path: "/etc/systemd/system/quorate-ports.service", mode: "0644", content: FIREWALL_UNIT },
                 FIREWALL_DROP_IN,

@@ -1,3 +1,6 @@
+# Inputs: drop_in rules_file table trial_table
+# Requires: ../steps.sh
+
 # Turns the firewall off. Needs steps.sh.
 unit_file=/etc/systemd/system/quorate-ports.service
 if [ -e $unit_file ]; then

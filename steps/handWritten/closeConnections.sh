@@ -1,3 +1,6 @@
+# Inputs: admin_socket all_sockets api_sockets http_seconds http_sockets master tcp_seconds tcp_sockets
+# Includes: ../retry.sh ../connections/admin.sh ../connections/endQuietly.sh
+
 # On the old owner of the VIP, when new connections go to the new one. Prints how many connections were cut. Needs endQuietly.sh.
 # Programs of this host still connect to itself until it releases the VIP: their connections do not count.
 

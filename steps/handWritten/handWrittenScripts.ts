@@ -1,12 +1,10 @@
-import { ADMIN, atPorts, END_QUIETLY } from "../connections/connectionScripts";
+import { atPorts } from "../connections/connectionScripts";
 import { loadScript } from "../hostScript";
-import { maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
+import { maintenanceScript } from "../maintenanceScript";
 
 /** Scripts for load balancers that others have configured. None leaves a file. */
 
 const load = (name: string) => loadScript(__dirname, name);
-/** Functions that inspect a daemon. */
-export const PROCESS = load("process.sh");
 
 /** The timer that starts keepalived again. */
 export const KEEPALIVED_RETURN = "quorate-keepalived-return";
@@ -24,14 +22,14 @@ export const MANIFESTS = "/etc/kubernetes/manifests";
 
 /** Describes the HAProxy that listens on a port. */
 export function showHaproxyScript(port: number): string {
-    return maintenanceScript("show-haproxy", { port }, PROCESS, ADMIN, load("showHaproxy.sh"));
+    return maintenanceScript("show-haproxy", { port }, load("showHaproxy.sh"));
 }
 
 /** Describes keepalived, without its password. */
-export const SHOW_KEEPALIVED = maintenanceScript("show-keepalived", {}, PROCESS, load("showKeepalived.sh"));
+export const SHOW_KEEPALIVED = maintenanceScript("show-keepalived", {}, load("showKeepalived.sh"));
 
 /** Describes the shutdown settings of a node's API server, and other load balancers on the node. */
-export const SHOW_NODE = maintenanceScript("show-node", { manifests: MANIFESTS }, OWN_SERVERS, load("showNode.sh"));
+export const SHOW_NODE = maintenanceScript("show-node", { manifests: MANIFESTS }, load("showNode.sh"));
 
 /** Prints the API servers that a node's own proxy reaches; see showProxy.sh. */
 export function showProxyScript(apiPort: number): string {
@@ -52,7 +50,7 @@ export function tryReadyzScript(pid: number, config: string, count: number): str
 
 /** Describes the program that would get a connection to this address and port. */
 export function showListenerScript(address: string, port: number): string {
-    return maintenanceScript("show-listener", { address, port }, PROCESS, load("showListener.sh"));
+    return maintenanceScript("show-listener", { address, port }, load("showListener.sh"));
 }
 
 /**
@@ -68,7 +66,7 @@ export function stopKeepalivedScript(unit: string | undefined, readyzUrl = ""): 
         early_seconds: EARLY_SECONDS,
         return_seconds: RETURN_SECONDS,
     };
-    return maintenanceScript("stop-keepalived", settings, PROCESS, load("stopKeepalived.sh"));
+    return maintenanceScript("stop-keepalived", settings, load("stopKeepalived.sh"));
 }
 
 /**
@@ -115,5 +113,5 @@ export function closeConnectionsScript(haproxy: ClosingHaproxy, tcpSeconds: numb
         // An empty filter would match every connection of the host.
         all_sockets: from([...apiPorts, ...tcpPorts, ...httpPorts]) || "sport = :0",
     };
-    return maintenanceScript("close-connections", settings, RETRY, ADMIN, END_QUIETLY, load("closeConnections.sh"));
+    return maintenanceScript("close-connections", settings, load("closeConnections.sh"));
 }

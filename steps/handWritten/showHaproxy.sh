@@ -1,3 +1,6 @@
+# Inputs: port
+# Includes: process.sh ../connections/admin.sh
+
 # Describes the HAProxy that listens on `port`, as lines of a key, a tab and a value; prints nothing if there is none. Needs process.sh and
 # admin.sh.
 pid='' worker=''

@@ -1,3 +1,5 @@
+# Includes: process.sh
+
 # Describes the host's keepalived, as lines of a key, a tab and a value; prints nothing if none runs. Needs process.sh.
 pid=$(keepalived_process)
 [ -n "$pid" ] || exit 0

@@ -1,3 +1,6 @@
+# Inputs: address port
+# Includes: process.sh
+
 # Describes the program that accepts connections to `address` and `port`, as lines of a key, a tab and a value; prints nothing if
 # there is none. Needs process.sh.
 while read -r _ _ _ bound _ users; do

@@ -1,3 +1,6 @@
+# Inputs: manifests
+# Includes: ../ownServers.sh
+
 # Describes how a node's API server shuts down, and what else balances the API there, as lines of a key, a tab and a value. Needs
 # ownServers.sh.
 for pid in $(own_servers '([^ ]*/)?kube-apiserver'); do

@@ -1,3 +1,5 @@
+# Inputs: api_port
+
 # Prints the API servers that the node-local proxy of this node's kubelet reaches, as `upstream`, a tab and an address, and stops at two.
 # A file would not show what the proxy has loaded, so this opens up to 48 connections to it. Prints nothing without such a proxy.
 server=$(awk '$1 == "server:" { print $2; exit }' /etc/kubernetes/kubelet.conf 2>/dev/null)

@@ -1,3 +1,6 @@
+# Inputs: early_seconds early_unit readyz_url return_seconds return_unit unit
+# Includes: process.sh
+
 # keepalived advertises priority 0 as it stops, so a backup takes the VIP within a second. It returns whatever becomes of the quorate
 # process: kubelet restarts a pod's container, and a unit is started by a boot or by the first of two timers. Needs process.sh.
 

@@ -1,3 +1,5 @@
+# Inputs: config count pid
+
 # Runs a second HAProxy with `config`, which has no frontend, until it has checked `count` servers. Prints each server, a tab and the
 # result. The HAProxy that serves, process `pid`, is not touched.
 if [ ! "/proc/$pid/ns/pid" -ef /proc/self/ns/pid ]; then

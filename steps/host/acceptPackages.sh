@@ -1,3 +1,6 @@
+# Inputs: balances oldest_haproxy oldest_rclone packages proxy
+# Requires: accept.sh missingPackages.sh
+
 # Whether the host has the packages that it needs, or can install them. Part of accept.sh; needs missingPackages.sh.
 
 # query_packages SECONDS COMMAND...: through the site's proxy.

@@ -1,3 +1,6 @@
+# Inputs: held
+# Requires: ../packages/packageManager.sh ../steps.sh
+
 # Keeps the distribution's automatic updates from rebooting the host, or restarting what serves requests (TRAPS 44). Needs steps.sh,
 # missingPackages.sh and packageManager.sh.
 if [ -d /etc/apt/apt.conf.d ]; then

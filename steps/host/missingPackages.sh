@@ -1,3 +1,5 @@
+# Inputs: oldest_haproxy packages runc_bundle
+
 # Which of the distribution's packages a host still needs.
 
 # at_least VERSION WANTED

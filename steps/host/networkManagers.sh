@@ -1,3 +1,6 @@
+# Inputs: address balances is_node unmanaged
+# Requires: ../steps.sh
+
 # Keeps the host's network manager from deleting the pod network's routes and the VIP. Needs steps.sh.
 if [ "$is_node" = true ]; then
     put_file 0644 /etc/systemd/networkd.conf.d/90-quorate.conf <<'CONF'

@@ -1,3 +1,6 @@
+# Inputs: is_control_plane units watchdog
+# Includes: ../manifests/copies.sh ../ownServers.sh
+
 # Prints what `quorate status` reads of a host's services, as lines of a key, a tab and a value. Changes nothing. Needs copies.sh
 # and ownServers.sh.
 timeout 5 systemctl is-active "${units[@]}" | sed 's/^/unit\t/'

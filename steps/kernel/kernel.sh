@@ -1,3 +1,7 @@
+# Inputs: defaults_file modules node_was_ready sysctls
+# Includes: ../restartGate.sh isLoaded.sh
+# Requires: ../steps.sh
+
 # Loads $modules and sets $sysctls, and writes the files for the next boot only once that has worked. Needs steps.sh, restartGate.sh and
 # isLoaded.sh.
 modules_file=/etc/modules-load.d/quorate-node.conf

@@ -2,7 +2,6 @@ import { nodeSettingsOf } from "../../model/cluster/nodeSettings";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
 import { SYSCTL_FILE } from "../host/prepareScript";
 import { type HostScript, loadScript } from "../hostScript";
-import { RESTART_GATE } from "../restartGate";
 
 /** The function `is_loaded`, which the step and `quorate diff` share. */
 export const IS_LOADED = loadScript(__dirname, "isLoaded.sh");
@@ -21,6 +20,6 @@ export function renderKernel(config: ClusterConfig, host: HostConfig): HostScrip
             sysctls: Object.entries(sysctls).map(([key, value]) => `${key} = ${value}`),
             defaults_file: SYSCTL_FILE,
         },
-        body: RESTART_GATE + IS_LOADED + loadScript(__dirname, "kernel.sh"),
+        body: loadScript(__dirname, "kernel.sh"),
     };
 }

@@ -16,10 +16,8 @@ export const KEY_GENERATION = load("generation.sh");
 export const APPEND_CHAIN = load("chain.sh");
 /** The function `embed_authorities`. */
 export const EMBED_AUTHORITIES = load("embed.sh");
-/** The functions `key_id` and `is_signed_by`. */
-export const TOKENS = load("tokens.sh");
 /** The functions `publish_authorities` and `reissue_tokens`; they need `api` and `$pki`. */
-export const PUBLISH = `${TOKENS}\n${load("publish.sh")}`;
+export const PUBLISH = load("publish.sh");
 /** The functions `pods_trust`, `own_metrics_server` and `restart_metrics_server`; they need `api` and `$addon_label`. */
 export const METRICS_SERVER = load("metricsServer.sh");
 /** The function `reencrypt`; it needs `api`, `store`, `retry` and `$seconds`. */

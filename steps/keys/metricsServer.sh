@@ -1,3 +1,5 @@
+# Inputs: addon_label api()
+
 # quorate's metrics-server reads the CA only at its start, and kubelets send no cross-certificate. Needs clients.sh and $addon_label.
 
 # pods_trust CERTIFICATE: whether a new pod gets the first CA of that file.

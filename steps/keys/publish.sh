@@ -1,3 +1,6 @@
+# Inputs: pki api()
+# Includes: tokens.sh
+
 # The copies of the CAs and the tokens in the cluster. Needs clients.sh and tokens.sh.
 
 # as_json FILE: PEM needs no other escapes.

@@ -1,3 +1,6 @@
+# Inputs: seconds api() store()
+# Requires: ../retry.sh
+
 # reencrypt KEY_NAME RESOURCE...: rewrites the objects that etcd holds under any other key, and verifies that none is left. An empty patch
 # changes no object, but the API server stores it again with its first key. Needs clients.sh and retry.sh.
 reencrypt() {

@@ -1,3 +1,6 @@
+# Inputs: control_plane
+# Includes: ../retry.sh
+
 # Defines end_kube_vip, which takes this host out of the election for the API's VIP. kubelet must be stopped, and restarts kube-vip when
 # it starts. A kube-vip that announces only Services keeps running. Needs retry.sh.
 candidates() {

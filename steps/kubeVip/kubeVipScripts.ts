@@ -1,7 +1,6 @@
 import { KUBELET_RETURN, STOP_KUBELET } from "../apiServer/apiServerScripts";
-import { PROCESS } from "../handWritten/handWrittenScripts";
 import { loadScript } from "../hostScript";
-import { maintenanceScript, RETRY } from "../maintenanceScript";
+import { maintenanceScript } from "../maintenanceScript";
 
 const load = (name: string): string => loadScript(__dirname, name);
 
@@ -33,7 +32,6 @@ export const SHOW_KUBE_VIP: string = maintenanceScript(
         flags: NAMES.filter((name) => name.startsWith("-")).join("|"),
         variables: NAMES.filter((name) => !name.startsWith("-")).join("|"),
     },
-    PROCESS,
     load("show.sh"),
 );
 
@@ -49,7 +47,7 @@ const ADDRESS_SECONDS = 10;
 export function stopKubeVipScript(pid: number, electionSeconds: number, address = ""): string {
     const times = { address_seconds: ADDRESS_SECONDS, seconds: electionSeconds + STOP_SECONDS };
     const settings = { pid, address, kubelet_return: KUBELET_RETURN, ...times };
-    return maintenanceScript("stop-kube-vip", settings, RETRY, load("stop.sh"));
+    return maintenanceScript("stop-kube-vip", settings, load("stop.sh"));
 }
 
 /**
@@ -61,7 +59,7 @@ export function withoutKubeVipScript(stop: string): string {
     // The second `end_kube_vip` stops a container that kubelet was just starting during the first.
     const steps = `(\n${STOP_KUBELET}) && end_kube_vip && (\n${stop}) && end_kube_vip`;
     const settings = { control_plane: KUBE_VIP_SETTINGS.controlPlane.join("|") };
-    return maintenanceScript("stop-api-server", settings, RETRY, load("end.sh"), steps);
+    return maintenanceScript("stop-api-server", settings, load("end.sh"), steps);
 }
 
 /** Extends the lifetime of the VIP on a host whose kube-vip is stopped. */
@@ -74,5 +72,5 @@ export function extendAddressScript(address: string): string {
 /** Undoes {@link stopKubeVipScript}; does nothing where that has not run. @param address to remove at once, if any */
 export function restartKubeVipScript(address = ""): string {
     const settings = { address, kubelet_return: KUBELET_RETURN };
-    return maintenanceScript("restart-kube-vip", settings, load("stopped.sh"), load("restart.sh"));
+    return maintenanceScript("restart-kube-vip", settings, load("restart.sh"));
 }

@@ -1,3 +1,6 @@
+# Inputs: flags variables
+# Includes: ../handWritten/process.sh
+
 # Describes each kube-vip in the host's network namespace, as lines of a key, a tab and a value; `pid` starts a process. Only the
 # listed flags and variables are printed, because others hold BGP passwords. Needs process.sh.
 for pid in $(pgrep -x kube-vip); do

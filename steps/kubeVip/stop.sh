@@ -1,3 +1,6 @@
+# Inputs: address address_seconds kubelet_return pid seconds
+# Includes: ../retry.sh
+
 # Stops one kube-vip, which releases its Leases. kubelet is stopped first: it would restart kube-vip in time to win the election. A
 # timer starts kubelet again if quorate does not. Needs retry.sh.
 has_exited() { [[ ! -e /proc/$pid/ns/net || $(cat "/proc/$pid/comm" 2>/dev/null) != kube-vip ]]; }

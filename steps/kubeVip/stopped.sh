@@ -1,3 +1,5 @@
+# Inputs: address kubelet_return
+
 # Exits unless stop.sh is in effect: otherwise the address may be that of a running kube-vip, and an operator may have stopped kubelet.
 timeout 10 systemctl is-active --quiet "$kubelet_return.timer" || exit 0
 

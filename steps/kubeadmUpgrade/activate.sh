@@ -1,3 +1,7 @@
+# Inputs: backup is_serving kubelet_return pki renews
+# Includes: ../retry.sh ../ownServers.sh ../endServers.sh kubeadm.sh ../keys/chain.sh
+# Requires: ../release/backup.sh
+
 # Puts the prepared files in place, and renews a control plane's certificates as `kubeadm upgrade` does. Its kubelet is stopped.
 # Needs backup.sh, kubeadm.sh, chain.sh and endServers.sh.
 is_prepared || { echo "this run has not prepared the host" >&2; exit 1; }

@@ -1,3 +1,6 @@
+# Inputs: version work
+# Includes: kubeadm.sh
+
 # Writes kubeadm's RBAC rules and configuration. The version comes last, because it tells a later run that this is done. Needs kubeadm.sh.
 read_configuration <<END
 apiVersion: kubeadm.k8s.io/v1beta4

@@ -1,3 +1,5 @@
+# Inputs: kubeadm
+
 # run_kubeadm ARGUMENT...: runs $kubeadm. After a failure, the last line of standard error is the reason.
 set -euo pipefail
 run_kubeadm() {

@@ -1,3 +1,7 @@
+# Inputs: backup comment kubeadm kubelet_server manifest_count run value version
+# Includes: kubeadm.sh kubeletFlags.sh
+# Requires: ../release/backup.sh
+
 # Writes a node's next files to $backup/next, and copies the ones that they replace to $backup/files. Nothing that runs reads either.
 # Standard input has kubeadm's configuration in base64, then `PATH SHA256 BASE64` for each manifest. Needs backup.sh, kubeadm.sh
 # and kubeletFlags.sh.

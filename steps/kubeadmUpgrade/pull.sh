@@ -1,3 +1,6 @@
+# Inputs: images requests socket
+# Includes: criSocket.sh
+
 # Pulls each of $images that is absent. Like kubeadm, it calls the CRI, so the runtime's mirrors and credentials apply; hosts may have
 # no crictl. $requests has a gRPC message for each image. Needs criSocket.sh.
 set -euo pipefail

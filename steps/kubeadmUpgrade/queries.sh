@@ -1,3 +1,7 @@
+# Inputs: address api_port etcd_ca etcd_cert etcd_key etcd_url
+# Includes: serving.sh
+# Requires: ../release/running.sh
+
 # query COMPONENT: the health checks of release/running.sh. Needs serving.sh.
 own_api() { timeout 10 kubectl --kubeconfig /etc/kubernetes/admin.conf --server "https://$address:$api_port" --tls-server-name kubernetes get --raw "$1"; }
 

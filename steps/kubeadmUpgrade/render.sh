@@ -1,3 +1,6 @@
+# Inputs: work
+# Includes: kubeadm.sh
+
 # Prints the manifests that kubeadm renders from the configuration on standard input, and changes nothing. Needs kubeadm.sh.
 read_configuration
 export KUBEADM_INIT_DRYRUN_DIR=$work

@@ -1,3 +1,7 @@
+# Inputs: backup keeps_etcd restarts
+# Includes: ../retry.sh ../ownServers.sh ../endServers.sh ../release/stopForRollback.sh
+# Requires: ../release/backup.sh
+
 # Restores the files that this run has replaced. etcd's data is never copied. Follows stopForRollback.sh.
 if [ -e "$backup/activated" ]; then
     kept=

@@ -1,3 +1,5 @@
+# Includes: ../manifests/serving.sh ../apiServer/apiFlag.sh
+
 # Replaces is_serving of manifests/serving.sh, for a controller manager or scheduler whose address and port others have chosen.
 # Needs apiFlag.sh.
 

@@ -1,3 +1,5 @@
+# Includes: ../manifests/copies.sh
+
 # Prints a node's manifests and kubelet configuration, which may contain secrets, and changes nothing. Needs copies.sh.
 set -euo pipefail
 for file in /etc/kubernetes/manifests/{etcd,kube-apiserver,kube-controller-manager,kube-scheduler}.yaml /var/lib/kubelet/config.yaml; do

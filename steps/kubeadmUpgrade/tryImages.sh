@@ -1,3 +1,6 @@
+# Inputs: socket
+# Includes: criSocket.sh
+
 # Runs commands in containers that have no network and only read-only volumes, and prints `trial STATUS OUTPUT` for each. Standard
 # input has a line of `IMAGE COMMAND VOLUMES` for each. The last two are NUL-terminated words, and like OUTPUT in base64; a volume is
 # a host path and a mount path. Needs criSocket.sh.

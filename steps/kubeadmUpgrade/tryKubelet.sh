@@ -1,3 +1,6 @@
+# Inputs: arguments kubeadm kubelet stop_word
+# Includes: ../reboot/unitCommand.sh kubeletFlags.sh
+
 # Starts $kubelet with the arguments that systemd would pass next, and changes nothing. Prints `trial STATUS OUTPUT`, and
 # `source CONTENT PATH` for each file with settings; both in base64. Needs unitCommand.sh and kubeletFlags.sh.
 work=$(mktemp -d /run/quorate-kubelet.XXXXXX) || exit

@@ -1,14 +1,10 @@
 import { layoutOf } from "../../model/hostLayout";
 import { type ClusterInventory, hasMember, type InventoryHost } from "../../model/inventory";
-import { API_FLAG } from "../apiServer/apiServerScripts";
 import { loadScript } from "../hostScript";
 import { maintenanceScript, STEP_FUNCTIONS } from "../maintenanceScript";
-import { IS_SERVING, MANIFEST_COPIES, VERIFY_LEADERS } from "../manifests/manifestScripts";
 import { unpackedKubeadm, unpackedKubelet } from "../packages/kubernetesScripts";
-import { UNIT_COMMAND } from "../reboot/rebootScripts";
 import { type Addon, ADDONS, type ReleaseChange, type Service, SHARED, UPGRADE_LOCK } from "../release/releaseScripts";
 import { shellQuote } from "../shellQuote";
-import { APPEND_CHAIN } from "../keys/keyFunctions";
 
 // The host scripts that upgrade a cluster that was created with kubeadm.
 
@@ -17,9 +13,6 @@ export const CONTROL_PLANE = ["kube-apiserver", "kube-controller-manager", "kube
 
 const load = (name: string): string => loadScript(__dirname, name);
 const KUBEADM = load("kubeadm.sh");
-const KUBELET_FLAGS = load("kubeletFlags.sh");
-const CRI_SOCKET = load("criSocket.sh");
-const SERVING = [IS_SERVING, API_FLAG, load("serving.sh")];
 // With coreutils 9.1, as in Debian 12, `cp -p --parents` copies an absolute path only if the working directory is the root.
 const SWITCHING = [
     UPGRADE_LOCK,
@@ -33,17 +26,16 @@ const SWITCHING = [
 const kubeadmOf = (version?: string): string => (version === undefined ? "kubeadm" : unpackedKubeadm(`v${version}`));
 
 /** Prints a node's files, which may contain secrets. */
-export const SHOW_NODE = maintenanceScript("show-kubeadm-node", {}, MANIFEST_COPIES, load("show.sh"));
+export const SHOW_NODE = maintenanceScript("show-kubeadm-node", {}, load("show.sh"));
 
 /** Prints the manifests for the configuration on standard input. @param version by default, that of the installed kubeadm */
 export function renderScript(version?: string): string {
-    return maintenanceScript("render-manifests", { kubeadm: kubeadmOf(version) }, KUBEADM, load("render.sh"));
+    return maintenanceScript("render-manifests", { kubeadm: kubeadmOf(version) }, load("render.sh"));
 }
 
 /** Prints the installed kubeadm's workload of an add-on as JSON, for the configuration on standard input. */
 export function renderAddonScript(addon: Addon): string {
-    const texts = [KUBEADM, SHARED.inSystem, load("renderAddon.sh")];
-    return maintenanceScript("render-addon", { kubeadm: kubeadmOf(), addon }, ...texts);
+    return maintenanceScript("render-addon", { kubeadm: kubeadmOf(), addon }, load("renderAddon.sh"));
 }
 
 /** Prints the images for the configuration on standard input. */
@@ -54,12 +46,7 @@ export function listImagesScript(version: string): string {
 
 /** Pulls the images that a node lacks, and fails with the first that cannot be pulled. */
 export function pullScript(images: readonly string[]): string {
-    return maintenanceScript(
-        "pull-images",
-        { images, requests: images.map(imageRequest) },
-        CRI_SOCKET,
-        load("pull.sh"),
-    );
+    return maintenanceScript("pull-images", { images, requests: images.map(imageRequest) }, load("pull.sh"));
 }
 
 /**
@@ -81,11 +68,11 @@ export const INVALID_VALUE = "quorate-trial";
 /** Prints how the unpacked kubelet exits with the node's settings, and their files, which may contain secrets. */
 export function tryKubeletScript(version: string): string {
     const settings = { kubeadm: kubeadmOf(version), kubelet: unpackedKubelet(`v${version}`), stop_word: INVALID_VALUE };
-    return maintenanceScript("try-kubelet", settings, UNIT_COMMAND, KUBELET_FLAGS, load("tryKubelet.sh"));
+    return maintenanceScript("try-kubelet", settings, load("tryKubelet.sh"));
 }
 
 /** See tryImages.sh for its input and output. */
-export const TRY_IMAGES = maintenanceScript("try-images", {}, CRI_SOCKET, load("tryImages.sh"));
+export const TRY_IMAGES = maintenanceScript("try-images", {}, load("tryImages.sh"));
 
 /** Prints `version V` if this run may have changed the host, and `prepared yes` unless a rollback has started. */
 export function showProgressScript(run: string): string {
@@ -102,7 +89,7 @@ export function prepareScript({ runId, to }: ReleaseChange, manifestCount: numbe
         manifest_count: manifestCount,
         kubelet_server: kubeletServer,
     };
-    return maintenanceScript("prepare-release", settings, ...SWITCHING, KUBEADM, KUBELET_FLAGS, load("prepare.sh"));
+    return maintenanceScript("prepare-release", settings, ...SWITCHING, load("prepare.sh"));
 }
 
 /** Puts the prepared files in place; idempotent. @param isServing for the only control plane, which has not been stopped */
@@ -115,13 +102,12 @@ export function activateScript(host: InventoryHost, { runId, to }: ReleaseChange
         pki: layoutOf(host).pkiDirectory,
         is_serving: isServing,
     };
-    const texts = [...SWITCHING, ...SHARED.ending, KUBEADM, APPEND_CHAIN, load("activate.sh")];
-    return maintenanceScript("activate-release", settings, ...texts);
+    return maintenanceScript("activate-release", settings, ...SWITCHING, load("activate.sh"));
 }
 
 /** Restores the files that a run has replaced, and restarts these services; idempotent. @param keepsEtcd except for etcd's manifest */
 export function rollBackScript(run: string, restarts: readonly Service[], keepsEtcd = false): string {
-    const texts = [...SWITCHING, ...SHARED.ending, SHARED.stopForRollback, load("rollBack.sh"), SHARED.restart];
+    const texts = [...SWITCHING, load("rollBack.sh"), SHARED.restart];
     const settings = { ...SHARED.restartSettings, run, restarts, keeps_etcd: keepsEtcd };
     return maintenanceScript("roll-back-release", settings, ...texts);
 }
@@ -140,19 +126,19 @@ export function showRunningScript(inventory: ClusterInventory, host: InventoryHo
         etcd_cert: layout.etcdCertFile,
         etcd_key: layout.etcdKeyFile,
     };
-    return maintenanceScript("show-running", settings, ...SERVING, load("queries.sh"), SHARED.running);
+    return maintenanceScript("show-running", settings, load("queries.sh"), SHARED.running);
 }
 
 /** Fails unless the host's controller manager and scheduler work as leaders. */
 export function verifyLeadersScript(host: InventoryHost): string {
-    const texts = [STEP_FUNCTIONS, ...SERVING, VERIFY_LEADERS, load("verifyLeaders.sh")];
+    const texts = [STEP_FUNCTIONS, load("verifyLeaders.sh")];
     return maintenanceScript("verify-leaders", { address: host.address, api_port: layoutOf(host).apiPort }, ...texts);
 }
 
 /** Updates kubeadm's objects in the cluster; idempotent. */
 export function configureClusterScript(version: string): string {
     const settings = { kubeadm: kubeadmOf(version), version: `v${version}` };
-    return maintenanceScript("configure-cluster", settings, KUBEADM, load("configureCluster.sh"));
+    return maintenanceScript("configure-cluster", settings, load("configureCluster.sh"));
 }
 
 /** Changes the image of the add-on's own container, and not those of sidecars. */

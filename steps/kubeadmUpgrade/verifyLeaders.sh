@@ -1,3 +1,6 @@
+# Includes: serving.sh ../manifests/leadership.sh
+# Requires: ../steps.sh
+
 # Verifies the components that use their default Lease. A scheduler's configuration file may name another. Needs leadership.sh.
 elected=()
 for component in kube-controller-manager kube-scheduler; do

@@ -1,3 +1,7 @@
+# Inputs: has_new_release_settings kubelet_state previous staged_settings working
+# Includes: switch.sh
+# Requires: ../kubeletFields/fields.sh
+
 # Puts the staged settings of a drained node in place, for kubelet's next start. It may leave kubelet stopped. Needs switch.sh.
 manager_fields='(cpu|memory)ManagerPolicy.*|(system|kube)Reserved|reservedSystemCPUs|reservedMemory'
 fields=

@@ -1,3 +1,6 @@
+# Inputs: flags
+# Requires: ../steps.sh
+
 # Runs before kubelet's files are replaced. Needs steps.sh.
 # kubelet parses its flags before it prints its version. A node that has not joined has no running kubelet that could be rolled back.
 if [ ${#flags[@]} != 0 ]; then

@@ -1,3 +1,5 @@
+# Inputs: seconds table unit
+
 # Keeps kubelet from reporting to the API, with a timer that undoes it. Containers keep running, and nothing changes on disk.
 # Prints `unsafe REASON` if it cannot.
 unsafe() { echo "unsafe $1"; exit 0; }

@@ -1,3 +1,6 @@
+# Inputs: lifetime_seconds poll_seconds stop_seconds
+# Requires: nodeLease.sh
+
 # Renews the Lease until kubelet does again, which may need the host's own API server. Needs nodeLease.sh.
 has_renewed=false
 while ((SECONDS < lifetime_seconds)); do

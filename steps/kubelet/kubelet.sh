@@ -1,3 +1,7 @@
+# Inputs: current drop_in_folder flags flags_file folder has_settings pending requests_certificate rollback working
+# Includes: health.sh settings.sh
+# Requires: ../kubeletFields/fields.sh ../restartGate.sh ../steps.sh
+
 # Restarts a node's kubelet with changed settings, and rolls them back if it does not come up. Its containers keep running.
 # Needs steps.sh, restartGate.sh, fields.sh, health.sh and settings.sh.
 pki=/var/lib/kubelet/pki

@@ -53,10 +53,7 @@ export function renderKubelet(config: ClusterConfig, host: HostConfig): HostScri
                 : []),
             ...(flags.length > 0 ? [{ path: FLAGS_FILE, mode: "0600", content: flagsDropIn(flags) }] : []),
         ],
-        body: [
-            KUBELET_FIELDS,
-            ...["health.sh", "settings.sh", "kubelet.sh"].map((name) => loadScript(__dirname, name)),
-        ].join(""),
+        body: KUBELET_FIELDS + loadScript(__dirname, "kubelet.sh"),
     };
 }
 

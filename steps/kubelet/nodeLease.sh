@@ -1,3 +1,5 @@
+# Inputs: api_servers node
+
 # Renews a control plane's node Lease in place of its kubelet. Without renewals the node becomes NotReady, and its pods leave their Services.
 
 # on_lease VERB OPTION...: admin.conf usually names the cluster's endpoint, but Kubespray's names the host's own API server.

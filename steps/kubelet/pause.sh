@@ -1,3 +1,5 @@
+# Inputs: lease_deadline longest shortest unit
+
 # Pauses kubelet from a transient unit, which resumes it however the unit stops, with or without the SSH session.
 # Prints `paused MILLISECONDS`, `retry REASON` or `unsafe REASON`.
 property() { timeout 5 systemctl show --property="$2" --value "$1.service"; }

@@ -1,3 +1,7 @@
+# Inputs: copy has_new_release_settings kubelet_state previous staged_settings
+# Includes: switch.sh
+# Requires: ../kubeletFields/fields.sh
+
 # Stages the settings again that this run has activated, and starts kubelet with the previous ones. Needs switch.sh.
 [ -e "$previous" ] || [ "$has_new_release_settings" = true ] || exit 0
 stop_and_remove_state

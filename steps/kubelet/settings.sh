@@ -1,3 +1,6 @@
+# Inputs: baseline current declared kubelet_state staged_settings working
+# Requires: health.sh ../kubeletFields/fields.sh ../steps.sh
+
 # Decides which of the $declared fields kubelet gets now, and stages the others. Needs steps.sh, fields.sh and health.sh.
 copy=$baseline/files$current
 wanted=$kubelet_state/wanted

@@ -11,7 +11,7 @@ export interface KubeletChange {
 }
 
 const load = (name: string): string => loadScript(__dirname, name);
-const SHARED = [UPGRADE_LOCK, STEP_FUNCTIONS, KUBELET_FIELDS, load("switch.sh")];
+const SHARED = [UPGRADE_LOCK, STEP_FUNCTIONS, KUBELET_FIELDS];
 
 function settingsOf({ runId, hasNewReleaseSettings }: KubeletChange) {
     return { run: runId, has_new_release_settings: hasNewReleaseSettings };

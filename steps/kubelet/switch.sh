@@ -1,3 +1,6 @@
+# Inputs: baseline current kubelet_state run working
+# Requires: ../kubeletFields/fields.sh ../steps.sh
+
 # What activating and rolling back staged kubelet settings share. Needs steps.sh and fields.sh.
 set -euo pipefail
 copy=$baseline/files$current

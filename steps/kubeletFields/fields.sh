@@ -1,3 +1,5 @@
+# Inputs: folder harmless
+
 # The files of a node's kubelet settings, and their top-level fields. Needs $folder and $harmless.
 current=$folder/settings.conf
 # What kubelet runs with, or will at its next start. It reads only *.conf.

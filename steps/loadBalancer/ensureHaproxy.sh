@@ -1,3 +1,7 @@
+# Inputs: baseline
+# Includes: ../retry.sh ../connections/admin.sh reloadHaproxy.sh
+# Requires: ../steps.sh
+
 # Replaces HAProxy's files and loads them. After a failed reload, the files are those that HAProxy can start with at the next boot.
 # Needs steps.sh and reloadHaproxy.sh.
 haproxy_files=()

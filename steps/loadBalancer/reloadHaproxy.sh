@@ -1,3 +1,5 @@
+# Requires: ../connections/admin.sh ../retry.sh
+
 # The only way to reload HAProxy. Needs retry.sh and admin.sh.
 
 # Prints "BACKEND/SERVER ADDRESS FLAG" for each server. The flag is 1 if it was set to maint at runtime.

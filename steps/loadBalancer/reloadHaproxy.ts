@@ -1,9 +1,7 @@
-import { ADMIN } from "../connections/connectionScripts";
 import { loadScript } from "../hostScript";
-import { RETRY } from "../maintenanceScript";
 
 /** The function `reload_haproxy`; needs `RETRY` and `ADMIN`. */
 export const RELOAD_HAPROXY = loadScript(__dirname, "reloadHaproxy.sh");
 
 /** The functions with which a step replaces and loads HAProxy's files; they need the setting `admin_socket`. */
-export const ENSURE_HAPROXY = [RETRY, ADMIN, RELOAD_HAPROXY, loadScript(__dirname, "ensureHaproxy.sh")].join("");
+export const ENSURE_HAPROXY = loadScript(__dirname, "ensureHaproxy.sh");

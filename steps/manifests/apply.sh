@@ -1,3 +1,7 @@
+# Inputs: active_release api_check control_plane manifests rendered
+# Includes: write.sh render.sh copies.sh serving.sh
+# Requires: ../steps.sh
+
 # Installs manifests under a running kubelet, waits for the components, and rolls back. Needs steps.sh, write.sh, render.sh, serving.sh.
 applying=/etc/kubernetes/quorate/applying
 previous=/etc/kubernetes/quorate/previous-manifests

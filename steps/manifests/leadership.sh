@@ -1,3 +1,6 @@
+# Inputs: address api_port restart_anyway
+# Requires: serving.sh ../steps.sh
+
 # Verifies a changed controller manager or scheduler as the leader: a standby instance is healthy without having started a controller.
 # Needs steps.sh, serving.sh and $address.
 lead_seconds=30

@@ -1,5 +1,4 @@
 import { loadScript } from "../hostScript";
-import { OWN_SERVERS } from "../maintenanceScript";
 
 const load = (name: string): string => loadScript(__dirname, name).trimEnd();
 
@@ -16,10 +15,10 @@ export const MANIFEST_COPIES = load("copies.sh");
 export const MANIFESTS = [WRITE_MANIFESTS, load("render.sh"), MANIFEST_COPIES].join("\n");
 
 /** The function `is_serving`. */
-export const IS_SERVING = [OWN_SERVERS.trimEnd(), load("serving.sh")].join("\n");
+export const IS_SERVING = load("serving.sh");
 
 /** The shell functions for a step that changes manifests while kubelet runs. */
-export const APPLY_MANIFESTS = [MANIFESTS, IS_SERVING, load("apply.sh")].join("\n");
+export const APPLY_MANIFESTS = load("apply.sh");
 
 /** The function `verify_leaders`. Needs steps.sh and {@link IS_SERVING}. */
 export const VERIFY_LEADERS = load("leadership.sh");

@@ -1,3 +1,6 @@
+# Inputs: manifest_state members
+# Requires: write.sh ../release/release.sh
+
 # Renders static pod manifests from their inputs; see write.sh. Needs it, and release.sh.
 # For the holder of the host's lock. It is in memory, because manifests hold the proxy's URL.
 rendered=/run/quorate-manifests

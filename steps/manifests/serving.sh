@@ -1,3 +1,5 @@
+# Includes: ../ownServers.sh
+
 # Whether a control plane component runs as its manifest says. Needs ownServers.sh.
 
 # is_serving COMPONENT: it is healthy, and has the flags of its manifest. Prints why not.

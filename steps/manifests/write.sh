@@ -1,3 +1,5 @@
+# Requires: copies.sh ../steps.sh
+
 # The only writer of static pod manifests. A manifest is a function of three inputs, and each command changes only its own:
 #
 #   settings    pulumi up          settings.tar: the cluster.yaml, patches and proxy with which the components were last healthy

@@ -1,3 +1,6 @@
+# Inputs: data manifest poll_seconds restart_seconds stall_seconds defragment()
+# Requires: ../kubelet/nodeLease.sh
+
 # Defragments the host's member for as long as that makes progress. Needs nodeLease.sh and the function `defragment`.
 #
 # The member blocks all reads meanwhile, so a stacked one fails its liveness probe, as does the host's API server. A kubelet that restarts

@@ -1,3 +1,6 @@
+# Inputs: kept manifest
+# Requires: ../ownServers.sh
+
 # Finds the etcd binary of a stacked control plane, which has one only in a container. It is run as root, so it must never come from a pod
 # or from a user's process of the same name. Needs ownServers.sh, $manifest and $kept.
 

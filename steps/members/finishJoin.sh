@@ -1,3 +1,6 @@
+# Inputs: restart_seconds seconds has_begun() start_member()
+# Requires: layoutClients.sh ../retry.sh
+
 # Waits until a new member has caught up, and then leaves it to its installer's own configuration. It is still a learner, so a restart
 # affects neither quorum nor clients. Idempotent. Needs the functions of its process, and `store`.
 # shellcheck disable=SC2317 # called by retry

@@ -1,3 +1,6 @@
+# Inputs: data unit member_config()
+# Includes: memberSettings.sh
+
 # What quorate cannot do with a member that another installer has set up. Each function prints a reason, or nothing. Needs memberSettings.sh.
 
 # Why moving $data/member would not move all of the member's data.

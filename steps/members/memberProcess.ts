@@ -80,7 +80,7 @@ export function memberProcess(topology: EtcdTopology, host: MemberHost = {}): Me
 export const MEMBER_SETTINGS = load("memberSettings.sh");
 
 /** The shell functions `member_setting`, `data_problem` and `join_problem`. */
-export const MEMBER_PROBLEMS = MEMBER_SETTINGS + load("memberProblems.sh");
+export const MEMBER_PROBLEMS = load("memberProblems.sh");
 
 /** The function `has_data`; needs `data`. quorate's own members never start an empty cluster. */
 export function hasDataFunction(host: MemberHost): string {

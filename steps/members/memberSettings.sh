@@ -1,3 +1,5 @@
+# Inputs: member_config()
+
 # Reads how a member is configured, also while it is stopped. Needs the functions of its process.
 
 # member_setting NAME: the last value of --NAME or of its ETCD_ variable.

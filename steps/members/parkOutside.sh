@@ -1,3 +1,6 @@
+# Inputs: beginning kept manifest
+# Requires: asPod.sh
+
 # Follows asPod.sh on another installer's host, where $kept is outside /etc, and so may be on another file system. The manifest is deleted
 # only once its copy is complete, and a manifest that was cut short never replaces that copy. It is never edited: a new member starts from
 # the copy $beginning.

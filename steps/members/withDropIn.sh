@@ -1,3 +1,5 @@
+# Inputs: beginning drop_in held unit
+
 # Follows asUnit.sh for another installer's unit, whose own files are never edited. $drop_in makes the unit obey $held and $beginning, and
 # exists only while one of them does.
 has_member() { [ "$(timeout 30 systemctl show --property=LoadState --value "$unit")" = loaded ]; }

@@ -1,3 +1,6 @@
+# Inputs: corefile_loaded corefile_sha256 pending pod_network ask_network()
+# Requires: applyObjects.sh ../release/inSystem.sh ../release/rolloutCanary.sh ../retry.sh ../steps.sh
+
 # Verifies changes to flannel and CoreDNS on a cluster that runs them. Needs applyObjects.sh, retry.sh, rolloutCanary.sh and ask_network.
 image_field='{.spec.template.spec.containers[0].image}'
 coredns_note='image of CoreDNS, previously '

@@ -23,7 +23,6 @@ const OBJECTS: Readonly<Record<OptionalAddon["name"], (config: ClusterConfig, im
 };
 
 const SCRIPTS = [
-    "../release/inSystem.sh",
     "../release/rolloutCanary.sh",
     "applyObjects.sh",
     "addonChanges.sh",

@@ -1,3 +1,5 @@
+# Requires: ../steps.sh
+
 # Applies a manifest server-side, and treats objects that were edited by hand as put_file treats files. Needs steps.sh.
 scratch=/run/quorate-objects
 owned=(--request-timeout=30s --server-side --force-conflicts --field-manager=quorate)

@@ -1,3 +1,6 @@
+# Inputs: addon_label
+# Requires: ../release/inSystem.sh ../steps.sh
+
 # Deletes a disabled add-on, except for the objects that now serve something else. A label does not tell: it survives when another
 # program takes an object over. Needs steps.sh and inSystem.sh.
 addon_kinds=apiservices,deployments,daemonsets,statefulsets,poddisruptionbudgets,services,rolebindings,clusterrolebindings,clusterroles,serviceaccounts

@@ -1,3 +1,5 @@
+# Inputs: enabled manifest
+
 # Keeps each manifest as it was last applied, until the new one is (applyObjects.sh). Empty: this host has not applied it yet.
 mkdir -p "${manifest%/*}"
 for item in "" "${enabled[@]}"; do

@@ -1,3 +1,7 @@
+# Inputs: has_kube_proxy has_kube_proxy_fields image_field kube_proxy_digest kube_proxy_manifest kube_proxy_objects
+# Inputs: owned
+# Requires: addonChanges.sh applyObjects.sh ../release/inSystem.sh ../release/rolloutCanary.sh ../retry.sh ../steps.sh
+
 # Applies kubeProxy.extraConfig to kubeadm's objects. A cluster that never had a field keeps kubeadm's configuration. Needs
 # addonChanges.sh.
 #

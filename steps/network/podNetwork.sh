@@ -1,3 +1,6 @@
+# Inputs: seconds subnet
+# Requires: ../retry.sh
+
 # On a node: makes flannel, the CNI configuration and the bridge use the Node's `subnet`. Pods are restarted only if the bridge has another
 # subnet; it prints `rebuilt` then. Needs retry.sh.
 network=${subnet%/*}

@@ -1,3 +1,7 @@
+# Inputs: cache source_file source_minor unpacked verb version
+# Includes: ../release/exclusive.sh packageManager.sh keepStopped.sh sourceErrors.sh kubernetesSource.sh
+# Includes: kubernetesApt.sh kubernetesDnf.sh
+
 # Moves kubeadm, kubelet and kubectl to $version, such as 1.36.3. Needs packageManager.sh, keepStopped.sh, sourceErrors.sh and the
 # other kubernetes*.sh.
 # $downloaded appears only when it is complete: new/ and old/ hold NAME.deb or NAME.rpm, and `minor` is what the host's source named.

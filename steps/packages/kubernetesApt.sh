@@ -1,3 +1,6 @@
+# Inputs: cache names repository
+# Requires: packageManager.sh
+
 # The apt half of kubernetes.sh. Each function has a counterpart in kubernetesDnf.sh.
 
 # deb_installed NAME: prints its version, `unfinished`, or nothing.

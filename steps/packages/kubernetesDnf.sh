@@ -1,3 +1,6 @@
+# Inputs: cache downloaded names repository
+# Requires: packageManager.sh
+
 # The dnf half of kubernetes.sh. Each function has a counterpart in kubernetesApt.sh.
 
 # An interrupted transaction leaves two versions in the database, or new files under the old version.

@@ -1,17 +1,7 @@
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
-import { UPGRADE_LOCK } from "../release/releaseScripts";
-import { PACKAGE_MANAGER } from "./packageState";
 
 const CACHE = "/var/cache/quorate-kubernetes";
-const PARTS = [
-    "keepStopped.sh",
-    "sourceErrors.sh",
-    "kubernetesSource.sh",
-    "kubernetesApt.sh",
-    "kubernetesDnf.sh",
-    "kubernetes.sh",
-];
 
 /** What {@link kubernetesPackagesScript} does. */
 export type PackagesVerb = "resolve" | "download" | "install-kubeadm" | "install-kubelet" | "roll-back";
@@ -41,6 +31,5 @@ export function cleanPackagesScript(scope: "resolved" | "all"): string {
 
 function script(verb: string, version: string): string {
     const settings = { verb, version: version.replace(/^v/, ""), cache: CACHE, unpacked: unpackedKubeadm(version) };
-    const texts = PARTS.map((name) => loadScript(__dirname, name));
-    return maintenanceScript("kubernetes-packages", settings, UPGRADE_LOCK, PACKAGE_MANAGER, ...texts);
+    return maintenanceScript("kubernetes-packages", settings, loadScript(__dirname, "kubernetes.sh"));
 }

@@ -1,3 +1,5 @@
+# Inputs: format source_files
+
 # The host's entry for a repository that is laid out like pkgs.k8s.io: a line of a .list file, a stanza of a .sources file, or a section
 # of a .repo file. Needs $source_files and $format.
 

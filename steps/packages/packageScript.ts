@@ -10,8 +10,6 @@ import { profileOf } from "../hostProfile";
 import { loadScript } from "../hostScript";
 import { LOCAL_BALANCER_UNIT } from "../localBalancer/localBalancerUnit";
 import { maintenanceScript } from "../maintenanceScript";
-import { UPGRADE_LOCK } from "../release/releaseScripts";
-import { PACKAGE_MANAGER } from "./packageState";
 
 /** Which updates of the operating system are installed. */
 export const PACKAGE_SCOPES = ["security", "all"] as const;
@@ -22,11 +20,6 @@ export const SHOW_LOCK_HOLDER = maintenanceScript("package-lock", {}, loadScript
 
 /** The exit code of {@link packageScript} if it needs a repository that it cannot use. Standard error has one reason a line. */
 export const SOURCE_REFUSED = 69;
-
-const PARTS = [
-    ...["protect.sh", "keepStopped.sh", "sourceErrors.sh", "sources.sh"],
-    ...["packagesApt.sh", "packagesDnf.sh", "packages.sh"],
-];
 
 /**
  * `list` refreshes the package lists and prints one name a line. After `download`, `install` needs no network. All three print lines of
@@ -51,8 +44,7 @@ export function packageScript(
         ...(hasClusterPackages ? protectedOn(host, balancer) : { protected_programs: [], protected_units: [] }),
         units: [...balancing, ...(hasLocalBalancer ? [LOCAL_BALANCER_UNIT] : [])],
     };
-    const texts = PARTS.map((name) => loadScript(__dirname, name));
-    return maintenanceScript("packages", settings, UPGRADE_LOCK, PACKAGE_MANAGER, ...texts);
+    return maintenanceScript("packages", settings, loadScript(__dirname, "packages.sh"));
 }
 
 /** Their versions belong to the cluster's installer. */

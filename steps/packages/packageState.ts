@@ -1,6 +1,5 @@
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
-import { AUTOMATIC_REBOOTS } from "./automaticReboots";
 
 /** The functions `stale_services`, `unconfigured_packages` and `boot_faults`. */
 export const PACKAGE_STATE = loadScript(__dirname, "packageState.sh");
@@ -17,10 +16,4 @@ export const FINISH_INSTALLATION =
  * Prints lines of `stale SERVICE`, `unconfigured PACKAGE STATE` and `boot FAULT`, and those of `automatic_reboots`. Takes no lock and
  * needs no network.
  */
-export const SHOW_PACKAGE_STATE = maintenanceScript(
-    "package-state",
-    {},
-    PACKAGE_STATE,
-    AUTOMATIC_REBOOTS,
-    loadScript(__dirname, "showState.sh"),
-);
+export const SHOW_PACKAGE_STATE = maintenanceScript("package-state", {}, loadScript(__dirname, "showState.sh"));

@@ -1,3 +1,7 @@
+# Inputs: downloaded names protected_programs reported scope skipped units verb work
+# Includes: ../release/exclusive.sh packageManager.sh protect.sh keepStopped.sh sourceErrors.sh sources.sh
+# Includes: packagesApt.sh packagesDnf.sh
+
 # Lists, downloads or installs the updates of $scope, `security` or `all`. Of held packages, only those in $held, which quorate holds, are
 # upgraded. Needs packageManager.sh, protect.sh, keepStopped.sh, sources.sh, packagesApt.sh and packagesDnf.sh.
 set -euo pipefail

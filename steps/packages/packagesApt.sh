@@ -1,3 +1,6 @@
+# Inputs: held names protected scope skipped work
+# Requires: packageManager.sh protect.sh sources.sh
+
 # The apt half of packages.sh. A source is a URL with one suite.
 
 # With a pseudo-terminal, the errors of dpkg would go to standard output.

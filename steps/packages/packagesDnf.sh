@@ -1,3 +1,6 @@
+# Inputs: held protected protected_programs scope skipped
+# Requires: packageManager.sh sourceErrors.sh sources.sh
+
 # The dnf half of packages.sh. A source is a repository's ID.
 
 # A repository that dnf skipped by itself would look like one without updates. Only --refresh contacts a repository for its metadata.

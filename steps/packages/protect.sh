@@ -1,3 +1,5 @@
+# Inputs: protected_programs protected_units
+
 # For hosts of another installer, whose versions of Kubernetes, etcd and the container runtime are not quorate's to change.
 
 # protected_files: the binaries of $protected_programs, those that $protected_units run, and the CNI plugins.

@@ -1,3 +1,5 @@
+# Includes: packageState.sh automaticReboots.sh
+
 # Needs packageState.sh and automaticReboots.sh.
 automatic_reboots
 unconfigured=$(unconfigured_packages)

@@ -1,3 +1,6 @@
+# Inputs: manager work
+# Requires: sourceErrors.sh
+
 # Refreshes the package sources and downloads the updates. A source that fails is skipped with a warning, unless the job needs it.
 # Needs sourceErrors.sh, and the functions of packagesApt.sh or packagesDnf.sh that start with $manager.
 #

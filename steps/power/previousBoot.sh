@@ -1,3 +1,5 @@
+# Inputs: crash_directories
+
 # Functions that read why the previous boot ended. They change nothing.
 previous_journal() { timeout 10 journalctl --boot=-1 --no-pager --quiet "$@" 2>/dev/null; }
 

@@ -1,3 +1,5 @@
+# Inputs: address ports
+
 # Prints each port on which a program at the address responds. The kernel of a frozen host still accepts connections, so only a
 # reply counts: sshd sends its banner, and kubelet rejects the plain HTTP request.
 replies() {

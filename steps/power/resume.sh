@@ -1,3 +1,5 @@
+# Inputs: kubelet_return starts_kubelet stop_unit
+
 # While kubelet delays a shutdown to stop its pods, only logind knows of it.
 preparing=$(timeout 5 busctl get-property org.freedesktop.login1 /org/freedesktop/login1 org.freedesktop.login1.Manager PreparingForShutdown 2>/dev/null)
 if [ "$preparing" = "b true" ] || [ "$(timeout 5 systemctl is-system-running)" = stopping ]; then

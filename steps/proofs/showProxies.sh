@@ -1,3 +1,5 @@
+# Inputs: addresses port
+
 # Prints a line for each of $addresses: the address, and what kube-proxy's health port returns there.
 # shellcheck disable=SC2016 # expanded by the inner shell
 printf '%s\n' "${addresses[@]}" | xargs -n 1 -P 100 sh -c \

@@ -1,3 +1,5 @@
+# Inputs: is_node units
+
 # Prints the security and kernel settings that the next boot would change, one a line. A line that starts with `warning` does not
 # prevent a reboot: a CNI plugin or a script may restore that setting. Changes nothing.
 

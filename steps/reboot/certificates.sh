@@ -1,3 +1,5 @@
+# Inputs: units
+
 # Prints `certificate KIND PATH BASE64` for each certificate file or kubeconfig that kubelet, a static pod or an etcd unit reads at its
 # start. KIND is `ca` or `own`. A running process keeps its connections after an expiry, so only a restart would show it. Prints no key.
 startup_settings() {

@@ -1,3 +1,6 @@
+# Inputs: arguments test_seconds units
+# Requires: unitCommand.sh
+
 # Prints the services that would not start with their files as they are now, one a line. Covers `units`, and every running
 # service whose program has a function validate_NAME. Changes nothing. Needs unitCommand.sh.
 

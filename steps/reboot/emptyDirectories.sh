@@ -1,3 +1,5 @@
+# Inputs: directories
+
 # Prints the index of each of `directories` that has nothing but directories, sockets and pipes in it. A directory that
 # is missing, or cannot be read to its end, is not printed.
 for index in "${!directories[@]}"; do

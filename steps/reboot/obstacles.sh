@@ -1,3 +1,5 @@
+# Inputs: programs units
+
 # Prints why a host cannot be rebooted safely, one reason a line. Changes nothing.
 for program in "${programs[@]}"; do
     command -v "$program" >/dev/null || echo "$program is missing: install it"

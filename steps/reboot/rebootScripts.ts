@@ -61,7 +61,7 @@ export function bootIdScript(host: InventoryHost): string {
 }
 
 /** The function `load_unit`, which reads how systemd would start a service. */
-export const UNIT_COMMAND = loadScript(__dirname, "unitCommand.sh");
+const UNIT_COMMAND = loadScript(__dirname, "unitCommand.sh");
 const CONFIGURATIONS = [
     UNIT_COMMAND,
     loadScript(__dirname, "certificates.sh"),

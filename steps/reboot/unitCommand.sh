@@ -1,3 +1,5 @@
+# Inputs: properties
+
 # Reads how systemd would start a service next. `properties` holds the unit's output of `systemctl show`.
 
 property() { sed -n "s/^$1=//p" <<<"$properties"; }

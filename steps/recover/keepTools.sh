@@ -1,3 +1,6 @@
+# Inputs: manifest unit work
+# Requires: ../members/etcdBinary.sh
+
 # Makes sure that another installer's host has what makeData.sh runs, before anything is stopped. kubeadm installs neither etcdctl nor
 # etcdutl, so a static pod's are copied to $work/bin. Needs etcdBinary.sh.
 tools=$work/bin

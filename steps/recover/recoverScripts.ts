@@ -11,7 +11,6 @@ import {
     ETCD_BINARY,
     type EtcdTopology,
     hasDataFunction,
-    MEMBER_PROBLEMS,
     MEMBER_SETTINGS,
     type MemberHost,
     memberProcess,
@@ -30,7 +29,7 @@ const asName = (address: string) => `IP:${address}`;
 /** Prints what is left of a host's etcd member. For another installer's, `data-problem` and `join-problem` come first, each with any reason. */
 export function inspectDataScript(topology: EtcdTopology, host: MemberHost = {}): string {
     const { settings, functions } = memberProcess(topology, host);
-    const problems = profileOf(host).hasManagedMember ? [] : [MEMBER_PROBLEMS, load("showProblems.sh")];
+    const problems = profileOf(host).hasManagedMember ? [] : [load("showProblems.sh")];
     const texts = [hasDataFunction(host), ...problems, load("look.sh")];
     return maintenanceScript("look-for-data", settings, ...functions, ...texts);
 }

@@ -1,3 +1,7 @@
+# Inputs: has_member()
+# Includes: ../members/memberProblems.sh
+# Requires: ../members/hasData.sh
+
 # Prints what a recovery or replacement cannot do with another installer's member. Needs memberProblems.sh and has_data.
 if has_member; then
     echo "data-problem $(data_problem)"

@@ -1,3 +1,7 @@
+# Inputs: backup kept_images kubelet_return kubelet_server phases release rendered staged_directory
+# Includes: ../manifests/write.sh ../manifests/render.sh ../manifests/copies.sh backup.sh staged.sh switch.sh
+# Includes: kubeletServer.sh
+
 # Puts the prepared release in place, and restarts only containerd. On a control plane, kubelet is stopped. Needs staged.sh,
 # switch.sh and kubeletServer.sh.
 is_prepared || { echo "this run has not prepared the host" >&2; exit 1; }

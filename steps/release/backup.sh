@@ -1,3 +1,5 @@
+# Inputs: backup run
+
 # A run's backup in $backup, and the replacement of files.
 has_backup() { [ "$(cat "$backup/run" 2>/dev/null)" = "$run" ]; }
 is_prepared() { has_backup && [ -e "$backup/prepared" ]; }

@@ -1,3 +1,5 @@
+# Inputs: address api_port name
+
 # A write, a read, a watch and a pod log through this control plane's own API server.
 set -euo pipefail
 api() { timeout 20 kubectl --kubeconfig /etc/kubernetes/admin.conf --server "https://$address:$api_port" --tls-server-name kubernetes --namespace kube-system "$@"; }

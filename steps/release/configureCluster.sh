@@ -1,3 +1,5 @@
+# Includes: ../hostLock.sh
+
 # Writes kubeadm's RBAC rules and configuration for this control plane's release, which all control planes run by now.
 set -euo pipefail
 configuration=$(mktemp /run/quorate-configuration.XXXXXX)

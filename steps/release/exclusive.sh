@@ -1,3 +1,5 @@
+# Includes: ../hostLock.sh
+
 # A script outlives the quorate process that started it, and a rollback must come after it.
 (umask 077; : >>/run/quorate-upgrade.lock)
 exec 201>>/run/quorate-upgrade.lock

@@ -1,3 +1,6 @@
+# Inputs: active_release images phases staged_directory
+# Includes: release.sh ../manifests/write.sh ../manifests/render.sh ../manifests/copies.sh staged.sh
+
 # Prints what the plan of an upgrade needs to know about a host, and changes nothing. Needs release.sh and staged.sh.
 [ ! -e "$active_release" ] || sed 's/^/active /' "$active_release"
 [ -e "$staged_directory/release" ] || exit 0

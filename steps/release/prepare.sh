@@ -1,3 +1,8 @@
+# Inputs: active_release backup control_plane images kubelet_phases manifests phases release rendered run
+# Inputs: staged_directory
+# Includes: ../manifests/write.sh ../manifests/render.sh ../manifests/copies.sh backup.sh staged.sh switch.sh
+# Requires: ../steps.sh
+
 # Backs up what the activation replaces, checks that the manifests render, and writes the kubelet's configuration, which kubelet reads only at
 # startup. Nothing restarts. Needs the API, staged.sh and switch.sh.
 if is_prepared; then exit 0; fi

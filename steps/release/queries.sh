@@ -1,3 +1,7 @@
+# Inputs: address
+# Includes: ../manifests/serving.sh
+# Requires: running.sh
+
 # query COMPONENT: the health checks of running.sh. Needs serving.sh.
 etcd_pki=/etc/kubernetes/pki/etcd
 query() {

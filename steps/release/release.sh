@@ -1,3 +1,5 @@
+# Requires: ../steps.sh
+
 # A host's active release is a file on the host, because a restore takes etcd back in time.
 active_release=/var/lib/quorate/release
 # `release` names it; `files/` has the binaries that differ from the installed ones, and SHA256SUMS their checksums.

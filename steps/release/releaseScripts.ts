@@ -11,8 +11,8 @@ import { ETCD_UNIT } from "../etcd/etcdUnit";
 import { loadScript, RELEASE_LIBRARY } from "../hostScript";
 import { SHOW_STAGED_FIELDS } from "../kubeletFields/kubeletFiles";
 import { LOOPBACK } from "../localBalancer/localBalancerConfig";
-import { END_SERVERS, HOST_LOCK, maintenanceScript, OWN_SERVERS, RETRY, STEP_FUNCTIONS } from "../maintenanceScript";
-import { IS_SERVING, MANIFESTS, VERIFY_LEADERS } from "../manifests/manifestScripts";
+import { END_SERVERS, maintenanceScript, OWN_SERVERS, RETRY, STEP_FUNCTIONS } from "../maintenanceScript";
+import { IS_SERVING, VERIFY_LEADERS } from "../manifests/manifestScripts";
 import { shellQuote } from "../shellQuote";
 import { releaseLines } from "./declaredRelease";
 
@@ -45,8 +45,8 @@ export function isOwnAddon({ network }: ClusterInventory, addon: string): boolea
 
 const load = (name: string): string => loadScript(__dirname, name);
 /** The lock that precedes every change of an upgrade on a host. */
-export const UPGRADE_LOCK = `${HOST_LOCK}${load("exclusive.sh")}`;
-const SWITCHING = [UPGRADE_LOCK, RELEASE_LIBRARY, STEP_FUNCTIONS, MANIFESTS, load("backup.sh")];
+export const UPGRADE_LOCK = load("exclusive.sh");
+const SWITCHING = [UPGRADE_LOCK, RELEASE_LIBRARY, STEP_FUNCTIONS];
 const ENDING = [RETRY, OWN_SERVERS, END_SERVERS];
 const RESTART_SETTINGS = { etcd_unit: ETCD_UNIT, kubelet_return: KUBELET_RETURN };
 const KUBECTL = "timeout 30 kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system";
@@ -54,8 +54,6 @@ const KUBECTL = "timeout 30 kubectl --kubeconfig /etc/kubernetes/admin.conf --na
 /** Script parts that the upgrade of a kubeadm cluster also uses. */
 export const SHARED = {
     backup: load("backup.sh"),
-    ending: ENDING,
-    stopForRollback: load("stopForRollback.sh"),
     restart: load("restart.sh"),
     restartSettings: RESTART_SETTINGS,
     running: load("running.sh"),
@@ -97,7 +95,6 @@ export function showRunningScript(inventory: ClusterInventory, host: InventoryHo
     return maintenanceScript(
         "show-running",
         { name: host.name, address: host.address, components },
-        IS_SERVING,
         load("queries.sh"),
         load("running.sh"),
     );
@@ -115,8 +112,7 @@ export const SHOW_ACTIVE = maintenanceScript(
 /** Prints a host's active and staged release, what is wrong with the staged one, and how the manifests would change. */
 export function inspectScript(inventory: ClusterInventory, host: InventoryHost, to: Release): string {
     const settings = { images: imagesOn(inventory, host, to), ...manifestSettings(inventory, host, SERVICES) };
-    const texts = ["staged.sh", "inspect.sh"].map(load);
-    return maintenanceScript("inspect-release", settings, SHOW_STAGED_FIELDS, RELEASE_LIBRARY, MANIFESTS, ...texts);
+    return maintenanceScript("inspect-release", settings, SHOW_STAGED_FIELDS, load("inspect.sh"));
 }
 
 /** Backs up and prepares; idempotent within a run. */
@@ -131,8 +127,7 @@ export function prepareScript(inventory: ClusterInventory, host: InventoryHost, 
         kubelet_phases: isNode(host) && hasNewKubelet ? ["kubelet-config", "post-upgrade"] : [],
         ...manifestSettings(inventory, host, restarts),
     };
-    const texts = ["staged.sh", "switch.sh", "prepare.sh"].map(load);
-    return maintenanceScript("prepare-release", settings, ...SWITCHING, ...texts);
+    return maintenanceScript("prepare-release", settings, ...SWITCHING, load("prepare.sh"));
 }
 
 /**
@@ -151,8 +146,7 @@ export function bypassesLocalBalancer(
 /** Ends {@link bypassesLocalBalancer}, with a restart of kubelet; idempotent. */
 export function useLocalBalancerScript({ endpoint }: ClusterInventory): string {
     const settings = { balancer: `${LOOPBACK}:${endpoint.localBalancerPort}` };
-    const texts = ["kubeletServer.sh", "useLocalBalancer.sh"].map(load);
-    return maintenanceScript("use-local-balancer", settings, UPGRADE_LOCK, RETRY, ...texts);
+    return maintenanceScript("use-local-balancer", settings, load("useLocalBalancer.sh"));
 }
 
 /** Puts the prepared release in place; idempotent. */
@@ -169,8 +163,7 @@ export function activateScript(inventory: ClusterInventory, host: InventoryHost,
         kept_images: [from, to].flatMap((release) => imagesOn(inventory, host, release)),
         ...manifestSettings(inventory, host, restarts),
     };
-    const texts = ["staged.sh", "switch.sh", "kubeletServer.sh", "activate.sh"].map(load);
-    return maintenanceScript("activate-release", settings, ...SWITCHING, ...texts);
+    return maintenanceScript("activate-release", settings, ...SWITCHING, load("activate.sh"));
 }
 
 /**
@@ -189,8 +182,7 @@ export function restartScript(restarts: readonly Service[], isServing = false): 
 /** Restores what a run has replaced, if anything, and restarts these services; idempotent. */
 export function rollBackScript(runId: string, restarts: readonly Service[]): string {
     const settings = { run: runId, restarts, ...RESTART_SETTINGS };
-    const texts = ["switch.sh", "stopForRollback.sh", "rollBack.sh", "restart.sh"].map(load);
-    return maintenanceScript("roll-back-release", settings, ...SWITCHING, ...ENDING, ...texts);
+    return maintenanceScript("roll-back-release", settings, ...SWITCHING, load("rollBack.sh"), load("restart.sh"));
 }
 
 /** Fails unless a write, a read, a watch and a pod log succeed through a control plane's own API server. */
@@ -212,19 +204,18 @@ export function verifyLeadersScript({ address }: InventoryHost): string {
 export const SHOW_CLUSTER = maintenanceScript(
     "show-cluster-release",
     { addons: Object.entries(ADDONS).map(([name, kind]) => `${kind}/${name}`) },
-    RELEASE_LIBRARY,
     load("showCluster.sh"),
 );
 
 /** Updates kubeadm's objects in the cluster; idempotent. */
-export const CONFIGURE_CLUSTER = maintenanceScript("configure-cluster", {}, HOST_LOCK, load("configureCluster.sh"));
+export const CONFIGURE_CLUSTER = maintenanceScript("configure-cluster", {}, load("configureCluster.sh"));
 
 /** Changes only the image, so that fields of other owners stay. */
 export function setImageCommand(addon: Addon, image: string): string {
     return `${KUBECTL} set image ${ADDONS[addon]}/${addon} ${shellQuote(`*=${image}`)}`;
 }
 
-const ADDON_CANARY = ["inSystem.sh", "rolloutCanary.sh"].map(load);
+const ADDON_CANARY = load("rolloutCanary.sh");
 
 /**
  * Runs on the canary node: gives its DaemonSet pod the new image, and prints what is still missing, or nothing once the
@@ -238,11 +229,11 @@ export function addonCanaryScript(
 ): string {
     const call = 'advance_canary "$addon" "$new_image" "$own_node"';
     const settings = { addon, new_image: image, own_node: node, api_port: apiPort };
-    return maintenanceScript("addon-canary", settings, ...ADDON_CANARY, call);
+    return maintenanceScript("addon-canary", settings, ADDON_CANARY, call);
 }
 
 /** Recreates the pods that {@link addonCanaryScript} has changed from their DaemonSets. */
-export const END_ADDON_CANARY = maintenanceScript("end-addon-canary", {}, ...ADDON_CANARY, "end_canary");
+export const END_ADDON_CANARY = maintenanceScript("end-addon-canary", {}, ADDON_CANARY, "end_canary");
 
 /**
  * Prints what an add-on's rollout lacks; nothing when it is complete. It skips workers that are NotReady or out of service, and
@@ -250,7 +241,7 @@ export const END_ADDON_CANARY = maintenanceScript("end-addon-canary", {}, ...ADD
  */
 export function rolloutScript(addon: Addon, outOfService: readonly string[] = []): string {
     const settings = { kind: ADDONS[addon], name: addon, out_of_service: outOfService };
-    return maintenanceScript("rollout", settings, load("inSystem.sh"), load("rollout.sh"), load("rolloutStatus.sh"));
+    return maintenanceScript("rollout", settings, load("rolloutStatus.sh"));
 }
 
 /** Prints the samples of a control plane's own API server that name deprecated APIs in use. */

@@ -1,3 +1,6 @@
+# Inputs: etcd_unit kubelet_return restarts
+# Requires: ../endServers.sh
+
 # Restarts the etcd member and kubelet, if $restarts names them; kubelet then starts the static pods. Needs endServers.sh.
 if [[ " ${restarts[*]} " == *" etcd "* ]]; then
     if [ -e "/etc/systemd/system/$etcd_unit.service" ]; then

@@ -1,3 +1,7 @@
+# Inputs: backup manifests rendered restarts
+# Includes: ../manifests/write.sh ../manifests/render.sh ../manifests/copies.sh backup.sh ../retry.sh ../ownServers.sh
+# Includes: ../endServers.sh switch.sh stopForRollback.sh
+
 # Restores what this run has replaced. etcd's data is never copied. Needs switch.sh, and follows stopForRollback.sh.
 # Manifests last: after a power loss, kubelet must not be newer than its API server.
 replace_all "$backup/files" ! -path '*/manifests/*'

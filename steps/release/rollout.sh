@@ -1,3 +1,6 @@
+# Inputs: out_of_service
+# Requires: inSystem.sh
+
 # Rollouts of DaemonSets in kube-system while nodes are down. Needs inSystem.sh.
 #
 # The controller counts such a node against maxUnavailable for as long as it is down: its pod stays Terminating, or never starts. So

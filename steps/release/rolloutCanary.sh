@@ -1,3 +1,6 @@
+# Inputs: api_port
+# Includes: inSystem.sh
+
 # Runs a DaemonSet's new image in one pod, on this host's node, before the DaemonSet gets it. Needs inSystem.sh.
 #
 # A pod's image can be changed in place, and the controller does not revert that. So an interruption leaves the DaemonSet as it was,

@@ -1,3 +1,6 @@
+# Inputs: kind name out_of_service
+# Includes: inSystem.sh rollout.sh
+
 # Prints what an add-on's rollout lacks; nothing when it is complete. Needs rollout.sh.
 set -euo pipefail
 unready=$(unready_nodes '!node-role.kubernetes.io/control-plane')

@@ -1,3 +1,5 @@
+# Inputs: components name query()
+
 # Prints `running COMPONENT VERSION` or `unhealthy COMPONENT WHY` for each of $components, and `restarts NAME COUNT` for units and static pods.
 # Needs the function `query`.
 fetch() { curl --fail --silent --show-error --max-time 3 "$@"; }

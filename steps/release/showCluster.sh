@@ -1,3 +1,6 @@
+# Inputs: addons
+# Includes: release.sh
+
 # Prints the versions in kubeadm's ClusterConfiguration, and the image of each add-on. Needs release.sh.
 set -euo pipefail
 api() { timeout 30 kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system "$@"; }

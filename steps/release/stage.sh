@@ -1,3 +1,6 @@
+# Inputs: active_release release staged_directory staged_keys
+# Requires: install.sh ../steps.sh
+
 # Decides whether binaries are installed, or staged for `quorate upgrade`. Needs steps.sh and release.sh; follows install.sh.
 declared() { printf '%s\n' "${release[@]}"; }
 staged_part() { grep -E "^($staged_keys)="; }

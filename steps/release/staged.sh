@@ -1,3 +1,6 @@
+# Inputs: phases staged_directory
+# Requires: ../manifests/render.sh
+
 # What is staged on a host, and the static pod manifests that it would produce. Needs release.sh and render.sh.
 
 # damaged_files: prints each staged binary that is missing, is not listed, or does not have its checksum.

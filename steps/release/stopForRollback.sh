@@ -1,3 +1,6 @@
+# Inputs: backup restarts
+# Requires: ../endServers.sh backup.sh
+
 # Starts a rollback, or exits if this run has changed nothing. Needs backup.sh and endServers.sh.
 has_backup || exit 0
 rm -f "$backup/prepared"

@@ -1,3 +1,6 @@
+# Inputs: active_release restarts
+# Requires: backup.sh release.sh
+
 # What preparing, activating and rolling back a release share. Needs release.sh and backup.sh.
 set -euo pipefail
 # `run` names the run that made it, `release` and `files/` are what the host had before, and `absent` lists what it lacked.

@@ -1,3 +1,6 @@
+# Inputs: balancer
+# Includes: exclusive.sh ../retry.sh kubeletServer.sh
+
 # Reconnects kubelet to the node-local load balancer, once that works. Needs retry.sh and kubeletServer.sh.
 fetch() { curl --fail --silent --max-time 3 --output /dev/null "$@"; }
 fail() { echo "$1" >&2; exit 1; }

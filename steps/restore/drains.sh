@@ -1,3 +1,5 @@
+# Inputs: api()
+
 # The record of `quorate drain` describes the hosts as they are now, so it survives a restore. Needs `api`.
 get_drains() { api -n kube-system get configmap/quorate-drained --ignore-not-found "$@"; }
 

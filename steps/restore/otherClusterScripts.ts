@@ -6,10 +6,10 @@ import {
     startApiServerScript,
 } from "../apiServer/apiServerScripts";
 import { loadScript } from "../hostScript";
-import { maintenanceScript, OWN_SERVERS, RETRY } from "../maintenanceScript";
+import { maintenanceScript, RETRY } from "../maintenanceScript";
 import { WRITE_MANIFESTS } from "../manifests/manifestScripts";
 import { type EtcdTopology, type MemberProcess, memberProcess } from "../members/memberProcess";
-import { ADDONS, CLIENTS, clientsOf, KEYS, OTHER_KEYS, ownOf, stagedKeysOf, storeOf } from "./restoreFiles";
+import { ADDONS, CLIENTS, clientsOf, KEYS, ownOf, stagedKeysOf, storeOf } from "./restoreFiles";
 import { REENCRYPT } from "../keys/keyFunctions";
 
 /** The extra scripts for restoring the snapshot of another cluster, which had other CAs, keys and hosts. */
@@ -108,14 +108,7 @@ export function startControlPlaneScript(host?: ApiServerHost, unit?: MemberProce
  */
 export function installKeysScript(run: string): string {
     const settings = { ...KEYS, ...stagedKeysOf(run) };
-    return maintenanceScript(
-        "install-keys",
-        settings,
-        OWN_SERVERS,
-        WRITE_MANIFESTS,
-        OTHER_KEYS,
-        load("installKeys.sh"),
-    );
+    return maintenanceScript("install-keys", settings, load("installKeys.sh"));
 }
 
 /** Writes the saved objects into the restored data. @param revision the snapshot's revision */
@@ -145,8 +138,6 @@ export const RENEW_DEADLINE = Duration.seconds(RENEW_SECONDS).times(3).plus(Dura
 export const WAIT_FOR_TOKENS = maintenanceScript(
     "wait-for-tokens",
     { seconds: TOKEN_SECONDS },
-    RETRY,
-    CLIENTS,
     load("waitForTokens.sh"),
 );
 

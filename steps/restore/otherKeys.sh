@@ -1,3 +1,6 @@
+# Inputs: keys
+# Requires: ../manifests/write.sh ../ownServers.sh
+
 # install_keys FILE: replaces the encryption configuration of a stopped API server, and moves its manifest away. It then reads Secrets with the
 # other cluster's key, and writes them with its own. Exits on failure. Needs ownServers.sh and write.sh.
 install_keys() {

@@ -1,3 +1,7 @@
+# Inputs: nodes_file seconds api()
+# Includes: nodes.sh
+# Requires: ../retry.sh
+
 # Recreates the Nodes that the snapshot lacks, or has with another pod subnet, as keepNodes.sh saved them. A kubelet that registered its own
 # Node would get the next free subnet, while the host's bridge and the routes of other hosts have the previous one. Prints `recreated` and the
 # name of each Node that is another object than before the restore, also in a rerun. Needs clients.sh, nodes.sh, retry.sh.

@@ -193,14 +193,7 @@ export function forgetApiServersScript(addresses: readonly string[], host?: ApiS
 /** Recreates missing Nodes with their previous pod subnets, and prints which kubelets must restart. */
 export function recreateNodesScript(run: string, host?: ApiServerHost): string {
     const settings = { ...nodesOf(run), seconds: REGISTER_SECONDS };
-    return maintenanceScript(
-        "recreate-nodes",
-        settings,
-        RETRY,
-        clientsOf(host),
-        load("nodes.sh"),
-        load("recreateNodes.sh"),
-    );
+    return maintenanceScript("recreate-nodes", settings, RETRY, clientsOf(host), load("recreateNodes.sh"));
 }
 
 /** Restarts a node's flannel, and rebuilds its pod network if that has another subnet. */

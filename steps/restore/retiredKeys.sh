@@ -1,3 +1,6 @@
+# Inputs: pki seconds
+# Requires: ../keys/metricsServer.sh ../keys/publish.sh ../retry.sh
+
 # A snapshot from before a rotation lists the retired CAs, which aggregated API servers and joining nodes would trust again, and has
 # tokens that no API server accepts. This comes first, so that no other failure leaves them. Needs publish.sh, metricsServer.sh and retry.sh.
 if [ -e "$pki/cross.pem" ]; then

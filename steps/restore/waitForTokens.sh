@@ -1,3 +1,6 @@
+# Inputs: seconds
+# Includes: ../retry.sh clients.sh
+
 # Waits for the token controller to fill the Secrets that renewSecrets.sh has emptied, and prints those that are still empty. After a
 # restore, that controller starts only when the previous leader's lease has expired. Needs clients.sh and retry.sh.
 

@@ -1,3 +1,6 @@
+# Inputs: encryption_file pki rotation stage stages
+# Includes: common.sh ../hostLock.sh ../manifests/write.sh ../keys/embed.sh
+
 # Puts the files of a stage in place; the renewal that follows restarts whatever reads them. A host that dies in between has files of
 # two neighboring stages, which trust each other. Needs common.sh, embed.sh and write.sh.
 set -euo pipefail

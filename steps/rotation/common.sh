@@ -1,3 +1,5 @@
+# Inputs: encryption_file id rotation
+
 # What the scripts of a rotation share. The directory $rotation exists on a host from the start of a rotation until its end:
 #
 #   about                   its format, ID and scope, the new key generation, and the hash of the new CA

@@ -1,3 +1,6 @@
+# Inputs: id pki rotation scope stages
+# Includes: common.sh ../hostLock.sh ../keys/tokens.sh ../keys/generation.sh
+
 # Creates the new keys and the files of every stage on a control plane. Nothing uses them yet. Standard input has the encryption
 # configuration of each stage, a line each in base64. Needs common.sh, tokens.sh and generation.sh.
 set -euo pipefail

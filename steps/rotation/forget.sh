@@ -1,3 +1,6 @@
+# Inputs: rotation
+# Includes: common.sh
+
 # Deletes the files of the rotation, with the old keys. What is half deleted must not be taken for a rotation. Needs common.sh.
 set -euo pipefail
 if [ -e "$rotation" ]; then

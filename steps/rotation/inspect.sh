@@ -1,3 +1,6 @@
+# Inputs: checks_authorities encryption_file manifests pki role rotation snapshot_program stages
+# Includes: common.sh ../keys/tokens.sh ../apiServer/apiFlag.sh ../manifests/write.sh progress.sh
+
 # Follows progress.sh. Prints `ca` with the hash of the CA, `identity` with that of a control plane's public keys, `intermediate` for each CA
 # that another has signed, `problem` for each reason against a rotation, and `old` for each file that depends on an old key. Needs common.sh,
 # tokens.sh, apiFlag.sh and write.sh.

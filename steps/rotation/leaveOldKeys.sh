@@ -1,3 +1,7 @@
+# Inputs: key_name resources seconds store()
+# Includes: ../keys/publish.sh ../keys/reencrypt.sh
+# Requires: ../retry.sh common.sh
+
 # Frees the cluster's data of the old keys, while the API servers still have them. Prints the token Secrets that were reissued.
 # Needs common.sh, publish.sh and reencrypt.sh.
 require_rotation

@@ -1,3 +1,6 @@
+# Inputs: patterns rotation
+# Includes: common.sh
+
 # Prints the files of the rotation that match $patterns, as an archive in base64: a secret. Needs common.sh.
 set -euo pipefail
 require_rotation

@@ -1,3 +1,5 @@
+# Inputs: rotation
+
 # Prints how far this host is in a rotation; nothing if it takes part in none.
 if [ -e "$rotation" ]; then
     cat "$rotation/about" || exit 1

@@ -1,3 +1,7 @@
+# Inputs: rotation seconds api()
+# Includes: ../keys/metricsServer.sh
+# Requires: ../retry.sh
+
 # Restarts quorate's metrics-server with the new CA, before any kubelet presents it. Needs clients.sh, metricsServer.sh and retry.sh.
 
 # shellcheck disable=SC2317 # called by retry

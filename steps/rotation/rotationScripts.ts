@@ -1,23 +1,13 @@
 import { Duration } from "../../model/duration";
 import { layoutOf } from "../../model/hostLayout";
 import type { InventoryHost } from "../../model/inventory";
-import { API_FLAG } from "../apiServer/apiServerScripts";
 import { profileOf } from "../hostProfile";
 import { LIBRARY_DIRECTORY, loadScript, type ShellSettings } from "../hostScript";
-import { HOST_LOCK, maintenanceScript, RETRY } from "../maintenanceScript";
-import { WRITE_MANIFESTS } from "../manifests/manifestScripts";
+import { maintenanceScript, RETRY } from "../maintenanceScript";
 import type { EtcdTopology } from "../members/memberProcess";
 import { ADDON_LABEL } from "../network/addonObjects";
 import { clientsOf, KEYS, storeOf } from "../restore/restoreFiles";
-import {
-    EMBED_AUTHORITIES,
-    KEY_GENERATION,
-    METRICS_SERVER,
-    PUBLISH,
-    REENCRYPT,
-    ROTATION,
-    TOKENS,
-} from "../keys/keyFunctions";
+import { PUBLISH, ROTATION } from "../keys/keyFunctions";
 
 const load = (name: string): string => loadScript(__dirname, name);
 
@@ -57,21 +47,12 @@ export function inspectScript(host: Host, checksAuthorities: boolean): string {
         checks_authorities: checksAuthorities,
         snapshot_program: `${LIBRARY_DIRECTORY}/snapshot`,
     };
-    const texts = [TOKENS, API_FLAG, WRITE_MANIFESTS, load("progress.sh"), load("inspect.sh")];
-    return maintenanceScript("inspect-rotation", { ...pathsOf(host), ...settings }, COMMON, ...texts);
+    return maintenanceScript("inspect-rotation", { ...pathsOf(host), ...settings }, load("inspect.sh"));
 }
 
 /** Creates the new keys on a control plane. Its standard input is secret. */
 export function createScript(host: Host, id: string, scope: RotationScope): string {
-    return maintenanceScript(
-        "create-keys",
-        { ...pathsOf(host), id, scope },
-        COMMON,
-        HOST_LOCK,
-        TOKENS,
-        KEY_GENERATION,
-        load("create.sh"),
-    );
+    return maintenanceScript("create-keys", { ...pathsOf(host), id, scope }, load("create.sh"));
 }
 
 /** What each role gets of a stage. Workers get no private key, and etcd hosts only that of etcd's CA. */
@@ -84,25 +65,17 @@ const SHARE: Readonly<Record<Host["role"], readonly string[]>> = {
 
 /** On a control plane: prints the files for hosts of a role. Its output is secret. */
 export function packScript(host: Host, id: string, role: Host["role"]): string {
-    return maintenanceScript("pack-keys", { ...pathsOf(host), id, patterns: SHARE[role] }, COMMON, load("pack.sh"));
+    return maintenanceScript("pack-keys", { ...pathsOf(host), id, patterns: SHARE[role] }, load("pack.sh"));
 }
 
 /** Stores the output of {@link packScript}, from standard input. */
 export function unpackScript(host: Host, id: string): string {
-    return maintenanceScript("unpack-keys", { ...pathsOf(host), id }, COMMON, HOST_LOCK, load("unpack.sh"));
+    return maintenanceScript("unpack-keys", { ...pathsOf(host), id }, load("unpack.sh"));
 }
 
 /** Puts the files of a stage in place, and restarts nothing. Fails if the host is at a later stage. */
 export function applyScript(host: Host, id: string, stage: Stage): string {
-    return maintenanceScript(
-        "apply-keys",
-        { ...pathsOf(host), id, stage },
-        COMMON,
-        HOST_LOCK,
-        WRITE_MANIFESTS,
-        EMBED_AUTHORITIES,
-        load("apply.sh"),
-    );
+    return maintenanceScript("apply-keys", { ...pathsOf(host), id, stage }, load("apply.sh"));
 }
 
 /** Records what the host has completed. */
@@ -117,7 +90,7 @@ export function markScript(host: Host, id: string, milestone: string): string {
 
 /** Deletes the host's files of the rotation. */
 export function forgetScript(host: Host, id: string): string {
-    return maintenanceScript("forget-rotation", { ...pathsOf(host), id }, COMMON, load("forget.sh"));
+    return maintenanceScript("forget-rotation", { ...pathsOf(host), id }, load("forget.sh"));
 }
 
 /**
@@ -133,7 +106,7 @@ export function publishScript(host: Host, id: string, restartsMetrics: boolean):
         clientsOf(host),
         PUBLISH,
         'require_rotation\nretry "$seconds" 2 publish_authorities || exit 1',
-        ...(restartsMetrics ? [METRICS_SERVER, load("restartMetrics.sh")] : []),
+        ...(restartsMetrics ? [load("restartMetrics.sh")] : []),
     );
 }
 
@@ -151,8 +124,6 @@ export function leaveOldKeysScript(
         COMMON,
         RETRY,
         clientsOf(host),
-        PUBLISH,
-        REENCRYPT,
         load("leaveOldKeys.sh"),
     );
 }

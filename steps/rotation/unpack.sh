@@ -1,3 +1,6 @@
+# Inputs: rotation
+# Includes: common.sh ../hostLock.sh
+
 # Stores what pack.sh has printed, from standard input. Nothing uses it yet. Needs common.sh.
 set -euo pipefail
 [ ! -e "$rotation" ] || { require_rotation; exit; }

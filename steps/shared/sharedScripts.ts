@@ -10,7 +10,7 @@ import { createHash } from "node:crypto";
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
 import { CONTAINERD_UNIT, KUBELET_DROP_IN, KUBELET_UNIT } from "../containerRuntime/containerdConfig";
-import { loadScript } from "../hostScript";
+import { loadScript, readScript } from "../hostScript";
 import { podNetworkFiles } from "../network/podNetworkFiles";
 import { FIREWALL_UNIT, PACKET_FILTER_UNIT } from "../packetFilter/packetFilter";
 
@@ -40,7 +40,9 @@ function sharedScripts(): readonly SharedScript[] {
         "10-kubeadm.conf": KUBELET_DROP_IN,
         "quorate-firewall.service": PACKET_FILTER_UNIT,
         "quorate-ports.service": FIREWALL_UNIT,
-        ...Object.fromEntries(names.sort().map((name) => [name.replaceAll(path.sep, "/"), loadScript(root, name)])),
+        ...Object.fromEntries(
+            names.sort().map((name) => [name.replaceAll(path.sep, "/"), readScript(path.join(root, name)).text]),
+        ),
     };
     const scripts = Object.entries(texts).map(([name, whole]) => {
         const text = whole.trimEnd();

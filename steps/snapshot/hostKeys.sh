@@ -1,3 +1,6 @@
+# Inputs: aside home run
+# Requires: common.sh
+
 # An SSH server has several host keys, and a store pins one. The rclone of Debian and Ubuntu cannot ask for a key type, so it is shown
 # another key and refuses it. OpenSSH's client can ask, and then has the server prove which other keys it holds (UpdateHostKeys in
 # ssh_config(5)). Only keys proven that way are trusted.

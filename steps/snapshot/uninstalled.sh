@@ -1,3 +1,9 @@
+# Inputs: aside data encryption_file endpoint etcd_ca etcd_cert etcd_key has_peers identity_files inventory manifest
+# Inputs: manual_restore member_name members on_demand opened own_disk peer_url pki places run staging unit uploads
+# Inputs: has_member()
+# Requires: ../apiServer/apiFlag.sh ../etcd/findTool.sh ../members/etcdBinary.sh ../members/hasData.sh
+# Requires: ../members/memberProblems.sh apiVersion.sh common.sh inspect.sh stores.sh take.sh
+
 # The end of the snapshot program for another installer's host, to which it is sent with each call. It replaces functions of the same names.
 # The host's files are copied to the places that they have in a snapshot.
 kubernetes=$staging/kubernetes

@@ -67,7 +67,7 @@ export function uninstalledProgram(words: readonly string[], inventory: ClusterI
     };
     const parts = [
         ...["common", "stores", member === undefined ? "otherMembers" : "ownMember", "take", "inspect", "restore"],
-        ...(isRetention ? ["retention", "uninstalledRetention"] : []),
+        ...(isRetention ? ["uninstalledRetention"] : []),
         ...["prepareOwn", "apiVersion", ...(!isCreation && store.startsWith(UPLOAD_STORE) ? ["upload"] : [])],
     ];
     return maintenanceScript(

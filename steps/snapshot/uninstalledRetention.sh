@@ -1,3 +1,7 @@
+# Inputs: own_disk series moment()
+# Includes: retention.sh
+# Requires: stores.sh
+
 # Retention on another installer's host. It replaces functions of stores.sh and retention.sh, and those that only a timer has.
 
 # shellcheck disable=SC2317 # the other parts call these

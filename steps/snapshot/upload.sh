@@ -1,3 +1,5 @@
+# Requires: common.sh take.sh
+
 # A snapshot that quorate uploads to this host. Sent with each call whose store is upload:PURPOSE, and replaces the functions of the same
 # names. Retention never sees this directory; the timer deletes what an interrupted command left in it.
 upload=/var/lib/quorate/snapshots/uploads/${2#upload:}

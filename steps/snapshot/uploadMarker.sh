@@ -1,3 +1,6 @@
+# Inputs: host run series stores
+# Requires: main.sh stores.sh
+
 # While a control plane takes and uploads a scheduled snapshot, it keeps a marker file in the stores, so that the next control plane does
 # not start a second one. A marker's name has its time. It is renewed until the upload ends, and expires if its host dies.
 marker_renewal=120

@@ -163,5 +163,5 @@ export function closeSocketsScript(
     ingressSeconds: number,
 ): string {
     const settings = { address, api_port: port, seconds, ingress_seconds: ingressSeconds };
-    return maintenanceScript("close-sockets", settings, RETRY, END_QUIETLY, load("closeSockets.sh"));
+    return maintenanceScript("close-sockets", settings, load("closeSockets.sh"));
 }

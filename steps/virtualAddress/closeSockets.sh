@@ -1,3 +1,6 @@
+# Inputs: address api_port ingress_seconds quiet_ones seconds
+# Includes: ../retry.sh ../connections/endQuietly.sh
+
 # On the previous owner of the VIP, where no HAProxy has its connections: the kernel resets each one between two requests, and the
 # client reconnects to the new owner. Prints how many were never idle, and were cut. Needs retry.sh and endQuietly.sh.
 

@@ -1,3 +1,5 @@
+# Inputs: router_id table
+
 # On a backup that must not get the VIP: drops the advertisement with priority 0 that keepalived sends as it stops. This backup then
 # waits three intervals instead of a fraction of one, and hears the successor first. The chain is deleted with the table of passOn.sh.
 timeout 10 nft list table ip "$table" >/dev/null 2>&1 || exit 0

@@ -6,6 +6,7 @@ import path from "node:path";
 import { ensurePrograms } from "../../lab/programs";
 import { Progress } from "../../lab/progress";
 import { maintenanceScript } from "../../steps/maintenanceScript";
+import { headerFindings } from "../lint/scriptHeaders";
 import { linesAddedSince, shellFindings } from "../lint/shellcheck";
 
 const GOOD = '# Uses a setting, and a variable and a function of the step library.\nchanged "$unit $pending"\n';
@@ -21,12 +22,16 @@ describe("shellcheck of new shell files", () => {
     beforeEach(() => (root = mkdtempSync(path.join(os.tmpdir(), "quorate-shellcheck-"))));
     afterEach(() => rmSync(root, { recursive: true }));
 
-    /** Findings without shellcheck's own wording. */
-    async function check(files, rendered = {}, exempt = [], added = undefined) {
+    function write(files) {
         for (const [name, text] of Object.entries(files)) {
             mkdirSync(path.dirname(path.join(root, name)), { recursive: true });
             writeFileSync(path.join(root, name), String(text));
         }
+    }
+
+    /** Findings without shellcheck's own wording. */
+    async function check(files, rendered = {}, exempt = [], added = undefined) {
+        write(files);
         const findings = await shellFindings(root, exempt, () => ({ steps: [], maintenance: [], ...rendered }), added);
         return findings.map((finding) => finding.replace(/(SC\d+) .*/, "$1"));
     }
@@ -41,6 +46,12 @@ describe("shellcheck of new shell files", () => {
     it("reports a misspelt variable with its source file and line", async () => {
         const bad = GOOD.replace("$unit", "$unti");
         assert.deepEqual(await check({ "steps/new.sh": bad }, step(bad)), ["steps/new.sh:2: SC2154"]);
+    });
+
+    it("counts the lines of a header, which the rendered script lacks", async () => {
+        const bad = GOOD.replace("$unit", "$unti");
+        const files = { "steps/new.sh": `# Inputs: pending unti\n\n${bad}` };
+        assert.deepEqual(await check(files, step(bad)), ["steps/new.sh:4: SC2154"]);
     });
 
     it("reports a syntax error that shellcheck notices after the end of the file", async () => {
@@ -126,6 +137,52 @@ describe("shellcheck of new shell files", () => {
             git("commit", "--quiet", "--allow-empty", "--message=Later");
             git("clone", "--quiet", "--depth=1", `file://${root}`, "shallow");
             assert.equal(linesAddedSince(path.join(root, "shallow"), exemption), undefined);
+        });
+    });
+
+    describe("headers", () => {
+        const LIBRARIES = {
+            "retry.sh": 'retry() { "${@:3}" "$undeclared"; }\n',
+            "ready.sh": "port=1\nis_ready() { :; }\n",
+            "lock.sh": "flock 9\n",
+        };
+        function findings(text) {
+            const files = { ...LIBRARIES, "a/new.sh": text };
+            write(files);
+            const found = headerFindings(root, Object.keys(files), Object.keys(LIBRARIES));
+            return found.map((finding) => finding.replace(/^a\/new.sh: |;.*/g, ""));
+        }
+
+        it("accepts one that matches its script, and asks none of an exempt file", () => {
+            const header =
+                "# Inputs: seconds report()\n# Includes: ../lock.sh ../retry.sh\n# Requires: ../ready.sh\n\n";
+            assert.deepEqual(findings(`${header}retry "$seconds" 1 is_ready || report\n`), []);
+        });
+
+        it("reports each variable that is not declared, also one that may be unset", () => {
+            const text =
+                'own=1\nall=("$listed")\n[ -z "$tested" ] || echo "$own $plain ${optional:-$other} ${all[*]}"\n';
+            assert.deepEqual(
+                findings(text).sort(),
+                ["listed", "optional", "other", "plain", "tested"].map((name) => `reads $${name}`),
+            );
+        });
+
+        it("reports a call of a file that is not declared, but no word of a message or comment", () => {
+            assert.deepEqual(findings("if retry 9 1 is_ready; then date; fi\n"), ["calls retry", "calls is_ready"]);
+            assert.deepEqual(findings('# Not is_ready\necho "it failed; retry later"\n'), []);
+        });
+
+        it("reports what is declared and not used", () => {
+            const text = "# Inputs: seconds report()\n# Includes: ../retry.sh\n# Requires: ../ready.sh\n\ndate\n";
+            assert.deepEqual(
+                findings(text),
+                ["seconds", "report()", "../retry.sh", "../ready.sh"].map((name) => `does not use ${name}`),
+            );
+        });
+
+        it("reports a file that does not exist", () => {
+            assert.deepEqual(findings("# Requires: gone.sh\n"), ["its header names gone.sh, which does not exist"]);
         });
     });
 

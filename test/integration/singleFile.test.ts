@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { QUORATE_VERSION } from "../../model/quorateVersion";
+import { loadScript } from "../../steps/hostScript";
 import { sharedScriptsDigest } from "../../steps/shared/sharedScripts";
 import { buildExecutable } from "../../tools/singleFile/executable";
 import { buildScript } from "../../tools/singleFile/script";
@@ -24,6 +25,7 @@ const WITH_TEST_COMMANDS = `
 import { run } from "./maintenance/cli/main";
 import { runProcess } from "./maintenance/cli/processIo";
 import { startProber } from "./maintenance/cli/proberProcess";
+import { loadScript } from "../../steps/hostScript";
 import { sharedScriptsDigest } from "./steps/shared/sharedScripts";
 const [command, directory, outputs] = process.argv.slice(2);
 if (command === "scripts") console.log(sharedScriptsDigest());
@@ -103,7 +105,7 @@ describe("the CLI as one file", function () {
             // The hosts print nothing, so the cluster is not healthy.
             assert.equal(code, 4, stderr);
             assert.match(stdout, /v1\.36\.99/);
-            const script = readFileSync(join(ROOT, "steps/host/showServices.sh"), "utf8").trim();
+            const script = loadScript(join(ROOT, "steps/host"), "showServices.sh").trim();
             assert.ok(commands.some((command) => command.includes(script)));
         });
 

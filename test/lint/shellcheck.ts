@@ -1,8 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { type HostScript, renderHostScript } from "../../steps/hostScript";
+import { type HostScript, readScript, renderHostScript } from "../../steps/hostScript";
 import { missingProgram } from "../runner/requirements";
+import { headerFindings } from "./scriptHeaders";
 
 /** The shell files of the first release. A changed byte reruns a step on every host, so only new lines are checked. */
 const EXEMPT = "test/lint/shellcheckExempt.txt";
@@ -56,7 +57,7 @@ export async function shellFindings(
         ...missing,
         ...checked.flatMap((file) => {
             const only = exempt.includes(file) ? added.get(file) : undefined;
-            return findingsOf(file, readFileSync(path.join(root, file), "utf8"), scripts, only);
+            return findingsOf(root, file, scripts, only);
         }),
     ];
 }
@@ -103,17 +104,19 @@ function textsOf({ steps, maintenance }: Rendered): string[] {
     return [...new Set([...bodies, ...installed, ...maintenance])];
 }
 
-function findingsOf(file: string, source: string, scripts: readonly string[], only?: ReadonlySet<number>): string[] {
-    const text = source.trimEnd();
-    const lines = text.split("\n").length;
+function findingsOf(root: string, file: string, scripts: readonly string[], only?: ReadonlySet<number>): string[] {
+    const source = readFileSync(path.join(root, file), "utf8");
+    const text = readScript(path.join(root, file)).text.trimEnd();
+    const lines = source.trimEnd().split("\n").length;
+    const headerLines = lines - text.split("\n").length;
     const uses = scripts.flatMap((script) => {
         const index = `\n${script}\n`.indexOf(`\n${text}\n`);
-        return index < 0 ? [] : [{ script, offset: script.slice(0, index).split("\n").length - 1 }];
+        return index < 0 ? [] : [{ script, offset: script.slice(0, index).split("\n").length - 1 - headerLines }];
     });
     const results = (uses.length > 0 ? uses : [{ script: source, offset: 0 }]).map(({ script, offset }) =>
         commentsOn(script)
             .map((comment) => ({ ...comment, line: comment.line - offset }))
-            .filter(({ line, code }) => (line >= 1 && line <= lines) || code === UNPARSED),
+            .filter(({ line, code }) => (line > headerLines && line <= lines) || code === UNPARSED),
     );
     const isInAll = ({ line, code }: Comment) =>
         results.every((result) => result.some((other) => other.line === line && other.code === code));
@@ -166,7 +169,9 @@ async function main(): Promise<readonly string[]> {
             require("../unit/steps/renderedScripts") as typeof import("../unit/steps/renderedScripts");
         return { steps: steps(), maintenance: SENT };
     };
-    return shellFindings(root, exempt, render, added);
+    const findings = await shellFindings(root, exempt, render, added);
+    const hostScripts = shellFiles(root, "steps");
+    return [...findings, ...headerFindings(root, hostScripts, exempt)];
 }
 
 if (require.main === module) {
