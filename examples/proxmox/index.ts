@@ -86,7 +86,8 @@ function createHost({ name, role, node, address }: (typeof machines)[number]) {
             rebootAfterUpdate: false,
         },
         // The replacement has the same address. Without ignoreChanges, an edit of the cloud-config would replace every VM,
-        // and the provider would report a changed disk speed in every preview.
+        // and the provider would report a changed disk speed in every preview
+        // (https://github.com/muhlba91/pulumi-proxmoxve/issues/664). If you set a speed limit, remove `disks[0].speed`.
         { deleteBeforeReplace: true, ignoreChanges: ["initialization.userDataFileId", "disks[0].speed"] },
     );
     return {
