@@ -11,7 +11,7 @@ import { clusterArtifacts } from "../lab/artifacts/catalogue";
 import { run } from "../lab/process";
 import { Progress } from "../lab/progress";
 import { untilSucceeds } from "../lab/wait";
-import { AGE_LIMITS } from "../maintenance/endpoints/connectionAge";
+import { AGE_LIMITS } from "../maintenance/adapters/loadBalancers/connectionAge";
 import { CONNECTION_AGE_SECONDS } from "../model/connectionAge";
 import { table } from "./table";
 

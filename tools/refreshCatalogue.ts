@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { Command } from "commander";
-import { newestPatch } from "../maintenance/versions/releases";
+import { newestPatch } from "../maintenance/setup/versions/releases";
 import { completeVersions } from "../steps/artifacts/catalogue";
 import type { Component } from "../steps/artifacts/downloads";
 import { COMPONENTS, minorOf } from "../steps/artifacts/newestVersions";

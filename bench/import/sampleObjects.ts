@@ -1,4 +1,4 @@
-import type { ApiObject } from "../../maintenance/objects/apiObject";
+import type { ApiObject } from "../../maintenance/export/apiObject";
 
 const APPLICATIONS_PER_NAMESPACE = 20;
 

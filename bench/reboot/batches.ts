@@ -4,7 +4,7 @@ import { whileLocked } from "../../lab/lock";
 import { Progress } from "../../lab/progress";
 import { statePath } from "../../lab/settings";
 import { systemClock } from "../../maintenance/base/clock";
-import { DEFAULT_BATCH_LIMIT as DEFAULT } from "../../maintenance/cluster/batchLimit";
+import { DEFAULT_BATCH_LIMIT as DEFAULT } from "../../maintenance/ports/batchLimit";
 import { interruption } from "../rounds";
 import { spreadText, table } from "../table";
 import { ensureUp } from "./benchmark";

@@ -2,7 +2,7 @@ import { applyObjects, kubectl } from "../../lab/cluster/kubectl";
 import { ordinaryObjects } from "../../lab/cluster/ordinaryApplication";
 import { whileLocked } from "../../lab/lock";
 import { Progress } from "../../lab/progress";
-import { SIGTERM_DELAY } from "../../maintenance/cluster/kubelets";
+import { SIGTERM_DELAY } from "../../maintenance/ports/kubelets";
 import { interruption } from "../rounds";
 import { spreadText, table } from "../table";
 import { ensureUp } from "./benchmark";

@@ -1,6 +1,6 @@
-import type { BalancerControl } from "../../maintenance/cluster/balancers";
-import type { HostControl } from "../../maintenance/cluster/hosts";
-import type { NodeControl } from "../../maintenance/cluster/nodes";
+import type { BalancerControl } from "../../maintenance/ports/balancers";
+import type { HostControl } from "../../maintenance/ports/hosts";
+import type { NodeControl } from "../../maintenance/ports/nodes";
 import type { Clock } from "../../maintenance/base/clock";
 
 /** The dependencies of a hand-written loop. */

@@ -3,7 +3,7 @@ import { isHealthy } from "../../lab/cluster/health";
 import type { Application } from "../../lab/cluster/ordinaryApplication";
 import { LabError } from "../../lab/errors";
 import { readJson } from "../../maintenance/adapters/kubernetes/apiRead";
-import type { NodeView } from "../../maintenance/cluster/nodes";
+import type { NodeView } from "../../maintenance/ports/nodes";
 import { exchange } from "../../maintenance/probe/httpExchange";
 import { errorLine } from "../../maintenance/base/errorLine";
 import type { Clock } from "../../maintenance/base/clock";

@@ -1,4 +1,4 @@
-import type { ClusterPorts } from "../../maintenance/cluster/clusterPorts";
+import type { ClusterPorts } from "../../maintenance/ports/clusterPorts";
 import { openApiCaller, type ApiCaller } from "../../maintenance/adapters/kubernetes/apiCaller";
 import { freshReads } from "../../maintenance/adapters/kubernetes/clusterReads";
 import { readKubeconfig } from "../../maintenance/adapters/kubernetes/kubeconfig";

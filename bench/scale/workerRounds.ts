@@ -1,4 +1,4 @@
-import { type BatchLimit, DEFAULT_BATCH_LIMIT } from "../../maintenance/cluster/batchLimit";
+import { type BatchLimit, DEFAULT_BATCH_LIMIT } from "../../maintenance/ports/batchLimit";
 import type { JournalEntry } from "../../maintenance/engine/journal/journal";
 import { random } from "../../test/unit/maintenance/engine/simulation/random";
 import { openSession, planAll } from "../../test/unit/maintenance/engine/simulation/simSession";

@@ -1,8 +1,8 @@
 import { gate } from "../../maintenance/phases/gate/gate";
-import { gatherDisruptionFacts } from "../../maintenance/facts/disruption/gatherDisruptionFacts";
+import { gatherDisruptionFacts } from "../../maintenance/checks/facts/disruption/gatherDisruptionFacts";
 import { REBOOT } from "../../maintenance/actions/reboot/reboot";
 import { planReboot } from "../../maintenance/actions/reboot/planReboot";
-import type { ClusterPorts } from "../../maintenance/cluster/clusterPorts";
+import type { ClusterPorts } from "../../maintenance/ports/clusterPorts";
 import { type HostScope, newBatchScope } from "../../maintenance/phases/hostScope";
 import { awaitNode } from "../../maintenance/phases/node/awaitNode";
 import { volumesDetached } from "../../maintenance/phases/pods/volumesDetached";
@@ -11,8 +11,8 @@ import type { ClusterInventory } from "../../model/inventory";
 import { LabError } from "../../lab/errors";
 import { DRAINED, RUN_ID, WORKERS } from "./size";
 import { impactOf } from "../../maintenance/checks/disruption/impact";
-import { disruptionFindings } from "../../maintenance/preflight/clusterHealth";
-import { refuseProblems } from "../../maintenance/preflight/preflight";
+import { disruptionFindings } from "../../maintenance/rolling/preflight/clusterHealth";
+import { refuseProblems } from "../../maintenance/rolling/preflight/preflight";
 
 /** A piece of work that is measured. */
 export interface Work {

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { readFileSync, rmSync } from "node:fs";
 import { promisify } from "node:util";
-import { readManifest } from "../../maintenance/cluster/snapshots";
+import { readManifest } from "../../maintenance/ports/snapshots";
 import { openRestoreControl } from "../../maintenance/adapters/host/restoreControl";
 import { systemClock } from "../../maintenance/base/clock";
 import { Duration } from "../../model/duration";

@@ -1,5 +1,5 @@
-import { FIELDS_LEFT_OUT } from "../../maintenance/objects/declared";
-import { KINDS_LEFT_OUT, OBJECTS_LEFT_OUT, SECRETS } from "../../maintenance/objects/exclusions";
+import { FIELDS_LEFT_OUT } from "../../maintenance/export/declared";
+import { KINDS_LEFT_OUT, OBJECTS_LEFT_OUT, SECRETS } from "../../maintenance/export/exclusions";
 import { code, head, table } from "./markdown";
 
 /** The reference of what exports leave out. */

@@ -1,6 +1,6 @@
 import { HOST_ACTIONS, ROLLING_ACTIONS } from "../../maintenance/actions/actions";
-import { FENCE_HOST } from "../../maintenance/actions/drain/fence";
-import { FENCE_SEQUENCE } from "../../maintenance/actions/drain/fencePhases";
+import { FENCE_HOST } from "../../maintenance/actions/outOfService/fence";
+import { FENCE_SEQUENCE } from "../../maintenance/actions/outOfService/fencePhases";
 import { departureOf } from "../../maintenance/actions/leave/departure";
 import { DESTROY } from "../../maintenance/actions/leave/destroy";
 import { REBOOT } from "../../maintenance/actions/reboot/reboot";

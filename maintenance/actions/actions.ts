@@ -1,8 +1,8 @@
 import { Duration } from "../../model/duration";
 import type { ClusterInventory } from "../../model/inventory";
 import { StoredFormatError } from "../../model/storedFormat";
-import { lockedCommand, type RestoreLock } from "../cluster/restore";
-import { isShutdownLock } from "../cluster/wholeCluster";
+import { lockedCommand, type RestoreLock } from "../ports/restore";
+import { isShutdownLock } from "../ports/wholeCluster";
 import type { Action } from "../engine/action";
 import { heldBy, isUnfinished } from "../engine/lock/hostLock";
 import type { RollingAction } from "../rolling/rolling";
@@ -13,8 +13,8 @@ import { CERTS, CERTS_IN_PLACE, type CertsRequest, renewalPlanner, renewalSettin
 import { onlyControlPlane } from "./certs/planCerts";
 import { CERTS_DRAINED } from "./certs/renewDrained";
 import { expiredCertificatesJob, RENEW_EXPIRED } from "./certs/renewExpired";
-import { DRAIN_HOST } from "./drain/drain";
-import { UNDRAIN_HOST } from "./drain/undrain";
+import { DRAIN_HOST } from "./outOfService/drain";
+import { UNDRAIN_HOST } from "./outOfService/undrain";
 import { COMPACT, compactJob, DEFRAG, defragJob } from "./etcd/defrag";
 import {
     MOVE_LEADER,

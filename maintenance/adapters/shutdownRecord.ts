@@ -4,7 +4,7 @@ import { z } from "zod";
 import type { ClusterInventory } from "../../model/inventory";
 import { refuseNewerFormat, STORED_FORMATS, StoredFormatError } from "../../model/storedFormat";
 import { replaceFile } from "../base/replaceFile";
-import { shutdownRecordSchema, type ShutdownStore } from "../cluster/wholeCluster";
+import { shutdownRecordSchema, type ShutdownStore } from "../ports/wholeCluster";
 
 /** The Pulumi stack from which a cluster was read. */
 export interface StackName {

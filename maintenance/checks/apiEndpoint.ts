@@ -1,6 +1,6 @@
 import { inventoryBalancers } from "../../model/inventory";
-import { whyUnready, type Observation } from "../facts/clusterFacts";
-import { unreachablePhrases } from "../endpoints/balancerWords";
+import { whyUnready, type Observation } from "./facts/clusterFacts";
+import { unreachablePhrases } from "../adapters/loadBalancers/balancerWords";
 import { problem, type Check, type Finding } from "./check";
 
 /** The API is ready through each load balancer and through the endpoint, with the cluster's certificate. */

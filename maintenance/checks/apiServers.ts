@@ -1,5 +1,5 @@
 import { inventoryHosts } from "../../model/inventory";
-import type { SharedFacts } from "../facts/sharedFacts";
+import type { SharedFacts } from "./facts/sharedFacts";
 import { blocker, problem, staysUp, type Check } from "./check";
 
 /**

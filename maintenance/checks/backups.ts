@@ -1,8 +1,8 @@
 import { parseSchedule, type NextDue } from "../../model/cron";
 import { shortList } from "../base/shortList";
-import type { BackupSchedule } from "../cluster/components";
-import { valueOf } from "../facts/queryResult";
-import type { Observation } from "../facts/clusterFacts";
+import type { BackupSchedule } from "../ports/components";
+import { valueOf } from "./facts/queryResult";
+import type { Observation } from "./facts/clusterFacts";
 import { formatAge } from "./formatAge";
 import { problem, warning, type Check, type Finding } from "./check";
 

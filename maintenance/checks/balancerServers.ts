@@ -1,12 +1,12 @@
 import { inventoryHosts, type InventoryLoadBalancer } from "../../model/inventory";
-import { settableBalancers, type ServerView } from "../cluster/balancers";
-import { isAmong, unusedServers } from "../cluster/downServers";
-import { hasNoPod } from "../cluster/services";
-import { distributionOf } from "../distributions/distribution";
-import type { SharedFacts } from "../facts/sharedFacts";
-import { unreachablePhrases, programWith, type BalancerProgram } from "../endpoints/balancerWords";
+import { settableBalancers, type ServerView } from "../ports/balancers";
+import { isAmong, unusedServers } from "../ports/downServers";
+import { hasNoPod } from "../ports/services";
+import { distributionOf } from "../ports/distributions/distribution";
+import type { SharedFacts } from "./facts/sharedFacts";
+import { unreachablePhrases, programWith, type BalancerProgram } from "../adapters/loadBalancers/balancerWords";
 import { blocker, problem, staysUp, warning, type Check, type Finding, type PlannedDisruption } from "./check";
-import { traitsOf } from "../endpoints/design";
+import { traitsOf } from "../adapters/loadBalancers/design";
 
 /** One backend on one load balancer. */
 interface Pool {

@@ -7,9 +7,9 @@ import {
     WARN_DAYS,
     warnDays,
     type Renewer,
-} from "../cluster/certificates";
-import { isApiUp, memberHosts, type Observation } from "../facts/clusterFacts";
-import { certificateHolders, certificatesOf, expiredHosts } from "../facts/certificateExpiry";
+} from "../ports/certificates";
+import { isApiUp, memberHosts, type Observation } from "./facts/clusterFacts";
+import { certificateHolders, certificatesOf, expiredHosts } from "./facts/certificateExpiry";
 import { joinWithAnd, mergeSubjects, problem, warning, type Check, type Finding } from "./check";
 
 const NEW_KUBECONFIG = "get a new kubeconfig, such as /etc/kubernetes/admin.conf of a renewed control plane";

@@ -1,6 +1,6 @@
-import type { Observation } from "../facts/clusterFacts";
-import type { MemberFacts, SharedFacts } from "../facts/sharedFacts";
-import type { PodFacts, DisruptionFacts } from "../facts/disruption/disruptionFacts";
+import type { Observation } from "./facts/clusterFacts";
+import type { MemberFacts, SharedFacts } from "./facts/sharedFacts";
+import type { PodFacts, DisruptionFacts } from "./facts/disruption/disruptionFacts";
 import { apiEndpoint } from "./apiEndpoint";
 import { apiServers } from "./apiServers";
 import { automaticReboots } from "./automaticReboots";

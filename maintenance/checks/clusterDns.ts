@@ -1,6 +1,6 @@
 import { dnsServiceName } from "../../model/inventory";
-import { valueOf } from "../facts/queryResult";
-import type { Observation } from "../facts/clusterFacts";
+import { valueOf } from "./facts/queryResult";
+import type { Observation } from "./facts/clusterFacts";
 import { problem, type Check } from "./check";
 
 /** The DNS Service resolves names. CoreDNS can be ready while its Service is missing or its Corefile is wrong. */

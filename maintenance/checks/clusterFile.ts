@@ -1,5 +1,5 @@
-import { UPDATE_FILE } from "../cluster/fileDifference";
-import type { Observation } from "../facts/clusterFacts";
+import { UPDATE_FILE } from "../ports/fileDifference";
+import type { Observation } from "./facts/clusterFacts";
 import { problem, type Check } from "./check";
 
 /** A cluster file still describes its cluster. Runs are refused while it does not. */

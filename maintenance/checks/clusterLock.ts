@@ -1,10 +1,10 @@
 import { HOST_LOCK } from "../../steps/restore/restoreFiles";
-import { isPlanning, parseHolder } from "../cluster/lockHolder";
-import { lockedCommand } from "../cluster/restore";
-import type { LeaseRecord } from "../cluster/runStore";
-import { isUpRun } from "../cluster/upRun";
-import { isShutdownLock, SHUTDOWN_LOCK_ADVICE } from "../cluster/wholeCluster";
-import { hostLocksOf, type Observation } from "../facts/clusterFacts";
+import { isPlanning, parseHolder } from "../ports/lockHolder";
+import { lockedCommand } from "../ports/restore";
+import type { LeaseRecord } from "../ports/runStore";
+import { isUpRun } from "../ports/upRun";
+import { isShutdownLock, SHUTDOWN_LOCK_ADVICE } from "../ports/wholeCluster";
+import { hostLocksOf, type Observation } from "./facts/clusterFacts";
 import { joinWithAnd, problem, warning, type Check, type Finding } from "./check";
 import { GRACE_FACTOR } from "./leases";
 

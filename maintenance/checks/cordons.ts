@@ -1,9 +1,9 @@
-import { EXCLUSION, REMEDIATION_EXCLUSION } from "../cluster/nodes";
-import { valueOf } from "../facts/queryResult";
-import type { Observation } from "../facts/clusterFacts";
-import type { SharedFacts } from "../facts/sharedFacts";
-import { isUpRun } from "../cluster/upRun";
-import { SHUTDOWN_RUN, START_COMMAND } from "../cluster/wholeCluster";
+import { EXCLUSION, REMEDIATION_EXCLUSION } from "../ports/nodes";
+import { valueOf } from "./facts/queryResult";
+import type { Observation } from "./facts/clusterFacts";
+import type { SharedFacts } from "./facts/sharedFacts";
+import { isUpRun } from "../ports/upRun";
+import { SHUTDOWN_RUN, START_COMMAND } from "../ports/wholeCluster";
 import { mergeSubjects, staysUp, warning, type Check } from "./check";
 import { isLive } from "./clusterLock";
 

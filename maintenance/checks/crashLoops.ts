@@ -1,4 +1,4 @@
-import type { ClusterFacts } from "../facts/clusterFacts";
+import type { ClusterFacts } from "./facts/clusterFacts";
 import { type Finding, problem, warning } from "./check";
 
 /** An instance that has run for this long has recovered, or is a standby behind a leader that works. */

@@ -1,5 +1,5 @@
-import { valueOf } from "../facts/queryResult";
-import type { Observation } from "../facts/clusterFacts";
+import { valueOf } from "./facts/queryResult";
+import type { Observation } from "./facts/clusterFacts";
 import { problem, type Check } from "./check";
 
 /** Every DaemonSet has a ready pod on each of its nodes (TRAPS 33). */

@@ -1,5 +1,5 @@
-import { valueOf } from "../facts/queryResult";
-import type { Observation } from "../facts/clusterFacts";
+import { valueOf } from "./facts/queryResult";
+import type { Observation } from "./facts/clusterFacts";
 import { problem, warning, type Check } from "./check";
 
 /**

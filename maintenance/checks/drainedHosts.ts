@@ -1,6 +1,6 @@
-import { drainedText } from "../cluster/drains";
-import { isServing } from "../cluster/downServers";
-import type { SharedFacts } from "../facts/sharedFacts";
+import { drainedText } from "../ports/drains";
+import { isServing } from "../ports/downServers";
+import type { SharedFacts } from "./facts/sharedFacts";
 import { type Check, joinWithAnd, warning } from "./check";
 
 /** Reports drained hosts. It reads `unfiltered`, the facts that still include hosts that are out of service. */

@@ -1,7 +1,7 @@
 import type { Remedies } from "../../model/remedies";
-import { isOrphaned, UNIDENTIFIED_MEMBER, type EtcdView } from "../cluster/etcd";
-import { remediesFor } from "../distributions/distribution";
-import type { MemberFacts } from "../facts/sharedFacts";
+import { isOrphaned, UNIDENTIFIED_MEMBER, type EtcdView } from "../ports/etcd";
+import { remediesFor } from "../ports/distributions/distribution";
+import type { MemberFacts } from "./facts/sharedFacts";
 import { problem, staysUp, type Check } from "./check";
 import { corruptMemberAdvice } from "./memberWords";
 

@@ -1,8 +1,8 @@
 import { inventoryMembers } from "../../model/inventory";
-import { revisionLag } from "../facts/etcdLag";
-import { valueOf } from "../facts/queryResult";
+import { revisionLag } from "./facts/etcdLag";
+import { valueOf } from "./facts/queryResult";
 import { problem, warning, type Check, type Finding } from "./check";
-import type { Observation } from "../facts/clusterFacts";
+import type { Observation } from "./facts/clusterFacts";
 
 /**
  * The log entries that etcd keeps for a slow follower (its snapshot-catchup-entries). A follower further behind needs a

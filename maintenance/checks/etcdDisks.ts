@@ -1,8 +1,8 @@
 import { inventoryMembers } from "../../model/inventory";
-import type { MemberDisk } from "../cluster/etcd";
-import { valueOf } from "../facts/queryResult";
-import type { Observation } from "../facts/clusterFacts";
-import type { SharedFacts } from "../facts/sharedFacts";
+import type { MemberDisk } from "../ports/etcd";
+import { valueOf } from "./facts/queryResult";
+import type { Observation } from "./facts/clusterFacts";
+import type { SharedFacts } from "./facts/sharedFacts";
 import { problem, warning, type Check, type Finding } from "./check";
 
 const MEBI = 2 ** 20;

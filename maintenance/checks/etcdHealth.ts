@@ -1,9 +1,9 @@
 import type { Remedies } from "../../model/remedies";
-import { drainOf } from "../cluster/drains";
-import { isHealthyVoter, type EtcdMemberView, type EtcdView } from "../cluster/etcd";
-import { needsEveryMember } from "../cluster/outages";
-import { remediesFor } from "../distributions/distribution";
-import type { MemberFacts } from "../facts/sharedFacts";
+import { drainOf } from "../ports/drains";
+import { isHealthyVoter, type EtcdMemberView, type EtcdView } from "../ports/etcd";
+import { needsEveryMember } from "../ports/outages";
+import { remediesFor } from "../ports/distributions/distribution";
+import type { MemberFacts } from "./facts/sharedFacts";
 import { describeHost } from "./etcdMembers";
 import { readMemberLog, replaceMember } from "./memberWords";
 import { problem, staysUp, type Check, type Finding, type PlannedDisruption } from "./check";

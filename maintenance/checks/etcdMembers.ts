@@ -1,7 +1,7 @@
-import { drainOf } from "../cluster/drains";
-import type { EtcdMemberView } from "../cluster/etcd";
-import { remediesFor } from "../distributions/distribution";
-import type { MemberFacts } from "../facts/sharedFacts";
+import { drainOf } from "../ports/drains";
+import type { EtcdMemberView } from "../ports/etcd";
+import { remediesFor } from "../ports/distributions/distribution";
+import type { MemberFacts } from "./facts/sharedFacts";
 import { replaceMember, startMembers } from "./memberWords";
 import { problem, staysUp, type Check, type Finding, type PlannedDisruption } from "./check";
 

@@ -1,7 +1,7 @@
-import type { EtcdMember } from "../cluster/etcd";
-import { remediesFor } from "../distributions/distribution";
-import { valueOf } from "../facts/queryResult";
-import { memberHosts, type Observation, hasQuorum, knownMembers } from "../facts/clusterFacts";
+import type { EtcdMember } from "../ports/etcd";
+import { remediesFor } from "../ports/distributions/distribution";
+import { valueOf } from "./facts/queryResult";
+import { memberHosts, type Observation, hasQuorum, knownMembers } from "./facts/clusterFacts";
 import { joinWithAnd, problem, type Check } from "./check";
 import { readMemberLog } from "./memberWords";
 

@@ -1,5 +1,5 @@
 import { WATCHDOG_UNIT } from "../../steps/etcd/watchdogScript";
-import type { Observation } from "../facts/clusterFacts";
+import type { Observation } from "./facts/clusterFacts";
 import { type Check, type Finding, joinWithAnd, warning } from "./check";
 
 /** Only warnings: the API servers work without the watchdog, and an ejection protects them. */

@@ -1,7 +1,7 @@
 import { inventoryHosts } from "../../model/inventory";
-import { expiresBy, type HostCertificates } from "../cluster/certificates";
-import type { SharedFacts } from "../facts/sharedFacts";
-import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
+import { expiresBy, type HostCertificates } from "../ports/certificates";
+import type { SharedFacts } from "./facts/sharedFacts";
+import type { DisruptionFacts } from "./facts/disruption/disruptionFacts";
 import { balancerServers } from "./balancerServers";
 import type { Check } from "./check";
 import { GATE } from "./checks";

@@ -1,6 +1,6 @@
-import type { HealthResult } from "../cluster/health";
-import { remediesFor } from "../distributions/distribution";
-import type { Observation } from "../facts/clusterFacts";
+import type { HealthResult } from "../ports/health";
+import { remediesFor } from "../ports/distributions/distribution";
+import type { Observation } from "./facts/clusterFacts";
 import { type Check, problem, warning } from "./check";
 
 /** Degraded storage or a degraded database cannot lose another node. Neither a run's baseline nor its policy excuses that. */

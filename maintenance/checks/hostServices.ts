@@ -1,4 +1,4 @@
-import type { Observation } from "../facts/clusterFacts";
+import type { Observation } from "./facts/clusterFacts";
 import { problem, type Check } from "./check";
 
 /** systemd runs what each role needs. */

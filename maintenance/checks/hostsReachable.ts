@@ -1,9 +1,9 @@
 import { hasMember, type InventoryHost } from "../../model/inventory";
 import { loginText } from "../adapters/ssh/remote";
-import { isHealthyVoter } from "../cluster/etcd";
-import { fenceCommandFor } from "../cluster/power";
-import { remediesFor } from "../distributions/distribution";
-import type { SharedFacts } from "../facts/sharedFacts";
+import { isHealthyVoter } from "../ports/etcd";
+import { fenceCommandFor } from "../ports/power";
+import { remediesFor } from "../ports/distributions/distribution";
+import type { SharedFacts } from "./facts/sharedFacts";
 import { withoutName } from "../base/withoutName";
 import { problem, type Check } from "./check";
 

@@ -1,4 +1,4 @@
-import type { Observation } from "../facts/clusterFacts";
+import type { Observation } from "./facts/clusterFacts";
 import { type Check, joinWithAnd, warning } from "./check";
 
 /** Only a warning: the node keeps running with its previous settings. */

@@ -1,9 +1,9 @@
 import type { ClusterInventory } from "../../model/inventory";
-import { distributionOf } from "../distributions/distribution";
-import { holderHostname, type Hostnames, possibleHolders } from "../facts/hostnames";
-import { valueOf } from "../facts/queryResult";
-import type { Observation } from "../facts/clusterFacts";
-import type { LeaseFacts } from "../cluster/leaders";
+import { distributionOf } from "../ports/distributions/distribution";
+import { holderHostname, type Hostnames, possibleHolders } from "./facts/hostnames";
+import { valueOf } from "./facts/queryResult";
+import type { Observation } from "./facts/clusterFacts";
+import type { LeaseFacts } from "../ports/leaders";
 import { problem, type Check, type Finding } from "./check";
 import { crashLoops } from "./crashLoops";
 

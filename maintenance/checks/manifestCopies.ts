@@ -1,4 +1,4 @@
-import type { Observation } from "../facts/clusterFacts";
+import type { Observation } from "./facts/clusterFacts";
 import { type Check, warning } from "./check";
 
 /** Only a warning: a copy does no harm until the manifest changes. */

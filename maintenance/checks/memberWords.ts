@@ -1,7 +1,7 @@
 import { type ClusterInventory, inventoryMembers } from "../../model/inventory";
 import type { Remedies } from "../../model/remedies";
 import { memberUnit } from "../../steps/host/hostUnits";
-import { isHealthyVoter, isCorrupt, type EtcdMemberView, type EtcdView } from "../cluster/etcd";
+import { isHealthyVoter, isCorrupt, type EtcdMemberView, type EtcdView } from "../ports/etcd";
 
 /** How to replace a host's member. `quorate etcd replace` needs all other members healthy, and a quorum of them. */
 export function replaceMember(host: string, members: readonly EtcdMemberView[], remedy: string): string {

@@ -1,7 +1,7 @@
 import { inventoryNodes } from "../../model/inventory";
-import { remediesFor } from "../distributions/distribution";
-import type { NodeFacts, SharedFacts } from "../facts/sharedFacts";
-import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
+import { remediesFor } from "../ports/distributions/distribution";
+import type { NodeFacts, SharedFacts } from "./facts/sharedFacts";
+import type { DisruptionFacts } from "./facts/disruption/disruptionFacts";
 import { problem, staysUp, type Check, type Finding, type PlannedDisruption } from "./check";
 import { groupedOnce } from "./groupedOnce";
 import { lastResult } from "./lastResult";

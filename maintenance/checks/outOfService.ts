@@ -1,7 +1,7 @@
-import { drainOf } from "../cluster/drains";
-import { remediesFor } from "../distributions/distribution";
-import { querySucceeded, type QueryResult } from "../facts/queryResult";
-import type { Observation } from "../facts/clusterFacts";
+import { drainOf } from "../ports/drains";
+import { remediesFor } from "../ports/distributions/distribution";
+import { querySucceeded, type QueryResult } from "./facts/queryResult";
+import type { Observation } from "./facts/clusterFacts";
 import { warning, type Check } from "./check";
 
 /** Reports each worker that is out of service. No other check reports anything about such a worker. */

@@ -1,6 +1,6 @@
 import { FINISH_INSTALLATION } from "../../steps/packages/packageState";
-import type { PackageState } from "../cluster/hosts";
-import type { Observation } from "../facts/clusterFacts";
+import type { PackageState } from "../ports/hosts";
+import type { Observation } from "./facts/clusterFacts";
 import { type Check, type Finding, findingLines, joinWithAnd, warning, withSeverity } from "./check";
 
 type Rule = (host: string, state: PackageState) => Finding[];

@@ -4,8 +4,8 @@ import { layoutOf } from "../../model/hostLayout";
 import type { ClusterInventory } from "../../model/inventory";
 import { QUORATE_REMEDIES } from "../../model/remedies";
 import { cutTo } from "../base/cutTo";
-import { valueOf } from "../facts/queryResult";
-import type { ClusterFacts, Observation } from "../facts/clusterFacts";
+import { valueOf } from "./facts/queryResult";
+import type { ClusterFacts, Observation } from "./facts/clusterFacts";
 import { problem, warning, type Check, type Finding } from "./check";
 
 /** After a boot, sandboxes fail until the pod network is up. */

@@ -1,9 +1,9 @@
-import { KUBECONFIG } from "../cluster/certificates";
-import { lockedCommand } from "../cluster/restore";
-import { possibleOwners } from "../endpoints/owners";
-import { expiredHosts } from "../facts/certificateExpiry";
-import { hostLocksOf, isApiUp, memberHosts, type Observation } from "../facts/clusterFacts";
-import type { SharedFacts } from "../facts/sharedFacts";
+import { KUBECONFIG } from "../ports/certificates";
+import { lockedCommand } from "../ports/restore";
+import { possibleOwners } from "../adapters/loadBalancers/owners";
+import { expiredHosts } from "./facts/certificateExpiry";
+import { hostLocksOf, isApiUp, memberHosts, type Observation } from "./facts/clusterFacts";
+import type { SharedFacts } from "./facts/sharedFacts";
 import type { NamedFinding } from "./evaluate";
 
 // Groups the findings of `quorate status` by root cause, so that the operator sees what to fix first.

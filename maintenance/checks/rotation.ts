@@ -1,8 +1,8 @@
 import { inventoryHosts } from "../../model/inventory";
-import { hasReached } from "../cluster/rotation";
-import { remediesFor } from "../distributions/distribution";
-import type { Observation } from "../facts/clusterFacts";
-import { valueOf } from "../facts/queryResult";
+import { hasReached } from "../ports/rotation";
+import { remediesFor } from "../ports/distributions/distribution";
+import type { Observation } from "./facts/clusterFacts";
+import { valueOf } from "./facts/queryResult";
 import { type Check, warning } from "./check";
 
 /** Only a warning: the cluster works at every stage of a rotation. */

@@ -1,7 +1,7 @@
 import { inventoryHosts, type ClusterInventory } from "../../model/inventory";
-import { distributionOf } from "../distributions/distribution";
-import type { Observation } from "../facts/clusterFacts";
-import { newestSnapshots } from "../facts/newestSnapshots";
+import { distributionOf } from "../ports/distributions/distribution";
+import type { Observation } from "./facts/clusterFacts";
+import { newestSnapshots } from "./facts/newestSnapshots";
 import { formatAge } from "./formatAge";
 import { problem, warning, type Check, type Finding } from "./check";
 

@@ -1,5 +1,5 @@
-import { activePause, faultAdvice, faultText, pauseText } from "../cluster/unattended";
-import type { Observation } from "../facts/clusterFacts";
+import { activePause, faultAdvice, faultText, pauseText } from "../ports/unattended";
+import type { Observation } from "./facts/clusterFacts";
 import { type Check, warning } from "./check";
 
 /** Shows what keeps timers from maintaining hosts. Only warnings: the cluster serves meanwhile. */

@@ -1,9 +1,9 @@
 import { inventoryNodes } from "../../model/inventory";
-import { distributionOf } from "../distributions/distribution";
-import { valueOf } from "../facts/queryResult";
-import type { Observation } from "../facts/clusterFacts";
+import { distributionOf } from "../ports/distributions/distribution";
+import { valueOf } from "./facts/queryResult";
+import type { Observation } from "./facts/clusterFacts";
 import { drifted } from "./balancerServers";
-import { programWith } from "../endpoints/balancerWords";
+import { programWith } from "../adapters/loadBalancers/balancerWords";
 import { problem, type Check, type Finding } from "./check";
 
 /**

@@ -1,7 +1,7 @@
 import { inventoryNodes } from "../../model/inventory";
 import { shortList } from "../base/shortList";
-import type { Observation } from "../facts/clusterFacts";
-import { valueOf } from "../facts/queryResult";
+import type { Observation } from "./facts/clusterFacts";
+import { valueOf } from "./facts/queryResult";
 import { type Check, warning } from "./check";
 
 /**

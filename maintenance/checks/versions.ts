@@ -1,5 +1,5 @@
-import type { Observation } from "../facts/clusterFacts";
-import { observedVersions, runsActiveRelease } from "../facts/observedVersions";
+import type { Observation } from "./facts/clusterFacts";
+import { observedVersions, runsActiveRelease } from "./facts/observedVersions";
 import { problem, type Check, warning } from "./check";
 
 /** Every component runs the declared version. One that is waiting for `quorate upgrade` is only a warning. */

@@ -1,7 +1,7 @@
-import { remediesFor } from "../distributions/distribution";
-import type { SharedFacts } from "../facts/sharedFacts";
+import { remediesFor } from "../ports/distributions/distribution";
+import type { SharedFacts } from "./facts/sharedFacts";
 import { blocker, problem, staysUp, warning, type Check, type Finding, type PlannedDisruption } from "./check";
-import { vipOf } from "../endpoints/design";
+import { vipOf } from "../adapters/loadBalancers/design";
 
 /**
  * Exactly one load balancer holds the virtual IP (VIP), and another one could take it over. With two holders, each

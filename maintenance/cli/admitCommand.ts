@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { clusterFileNote, MEMBER_COMMANDS } from "../../model/installers";
 import { RefusedError } from "../base/refusedError";
-import { incompleteFileError } from "../cluster/fileDifference";
+import { incompleteFileError } from "../ports/fileDifference";
 
 /** Reads `--cluster` into the options `clusterFile` and `commandName`. @throws ConfigError; RefusedError for an unsupported command */
 export function admitCommand(command: Command): void {
@@ -12,7 +12,8 @@ export function admitCommand(command: Command): void {
     }>();
     if (cluster === undefined) return;
     const files = require("../adapters/readClusterFile") as typeof import("../adapters/readClusterFile");
-    const distributions = require("../distributions/distribution") as typeof import("../distributions/distribution");
+    const distributions =
+        require("../ports/distributions/distribution") as typeof import("../ports/distributions/distribution");
     const clusterFile = files.readClusterFile(cluster);
     command.setOptionValue("clusterFile", clusterFile);
     const { inventory } = clusterFile;

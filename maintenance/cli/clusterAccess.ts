@@ -8,7 +8,7 @@ import { connects, type Relays, withSshFallback } from "../adapters/kubernetes/s
 import type { StackOutputs } from "../adapters/pulumi/stackOutputs";
 import type { Tunnels } from "../adapters/ssh/remote";
 import { proxyFor } from "../adapters/webhook/proxyFor";
-import { distributionOf } from "../distributions/distribution";
+import { distributionOf } from "../ports/distributions/distribution";
 import { kubeconfigSource, userKubeconfig } from "./clusterSource";
 import type { ClusterOptions } from "./options/commonOptions";
 

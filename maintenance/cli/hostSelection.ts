@@ -3,7 +3,7 @@ import { type ClusterInventory, inService, inventoryHosts } from "../../model/in
 import { ApiError } from "../adapters/kubernetes/apiCaller";
 import { errorLine } from "../base/errorLine";
 import { shortList } from "../base/shortList";
-import { markDrained } from "../cluster/drains";
+import { markDrained } from "../ports/drains";
 import { knownDrains } from "../rolling/drained";
 import type { Tolerance } from "../rolling/outOfService";
 import { refuseUnknownHosts } from "../rolling/rolling";

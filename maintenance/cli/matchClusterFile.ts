@@ -6,10 +6,10 @@ import type { StackOutputs } from "../adapters/pulumi/stackOutputs";
 import type { Remote, Tunnels } from "../adapters/ssh/remote";
 import type { Io } from "../base/io";
 import { RefusedError } from "../base/refusedError";
-import { type FileDifference, UPDATE_FILE } from "../cluster/fileDifference";
+import { type FileDifference, UPDATE_FILE } from "../ports/fileDifference";
 import { compareWithCluster, type Comparison } from "../discover/differences";
 import { identifyingRemote } from "../discover/identifyingRemote";
-import { distributionOf } from "../distributions/distribution";
+import { distributionOf } from "../ports/distributions/distribution";
 import { accessTo } from "./clusterAccess";
 import type { ClusterOptions } from "./options/commonOptions";
 

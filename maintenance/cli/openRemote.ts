@@ -10,7 +10,7 @@ import { SudoPassword, SudoPasswordError } from "../adapters/ssh/sudoPassword";
 import type { Io } from "../base/io";
 import { RefusedError } from "../base/refusedError";
 import { readTextFile } from "../base/textFile";
-import { distributionOf } from "../distributions/distribution";
+import { distributionOf } from "../ports/distributions/distribution";
 import { sshIdentity } from "./clusterSource";
 import type { ClusterOptions } from "./options/commonOptions";
 

@@ -21,11 +21,11 @@ import {
     readsHttp,
     resolverOn,
     type Section,
-} from "../endpoints/haproxy/haproxySetup";
-import { nodeFinder, type NodeFinder } from "../endpoints/serverNodes";
-import { readKeepalived } from "../endpoints/keepalived/keepalivedSetup";
+} from "../adapters/loadBalancers/haproxy/haproxySetup";
+import { nodeFinder, type NodeFinder } from "../adapters/loadBalancers/serverNodes";
+import { readKeepalived } from "../adapters/loadBalancers/keepalived/keepalivedSetup";
 import type { Remote, RemoteHost } from "../adapters/ssh/remote";
-import { discoverKeepalived } from "../endpoints/keepalived/withoutHaproxy";
+import { discoverKeepalived } from "../adapters/loadBalancers/keepalived/withoutHaproxy";
 
 // Discovers the HAProxy and keepalived setup in front of an existing cluster, for its cluster file.
 

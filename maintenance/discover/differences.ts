@@ -7,8 +7,8 @@ import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { openDrainStore } from "../adapters/kubernetes/runRecords";
 import type { Remote } from "../adapters/ssh/remote";
 import { errorLine } from "../base/errorLine";
-import { markDrained } from "../cluster/drains";
-import type { FileDifference } from "../cluster/fileDifference";
+import { markDrained } from "../ports/drains";
+import type { FileDifference } from "../ports/fileDifference";
 import { type ClusterIdentity, readIdentity } from "./clusterObjects";
 import { describeHost, type HostDescription, observedLayout } from "./hostDescription";
 

@@ -4,7 +4,7 @@ import { Duration } from "../../model/duration";
 import { isNode } from "../../model/hosts";
 import { RefusedError } from "../base/refusedError";
 import { staggered } from "../base/staggered";
-import { keepalivedAddresses } from "../endpoints/keepalived/keepalivedSetup";
+import { keepalivedAddresses } from "../adapters/loadBalancers/keepalived/keepalivedSetup";
 import { type ListedNode, ownClusterError } from "./clusterObjects";
 import { parseDestination } from "./destination";
 import { type HostDescription, observedLayout } from "./hostDescription";

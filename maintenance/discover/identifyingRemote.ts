@@ -1,7 +1,7 @@
 import type { Duration } from "../../model/duration";
 import { type ClusterInventory, hasMember, type InventoryHost } from "../../model/inventory";
 import { OtherMachineError, type Remote, RemoteError, type RemoteHost, type Tunnels } from "../adapters/ssh/remote";
-import { type FileDifference, UPDATE_FILE } from "../cluster/fileDifference";
+import { type FileDifference, UPDATE_FILE } from "../ports/fileDifference";
 import { type Comparison, hasAddress, hostDifferences, otherMachine } from "./differences";
 import { describeHost, type HostDescription } from "./hostDescription";
 

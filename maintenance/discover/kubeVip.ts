@@ -2,7 +2,7 @@ import pLimit from "p-limit";
 import type { ClusterFileInput } from "../../model/clusterFile";
 import { type ClusterInventory, hasApiServer, inventoryNodes } from "../../model/inventory";
 import type { Remote } from "../adapters/ssh/remote";
-import { readKubeVip, servesEndpoint } from "../endpoints/kubeVip/processes";
+import { readKubeVip, servesEndpoint } from "../adapters/loadBalancers/kubeVip/processes";
 import { withoutDefaults } from "./clusterFileText";
 
 const PARALLEL = 20;

@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { remediesFor } from "../distributions/distribution";
+import { remediesFor } from "../ports/distributions/distribution";
 import { plural } from "../report/availability/words";
 import type { Diagnosis } from "./diagnosis";
 import type { Examination } from "./examination";

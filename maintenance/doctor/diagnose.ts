@@ -4,7 +4,7 @@ import { inService } from "../../model/inventory";
 import { suggestHost } from "../base/suggestHost";
 import { manifestCopies } from "../checks/manifestCopies";
 import { packageInstallation } from "../checks/packages";
-import { remediesFor } from "../distributions/distribution";
+import { remediesFor } from "../ports/distributions/distribution";
 import type { ReportedFinding } from "../report/statusShape";
 import { type Diagnosis, isIgnored, subjectOf, withoutSecrets } from "./diagnosis";
 import type { Examination, Probes } from "./examination";

@@ -1,7 +1,7 @@
 import { cutTo } from "../base/cutTo";
 import { printable } from "../base/printable";
 import { verbatim } from "../base/verbatim";
-import type { AvailabilityGap } from "../cluster/gaps";
+import type { AvailabilityGap } from "../ports/gaps";
 import { plural } from "../report/availability/words";
 import { gapsText } from "../report/gapsText";
 import type { Paint } from "../report/paint";

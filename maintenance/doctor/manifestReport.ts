@@ -1,5 +1,5 @@
 import { shortList } from "../base/shortList";
-import { type ApiObject, memberOf } from "../objects/apiObject";
+import { type ApiObject, memberOf } from "../export/apiObject";
 import { type Exemptions, type NotChecked, type WorkloadVerdict, workloadVerdict } from "./workloadVerdict";
 
 /** The result of `quorate doctor -f`, as `-o json` prints it. */

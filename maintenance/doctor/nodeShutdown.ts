@@ -1,5 +1,5 @@
 import type { V1Pod } from "@kubernetes/client-node";
-import { OUT_OF_SERVICE_TAINT } from "../cluster/nodes";
+import { OUT_OF_SERVICE_TAINT } from "../ports/nodes";
 import type { Cause } from "./diagnosis";
 import type { Examination } from "./examination";
 

@@ -4,7 +4,7 @@ import type { WorkloadFinding } from "../../policies/checkWorkloads";
 import type { RuleConfiguration } from "../../policies/rules/configuration";
 import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { oneLine } from "../base/printable";
-import { ownerLabel } from "../cluster/awaitedOwners";
+import { ownerLabel } from "../ports/awaitedOwners";
 import type { Diagnosis } from "./diagnosis";
 import { gatherWorkloadFacts } from "./workloadFacts";
 import { liveVerdict } from "./workloadReport";

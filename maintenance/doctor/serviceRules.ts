@@ -4,7 +4,7 @@ import { dnsServiceName } from "../../model/inventory";
 import { IGNORE_ANNOTATION } from "../../policies/rules/exemptions";
 import { labelTest } from "../adapters/kubernetes/labelSelector";
 import { isReady } from "../adapters/kubernetes/podView";
-import { remediesFor } from "../distributions/distribution";
+import { remediesFor } from "../ports/distributions/distribution";
 import { type Cause, kubectl, subjectOf } from "./diagnosis";
 import type { Examination, Probes } from "./examination";
 import { dnsFailsEverywhere } from "./hostRules";

@@ -13,8 +13,8 @@ import { sharedReads } from "../adapters/kubernetes/sharedReads";
 import { checkReferences } from "../adapters/kubernetes/tryReplacements";
 import { systemClock } from "../base/clock";
 import type { DrainFacts } from "../checks/disruption/liveFacts";
-import { baselineOf } from "../cluster/runBaseline";
-import { withHostPathClaims } from "../facts/disruption/localVolumes";
+import { baselineOf } from "../ports/runBaseline";
+import { withHostPathClaims } from "../checks/facts/disruption/localVolumes";
 import { liveObjects } from "./liveObjects";
 
 /** What the API reveals about a drain of each node. */

@@ -2,7 +2,7 @@ import type { Phase } from "../base/phase";
 import type { RunReporter } from "../base/runReporter";
 import type { StopRequest } from "../base/stopRequest";
 import type { Window } from "../base/window";
-import type { Outage } from "../cluster/outages";
+import type { Outage } from "../ports/outages";
 import type { Context, HostScope, RecoveryContext, RollingContext, Scope } from "../phases/hostScope";
 import type { OutageEvent } from "../probe/maintenanceEvents";
 import type { Journal } from "./journal/journal";

@@ -1,9 +1,9 @@
 import { errorLine } from "../base/errorLine";
-import { stopsApi } from "../cluster/outages";
+import { stopsApi } from "../ports/outages";
 import type { Context } from "../phases/hostScope";
 import type { RequestCounts } from "../probe/requestCounts";
 import { type PlanRun, RESUME, type Stopped } from "./action";
-import { plannedOutages } from "./downtime";
+import { plannedOutages } from "./plannedOutages";
 import type { JournalEntry } from "./journal/journal";
 import { plannedHosts } from "./plan";
 import { hostsLeft } from "./runPlan";

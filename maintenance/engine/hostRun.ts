@@ -7,7 +7,7 @@ import type { Phase } from "../base/phase";
 import { RefusedError } from "../base/refusedError";
 import { RollbackError } from "../base/rollbackError";
 import { interruptibleClock } from "../base/stopRequest";
-import { stopsApi } from "../cluster/outages";
+import { stopsApi } from "../ports/outages";
 import { type Context, type HostScope, newBatchScope, GATE_VALIDITY, type HostRunScope } from "../phases/hostScope";
 import { allPhases, type Sequence, sequenceFor, type HostRunContext } from "./action";
 import { failedPhases, runState } from "./journal/runState";

@@ -1,7 +1,7 @@
 import { inventoryNodes } from "../../model/inventory";
 import { type RunReporter, combineReporters } from "../base/runReporter";
 import { cutTo } from "../base/cutTo";
-import type { NodeEvent, NodeEvents } from "../cluster/nodes";
+import type { NodeEvent, NodeEvents } from "../ports/nodes";
 import type { Context } from "../phases/hostScope";
 
 const END_EVENTS = {

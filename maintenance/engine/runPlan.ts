@@ -6,7 +6,7 @@ import type { RunReporter } from "../base/runReporter";
 import { isOpen } from "../base/window";
 import { type Context, newBatchScope } from "../phases/hostScope";
 import { type PlanRun, type RunOutcome, sequenceFor, type Stopped } from "./action";
-import { isInApiOutage } from "./downtime";
+import { isInApiOutage } from "./plannedOutages";
 import { HostRun, HostRunFailed, type HostRunResult } from "./hostRun";
 import type { Journal } from "./journal/journal";
 import { hostsIn } from "./journal/runState";

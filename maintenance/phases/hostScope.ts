@@ -2,14 +2,14 @@ import { Duration } from "../../model/duration";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
 import type { Clock } from "../base/clock";
 import type { ClockReading } from "../base/clockReading";
-import type { ClusterPorts } from "../cluster/clusterPorts";
-import type { Reachable } from "../cluster/hosts";
-import type { Outage } from "../cluster/outages";
-import { EvictionQueues } from "../cluster/evictionQueues";
-import type { RecoveryPorts } from "../cluster/recoveryPorts";
-import type { SurgeSettings } from "../cluster/rollouts";
-import type { RunBaseline } from "../cluster/runBaseline";
-import type { GateFacts } from "../facts/disruption/disruptionFacts";
+import type { ClusterPorts } from "../ports/clusterPorts";
+import type { Reachable } from "../ports/hosts";
+import type { Outage } from "../ports/outages";
+import { EvictionQueues } from "../ports/evictionQueues";
+import type { RecoveryPorts } from "../ports/recoveryPorts";
+import type { SurgeSettings } from "../ports/rollouts";
+import type { RunBaseline } from "../ports/runBaseline";
+import type { GateFacts } from "../checks/facts/disruption/disruptionFacts";
 
 /**
  * How long a gate's result is valid. An older one means that this process was stopped, or its machine was suspended.

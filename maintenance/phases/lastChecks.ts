@@ -3,8 +3,8 @@ import { inventoryHosts } from "../../model/inventory";
 import { errorLine } from "../base/errorLine";
 import { RefusedError } from "../base/refusedError";
 import { untilOrLast } from "../base/until";
-import { isHealthyVoter } from "../cluster/etcd";
-import { needsEveryMember } from "../cluster/outages";
+import { isHealthyVoter } from "../ports/etcd";
+import { needsEveryMember } from "../ports/outages";
 import { lackOfQuorumWithout } from "./etcd/preflight";
 import type { HostScope } from "./hostScope";
 

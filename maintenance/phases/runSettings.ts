@@ -1,8 +1,8 @@
 import { z } from "zod";
-import type { IngressRoute } from "../cluster/hosts";
+import type { IngressRoute } from "../ports/hosts";
 import type { Duration } from "../../model/duration";
 import { storedDuration } from "../../model/storedValues";
-import { runBaselineSchema } from "../cluster/runBaseline";
+import { runBaselineSchema } from "../ports/runBaseline";
 import type { DisruptionSettings } from "./hostScope";
 
 const storedSettings = z.object({

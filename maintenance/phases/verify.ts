@@ -1,7 +1,7 @@
 import { Duration } from "../../model/duration";
 import type { Failures } from "../base/phase";
 import { DeadlineError } from "../base/until";
-import type { CheckResult } from "../cluster/hosts";
+import type { CheckResult } from "../ports/hosts";
 import { awaitNonePending, summary } from "./awaitNonePending";
 import type { HostScope } from "./hostScope";
 

@@ -1,8 +1,8 @@
-import { isServingOwner, kindToAwait, ownerLabel } from "../cluster/awaitedOwners";
-import { ownerKey } from "../cluster/evictionQueues";
-import { boundTest, type EvictablePod, type PodIdentity, settledDisruptions, type Workload } from "../cluster/pods";
-import { primaryBudgets } from "../cluster/primaries";
-import { baselineOf, type RunBaseline } from "../cluster/runBaseline";
+import { isServingOwner, kindToAwait, ownerLabel } from "../ports/awaitedOwners";
+import { ownerKey } from "../ports/evictionQueues";
+import { boundTest, type EvictablePod, type PodIdentity, settledDisruptions, type Workload } from "../ports/pods";
+import { primaryBudgets } from "../ports/primaries";
+import { baselineOf, type RunBaseline } from "../ports/runBaseline";
 import type { HostScope } from "./hostScope";
 
 // Records in the journal which workloads have pods on a node before it is cordoned, so that the run can wait for them

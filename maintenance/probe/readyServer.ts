@@ -1,6 +1,6 @@
 import { layoutOf } from "../../model/hostLayout";
 import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
-import { distributionOf } from "../distributions/distribution";
+import { distributionOf } from "../ports/distributions/distribution";
 import type { ApiSession } from "./apiSession";
 import { exchange } from "./httpExchange";
 

@@ -1,10 +1,4 @@
-import {
-    daysLeft,
-    renewerOf,
-    type CertificateFacts,
-    type HostCertificates,
-    type Renewer,
-} from "../cluster/certificates";
+import { daysLeft, renewerOf, type CertificateFacts, type HostCertificates, type Renewer } from "../ports/certificates";
 import { withoutName } from "../base/withoutName";
 
 /** One certificate, as `-o json` prints it. */

@@ -1,4 +1,4 @@
-import { LAST_DAYS, warnDays } from "../cluster/certificates";
+import { LAST_DAYS, warnDays } from "../ports/certificates";
 import type { CertificateList } from "./certificateList";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";

@@ -1,4 +1,4 @@
-import type { AvailabilityGap } from "../cluster/gaps";
+import type { AvailabilityGap } from "../ports/gaps";
 import type { ClientImpact } from "../probe/impact";
 import { markup, type Markup, nothing } from "./availability/markup";
 import { clockTime, plural } from "./availability/words";

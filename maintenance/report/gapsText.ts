@@ -1,5 +1,5 @@
 import { printable } from "../base/printable";
-import type { AvailabilityGap, GapEdit } from "../cluster/gaps";
+import type { AvailabilityGap, GapEdit } from "../ports/gaps";
 
 /** The gaps for a terminal, with their edits in the manner of a diff, and without a final newline. Empty if there are none. */
 export function gapsText(gaps: readonly AvailabilityGap[]): string {

@@ -1,5 +1,5 @@
 import { MAX_LISTED } from "../base/shortList";
-import { WARN_DAYS } from "../cluster/certificates";
+import { WARN_DAYS } from "../ports/certificates";
 import type { StatusReport } from "./statusShape";
 
 /** The report to print as tables. With many workers, each table keeps only those that have something to report. */

@@ -1,8 +1,8 @@
 import { PLAN_RULES } from "../../policies/rules/workloadRules";
 import { cutTo } from "../base/cutTo";
 import { printable } from "../base/printable";
-import { ownerLabel } from "../cluster/awaitedOwners";
-import type { Impact } from "../cluster/impact";
+import { ownerLabel } from "../ports/awaitedOwners";
+import type { Impact } from "../ports/impact";
 
 /** Headings and workloads together. With the title and the last line, they fit a terminal of 24 lines. */
 const MAX_LINES = 20;

@@ -1,6 +1,6 @@
-import type { ExportSummary, Omission } from "../objects/exportObjects";
-import type { Imported } from "../objects/importObjects";
-import { OBJECTS_LEFT_OUT } from "../objects/exclusions";
+import type { ExportSummary, Omission } from "../export/exportObjects";
+import type { Imported } from "../export/importObjects";
+import { OBJECTS_LEFT_OUT } from "../export/exclusions";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
 import { printable } from "../base/printable";

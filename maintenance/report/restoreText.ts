@@ -1,5 +1,5 @@
-import type { NewerObjects, OtherCluster } from "../cluster/restore";
-import { resourceName, type SnapshotManifest } from "../cluster/snapshots";
+import type { NewerObjects, OtherCluster } from "../ports/restore";
+import { resourceName, type SnapshotManifest } from "../ports/snapshots";
 
 /** What a restore would do, as `-o json` prints it. */
 export interface RestorePlan {

@@ -1,6 +1,6 @@
 import type { ClusterInventory } from "../../model/inventory";
 import { printable } from "../base/printable";
-import { unreadIn, type PlaceContents, type SnapshotManifest } from "../cluster/snapshots";
+import { unreadIn, type PlaceContents, type SnapshotManifest } from "../ports/snapshots";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
 

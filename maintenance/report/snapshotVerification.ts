@@ -1,4 +1,4 @@
-import { resourceName } from "../cluster/snapshots";
+import { resourceName } from "../ports/snapshots";
 
 /** One copy of a snapshot. */
 export interface Copy {

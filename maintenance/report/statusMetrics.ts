@@ -1,5 +1,5 @@
 import { STATUS } from "../checks/checks";
-import type { PowerRecord } from "../cluster/power";
+import type { PowerRecord } from "../ports/power";
 import type { StatusReport } from "./statusShape";
 
 type Series = readonly [labels: Readonly<Record<string, string>>, value: number | boolean | null];

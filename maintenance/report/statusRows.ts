@@ -1,13 +1,13 @@
 import { inventoryHosts, inventoryNodes } from "../../model/inventory";
 import { hostOfMember } from "../adapters/etcd/etcdViews";
-import type { Readiness } from "../cluster/components";
-import { drainOf } from "../cluster/drains";
-import type { EtcdMember } from "../cluster/etcd";
-import { valueOf, type QueryResult } from "../facts/queryResult";
-import { knownAlarms, knownMembers, type Observation } from "../facts/clusterFacts";
-import { raftLag, revisionLag } from "../facts/etcdLag";
-import { apiFrontendPort, apiServerPort, directBalancers } from "../facts/topology";
-import { serversOf } from "../endpoints/serverViews";
+import type { Readiness } from "../ports/components";
+import { drainOf } from "../ports/drains";
+import type { EtcdMember } from "../ports/etcd";
+import { valueOf, type QueryResult } from "../checks/facts/queryResult";
+import { knownAlarms, knownMembers, type Observation } from "../checks/facts/clusterFacts";
+import { raftLag, revisionLag } from "../checks/facts/etcdLag";
+import { apiFrontendPort, apiServerPort, directBalancers } from "../checks/facts/topology";
+import { serversOf } from "../adapters/loadBalancers/serverViews";
 import type { ApiServerRow, BalancerServerRow, EtcdRow, HostRow, NodeRow } from "./statusShape";
 
 /** One row per host of the inventory. */

@@ -1,5 +1,5 @@
 import { shortList } from "../base/shortList";
-import { warnDays } from "../cluster/certificates";
+import { warnDays } from "../ports/certificates";
 import { mebibytes } from "../../model/mebibytes";
 import { plural } from "./availability/words";
 import type { Paint } from "./paint";

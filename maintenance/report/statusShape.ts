@@ -1,13 +1,13 @@
 import type { InventoryHost } from "../../model/inventory";
 import type { DrainedHost } from "../../model/inventory";
 import type { DiagnosedFinding } from "../checks/rootCauses";
-import type { ReplicaCount } from "../cluster/components";
-import type { HealthSummary } from "../cluster/health";
-import type { NodeFacts } from "../cluster/nodes";
-import type { ObservedVersion } from "../facts/observedVersions";
+import type { ReplicaCount } from "../ports/components";
+import type { HealthSummary } from "../ports/health";
+import type { NodeFacts } from "../ports/nodes";
+import type { ObservedVersion } from "../checks/facts/observedVersions";
 import type { ListedCertificate } from "./certificateList";
 import type { UnattendedReport } from "./unattendedReport";
-import type { BalancerServer } from "../cluster/balancers";
+import type { BalancerServer } from "../ports/balancers";
 
 /** The schema version of `quorate status --json`. Raise it when a field changes its meaning or is removed. */
 export const STATUS_SCHEMA_VERSION = 1;

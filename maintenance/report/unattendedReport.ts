@@ -1,4 +1,4 @@
-import { activePause, type Pause, type RunFault, type UnattendedState } from "../cluster/unattended";
+import { activePause, type Pause, type RunFault, type UnattendedState } from "../ports/unattended";
 
 /** The state of unattended runs, as `-o json` prints it. Times are ISO 8601, UTC. */
 export interface UnattendedReport {

@@ -2,8 +2,8 @@ import type { ClusterInventory } from "../../model/inventory";
 import { joinWithAnd } from "../checks/check";
 import { drainedPeers } from "../checks/disruption/drainedPeers";
 import { plannedHosts } from "../engine/plan";
-import type { PlannedRun } from "../preflight/check";
-import { unacceptedOutages } from "../preflight/downtime";
+import type { PlannedRun } from "./preflight/check";
+import { unacceptedOutages } from "./preflight/acceptedOutages";
 
 /**
  * The selected hosts that can be maintained while others are out of service.

@@ -8,7 +8,7 @@ import type { PlanRun } from "../engine/action";
 import { drainedHosts } from "../engine/plan";
 import { SETTLE } from "../phases/gate/gate";
 import { currentReplacementLosses, localLosses } from "../phases/pods/losses";
-import { gateAdvice, type GatedAction, type GateFinding, podFindings } from "../preflight/gates";
+import { gateAdvice, type GatedAction, type GateFinding, podFindings } from "./preflight/gates";
 
 /** Why a host may not start now: a pod gate, or what its drain would destroy. */
 export type Deferral = GateFinding | LossFinding;

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { ABANDONED_BY, type DrainRecord, type Fence } from "../cluster/drains";
+import { ABANDONED_BY, type DrainRecord, type Fence } from "../ports/drains";
 import { readSettings, type RunSettings } from "../phases/runSettings";
 import { BOOT_ID_NOTE } from "../phases/host/rebootHost";
 import type { HostScope } from "../phases/hostScope";

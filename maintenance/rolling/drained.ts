@@ -1,11 +1,11 @@
 import { type ClusterInventory, inService } from "../../model/inventory";
 import { StoredFormatError } from "../../model/storedFormat";
 import { RefusedError } from "../base/refusedError";
-import { drainOf, type DrainRecord, markDrained } from "../cluster/drains";
+import { drainOf, type DrainRecord, markDrained } from "../ports/drains";
 import type { Plan } from "../engine/plan";
 import type { MaintenanceCluster } from "../engine/session";
-import { drainedPeerFindings } from "../preflight/drainedHosts";
-import { refuseProblems } from "../preflight/preflight";
+import { drainedPeerFindings } from "./preflight/drainedHosts";
+import { refuseProblems } from "./preflight/preflight";
 
 /** Which hosts `quorate drain` has taken out of service. */
 export async function readDrains(cluster: MaintenanceCluster): Promise<DrainRecord> {

@@ -1,6 +1,6 @@
 import { ConfigError } from "../../model/configError";
 import { StoredFormatError } from "../../model/storedFormat";
-import { isUpRun } from "../cluster/upRun";
+import { isUpRun } from "../ports/upRun";
 import { allPhases } from "../engine/action";
 import { HOOKS } from "./hooks";
 import type { RollingAction } from "./rolling";

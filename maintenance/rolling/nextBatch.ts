@@ -2,8 +2,8 @@ import { batches } from "../checks/disruption/batches";
 import type { PlanRun } from "../engine/action";
 import { hostsIn } from "../engine/journal/runState";
 import { plannedHosts } from "../engine/plan";
-import { withBatchFacts } from "../facts/disruption/gatherBatchFacts";
-import { gatherDisruptionFacts, queryPods } from "../facts/disruption/gatherDisruptionFacts";
+import { withBatchFacts } from "../checks/facts/disruption/gatherBatchFacts";
+import { gatherDisruptionFacts, queryPods } from "../checks/facts/disruption/gatherDisruptionFacts";
 
 /**
  * Forms the next batch of a step from fresh facts, because pods have moved since the plan was made.

@@ -4,9 +4,9 @@ import { inventoryHost } from "../adapters/ssh/inventoryHost";
 import { withoutName } from "../base/withoutName";
 import { suggestHost } from "../base/suggestHost";
 import { deadHostAdvice } from "../checks/hostsReachable";
-import type { ClusterPorts } from "../cluster/clusterPorts";
-import { drainedText, drainOf } from "../cluster/drains";
-import { queryEach } from "../facts/disruption/gatherDisruptionFacts";
+import type { ClusterPorts } from "../ports/clusterPorts";
+import { drainedText, drainOf } from "../ports/drains";
+import { queryEach } from "../checks/facts/disruption/gatherDisruptionFacts";
 import type { MaintenanceCluster } from "../engine/session";
 
 /** The options for a cluster that is not entirely healthy. */

@@ -1,10 +1,10 @@
 import type { Duration } from "../../model/duration";
 import { shortList } from "../base/shortList";
-import { healthSummaries, type HealthSummary } from "../cluster/health";
-import type { Impact } from "../cluster/impact";
-import { isSingleNode, type Outage } from "../cluster/outages";
-import { sleepsFor } from "../cluster/pods";
-import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
+import { healthSummaries, type HealthSummary } from "../ports/health";
+import type { Impact } from "../ports/impact";
+import { isSingleNode, type Outage } from "../ports/outages";
+import { sleepsFor } from "../ports/pods";
+import type { DisruptionFacts } from "../checks/facts/disruption/disruptionFacts";
 import type { RollingContext, DisruptionSettings } from "../phases/hostScope";
 import { impactText } from "../report/impactText";
 import { drainedHosts, type Plan } from "../engine/plan";

@@ -1,6 +1,6 @@
 import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
 import { shortList } from "../base/shortList";
-import { isSingleNode, needsEveryMember } from "../cluster/outages";
+import { isSingleNode, needsEveryMember } from "../ports/outages";
 import { drainedHosts, type RunPlan, type Step } from "../engine/plan";
 import { hostLines, hostsText, roundLines, skippedLines, stepLines } from "../engine/planLines";
 

@@ -6,7 +6,7 @@ import { plannedHosts, type Step, subjectOf } from "../engine/plan";
 import { reasonToStop } from "../engine/runPlan";
 import { summary } from "../phases/awaitNonePending";
 import type { RunSettings } from "../phases/runSettings";
-import { alertFindings, type GatedAction, undeferred } from "../preflight/gates";
+import { alertFindings, type GatedAction, undeferred } from "./preflight/gates";
 import { type Deferral, deferralAdvice, deferrals, isRefusal, timeoutOf } from "./deferrals";
 
 const INTERVAL_MILLISECONDS = 5000;

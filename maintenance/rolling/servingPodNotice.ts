@@ -1,11 +1,11 @@
 import { isNode } from "../../model/hosts";
 import { errorLine } from "../base/errorLine";
 import { shortList } from "../base/shortList";
-import { isSingleNode } from "../cluster/outages";
-import type { ServingPod } from "../cluster/pods";
+import { isSingleNode } from "../ports/outages";
+import type { ServingPod } from "../ports/pods";
 import { benefitsFromWithdrawal } from "../phases/pods/leaveServices";
 import { behindBalancers } from "../phases/traffic/behindBalancers";
-import type { PlannedRun } from "../preflight/check";
+import type { PlannedRun } from "./preflight/check";
 
 /** For the plan: what happens to the DaemonSet and static pods behind Services when their hosts shut down. Changes nothing. */
 export async function servingPodLines(run: PlannedRun): Promise<string[]> {

@@ -4,13 +4,13 @@ import { errorLine } from "../base/errorLine";
 import { DeadlineError, until, untilOrLast } from "../base/until";
 import { HEALTH } from "../checks/checks";
 import { reasons } from "../checks/evaluate";
-import type { ClusterPorts } from "../cluster/clusterPorts";
-import type { SharedFacts } from "../facts/sharedFacts";
-import { gatherDisruptionFacts } from "../facts/disruption/gatherDisruptionFacts";
-import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
+import type { ClusterPorts } from "../ports/clusterPorts";
+import type { SharedFacts } from "../checks/facts/sharedFacts";
+import { gatherDisruptionFacts } from "../checks/facts/disruption/gatherDisruptionFacts";
+import type { DisruptionFacts } from "../checks/facts/disruption/disruptionFacts";
 import { POLL_INTERVAL, SETTLE } from "../phases/gate/gate";
 import type { HostRunContext } from "../engine/action";
-import { vipOf } from "../endpoints/design";
+import { vipOf } from "../adapters/loadBalancers/design";
 
 /** How much later than HAProxy's start keepalived's check of it may succeed. */
 const CHECK_MILLISECONDS = 1000;

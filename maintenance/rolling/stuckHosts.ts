@@ -1,7 +1,7 @@
 import { Duration } from "../../model/duration";
 import { isNode } from "../../model/hosts";
 import { DeadlineError } from "../base/until";
-import { stopsApi } from "../cluster/outages";
+import { stopsApi } from "../ports/outages";
 import type { StuckHosts } from "../engine/action";
 import { awaitMember } from "../phases/etcd/awaitMember";
 import type { HostScope } from "../phases/hostScope";

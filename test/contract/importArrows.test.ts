@@ -75,7 +75,7 @@ describe("an import", () => {
             /maintenance\/adapters may import itself, /,
         ],
         ["maintenance/phases/gate/gate.ts", "../../actions/actions", /maintenance\/phases may import itself, /],
-        ["maintenance/cluster/pods.ts", "../adapters/ssh/remote", /maintenance\/cluster may import itself, base\./],
+        ["maintenance/ports/pods.ts", "../adapters/ssh/remote", /maintenance\/cluster may import itself, base\./],
         ["maintenance/engine/runPlan.ts", "../cli/main", /maintenance\/engine may import itself, /],
         ["maintenance/engine/run.ts", "../actions/actions", /maintenance\/engine may import itself, /],
         ["maintenance/actions/recover/recover.ts", "../restore/phases", /An action imports no other action/],

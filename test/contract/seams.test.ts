@@ -14,8 +14,8 @@ async function lintMessages(filePath: string, code: string): Promise<string> {
 }
 
 const CHECK = "maintenance/checks/leases.ts";
-const DISTRIBUTION = "maintenance/distributions/kubeadm.ts";
-const ENDPOINT = "maintenance/endpoints/design.ts";
+const DISTRIBUTION = "maintenance/ports/distributions/kubeadm.ts";
+const ENDPOINT = "maintenance/adapters/loadBalancers/design.ts";
 
 describe("the lint rule that confines distribution and endpoint specifics to their directories", () => {
     for (const code of [

@@ -1,8 +1,8 @@
 import { planCerts } from "../../maintenance/actions/certs/planCerts";
 import { planReboot } from "../../maintenance/actions/reboot/planReboot";
 import { findingLines } from "../../maintenance/checks/check";
-import type { Planned } from "../../maintenance/preflight/check";
-import { disruptionFindings } from "../../maintenance/preflight/clusterHealth";
+import type { Planned } from "../../maintenance/rolling/preflight/check";
+import { disruptionFindings } from "../../maintenance/rolling/preflight/clusterHealth";
 
 /**
  * Combines a planner's result with other findings, as the CLI does: throws a refusal, or returns the plan with its

@@ -1,8 +1,8 @@
 import type { Remote } from "../../maintenance/adapters/ssh/remote";
 import { systemClock } from "../../maintenance/base/clock";
-import { controlAll } from "../../maintenance/endpoints/balancer";
-import { endpointPorts } from "../../maintenance/endpoints/endpoint";
-import { openHook } from "../../maintenance/endpoints/hook/hook";
+import { controlAll } from "../../maintenance/adapters/loadBalancers/balancer";
+import { endpointPorts } from "../../maintenance/adapters/loadBalancers/endpoint";
+import { openHook } from "../../maintenance/adapters/loadBalancers/hook/hook";
 import { type ClusterInventory, parseInventory } from "../../model/inventory";
 import { balancerInventory, balancersSchema, type FileKeepalived } from "../../model/clusterFileBalancers";
 import { kubeadmInventory } from "./kubeadmCluster";

@@ -1,6 +1,6 @@
-import { holderText } from "../../maintenance/cluster/lockHolder";
+import { holderText } from "../../maintenance/ports/lockHolder";
 import { machineName } from "../../maintenance/base/machineName";
-import type { LeaseRecord } from "../../maintenance/cluster/runStore";
+import type { LeaseRecord } from "../../maintenance/ports/runStore";
 
 /** The cluster lock's Lease, just acquired by a process on this machine. */
 export function leaseHeldBy(holder: { readonly runId: string; readonly pid: number }): LeaseRecord {

@@ -1,6 +1,6 @@
 import type { DepartureReadings } from "../../maintenance/actions/leave/prepareDeparture";
-import type { ClusterPorts } from "../../maintenance/cluster/clusterPorts";
-import type { EtcdMemberView } from "../../maintenance/cluster/etcd";
+import type { ClusterPorts } from "../../maintenance/ports/clusterPorts";
+import type { EtcdMemberView } from "../../maintenance/ports/etcd";
 import type { HostProgress } from "../../maintenance/phases/hostScope";
 import type { HostTeardown } from "../../maintenance/adapters/host/hostTeardown";
 import type { ClusterMark, StoredHostState } from "../../maintenance/adapters/host/storedHostState";

@@ -1,5 +1,5 @@
-import type { QueryResult } from "../../maintenance/facts/queryResult";
-import type { ClusterFacts } from "../../maintenance/facts/clusterFacts";
+import type { QueryResult } from "../../maintenance/checks/facts/queryResult";
+import type { ClusterFacts } from "../../maintenance/checks/facts/clusterFacts";
 import type { ClusterInventory } from "../../model/inventory";
 
 /** Fake ports that return these facts. Where a fact is a failed query, the port throws. */

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { GapEdit } from "../../maintenance/cluster/gaps";
+import type { GapEdit } from "../../maintenance/ports/gaps";
 
 /** The printed advice for one availability gap. */
 export interface PrintedGap {

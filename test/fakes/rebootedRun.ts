@@ -1,6 +1,6 @@
 import { REBOOT_SEQUENCES } from "../../maintenance/actions/reboot/reboot";
 import type { Purpose } from "../../maintenance/base/phase";
-import type { LaneSources } from "../../maintenance/cluster/laneSources";
+import type { LaneSources } from "../../maintenance/ports/laneSources";
 import { allSteps } from "../../maintenance/engine/action";
 import type { LaneEvent, PhaseEvent } from "../../maintenance/probe/maintenanceEvents";
 import type { Measurement } from "../../maintenance/probe/measurement";

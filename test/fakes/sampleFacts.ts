@@ -1,15 +1,15 @@
-import type { BackupSchedule } from "../../maintenance/cluster/components";
-import type { EtcdMember, EtcdStatus, MemberDisk } from "../../maintenance/cluster/etcd";
-import { querySucceeded, type QueryResult } from "../../maintenance/facts/queryResult";
-import type { ClusterFacts, Observation } from "../../maintenance/facts/clusterFacts";
+import type { BackupSchedule } from "../../maintenance/ports/components";
+import type { EtcdMember, EtcdStatus, MemberDisk } from "../../maintenance/ports/etcd";
+import { querySucceeded, type QueryResult } from "../../maintenance/checks/facts/queryResult";
+import type { ClusterFacts, Observation } from "../../maintenance/checks/facts/clusterFacts";
 import { unitsOf } from "../../steps/host/hostUnits";
-import type { LeaseRecord } from "../../maintenance/cluster/runStore";
-import type { SnapshotCheck } from "../../maintenance/cluster/snapshots";
+import type { LeaseRecord } from "../../maintenance/ports/runStore";
+import type { SnapshotCheck } from "../../maintenance/ports/snapshots";
 import { isNode } from "../../model/hosts";
 import { inventoryHosts, inventoryMembers, type ClusterInventory } from "../../model/inventory";
 import { inventoryWithExternalEtcd, sampleInventory } from "./sampleCluster";
 import { CLEAN_PACKAGES } from "./sampleReleases";
-import type { BalancerServer } from "../../maintenance/cluster/balancers";
+import type { BalancerServer } from "../../maintenance/ports/balancers";
 
 /** The services of a host that has no etcd watchdog and no stray manifest copy. */
 export const QUIET_SERVICES = { watchdog: undefined, ejected: [], manifestCopies: [] };

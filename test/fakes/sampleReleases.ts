@@ -1,4 +1,4 @@
-import type { PackageState } from "../../maintenance/cluster/hosts";
+import type { PackageState } from "../../maintenance/ports/hosts";
 import type { Release } from "../../model/release";
 
 /** The package state of a host with no pending or interrupted updates. */

@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { removeJob } from "../../maintenance/actions/etcd/members";
-import { openRecoveryPorts } from "../../maintenance/ports/openRecoveryPorts";
+import { openRecoveryPorts } from "../../maintenance/adapters/open/openRecoveryPorts";
 import { machineName } from "../../maintenance/base/machineName";
 import { listMembers } from "../../maintenance/cli/commands/runEtcdMembers";
 import { Duration } from "../../model/duration";

@@ -6,7 +6,7 @@ import type { V1Node } from "@kubernetes/client-node";
 import { ensureArtifact } from "../../lab/artifacts/artifact";
 import { clusterArtifacts } from "../../lab/artifacts/catalogue";
 import { Progress } from "../../lab/progress";
-import { REMEDIATION_EXCLUSION } from "../../maintenance/cluster/nodes";
+import { REMEDIATION_EXCLUSION } from "../../maintenance/ports/nodes";
 import {
     keepNodesScript,
     recreateNodesScript,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { ApiError } from "../../maintenance/adapters/kubernetes/apiCaller";
 import { createBody, patchBody, readJson } from "../../maintenance/adapters/kubernetes/apiRead";
 import { systemClock } from "../../maintenance/base/clock";
-import { importObjects } from "../../maintenance/objects/importObjects";
+import { importObjects } from "../../maintenance/export/importObjects";
 import { startApiServer } from "./startApiServer";
 
 const MAPS = "/api/v1/namespaces/default/configmaps";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { recoverJob } from "../../maintenance/actions/recover/recover";
 import { type Remote, UnreachableError } from "../../maintenance/adapters/ssh/remote";
-import type { RestoreChanges } from "../../maintenance/cluster/restore";
+import type { RestoreChanges } from "../../maintenance/ports/restore";
 import type { SshCluster } from "../../maintenance/engine/session";
 import { bootstrappedMembers } from "../contract/steps/externalMembers";
 import { runJob, sshCluster } from "../contract/steps/runOnHosts";

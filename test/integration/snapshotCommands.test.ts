@@ -7,7 +7,7 @@ import { listSnapshots } from "../../maintenance/cli/commands/snapshot/runSnapsh
 import { pruneSnapshots } from "../../maintenance/cli/commands/snapshot/runSnapshotPrune";
 import { pullSnapshot } from "../../maintenance/cli/commands/snapshot/runSnapshotPull";
 import { verifySnapshot } from "../../maintenance/cli/commands/snapshot/runSnapshotVerify";
-import type { SnapshotCluster } from "../../maintenance/cluster/findSnapshot";
+import type { SnapshotCluster } from "../../maintenance/ports/findSnapshot";
 import type { ClusterOptions } from "../../maintenance/cli/options/commonOptions";
 import { EXIT } from "../../maintenance/base/exitCodes";
 import { openSnapshots } from "../../maintenance/adapters/host/snapshotProgram";

@@ -7,7 +7,7 @@ import { BrokenConnectionError, type Remote } from "../../maintenance/adapters/s
 import { systemClock } from "../../maintenance/base/clock";
 import { pullSnapshot } from "../../maintenance/cli/commands/snapshot/runSnapshotPull";
 import { verifySnapshot } from "../../maintenance/cli/commands/snapshot/runSnapshotVerify";
-import { findSnapshot } from "../../maintenance/cluster/findSnapshot";
+import { findSnapshot } from "../../maintenance/ports/findSnapshot";
 import { Duration } from "../../model/duration";
 import { remoteTo } from "../contract/maintenance/remoteTo";
 import { ageKeys, externalEtcd, snapshotHost } from "../contract/steps/snapshotHost";

@@ -8,7 +8,7 @@ import { openSnapshots } from "../../maintenance/adapters/host/snapshotProgram";
 import { systemClock } from "../../maintenance/base/clock";
 import { pruneSnapshots } from "../../maintenance/cli/commands/snapshot/runSnapshotPrune";
 import { pullSnapshot } from "../../maintenance/cli/commands/snapshot/runSnapshotPull";
-import { findSnapshot } from "../../maintenance/cluster/findSnapshot";
+import { findSnapshot } from "../../maintenance/ports/findSnapshot";
 import { Duration } from "../../model/duration";
 import type { HostLayout } from "../../model/hostLayout";
 import { remoteTo } from "../contract/maintenance/remoteTo";

@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { untilSucceeds } from "../../lab/wait";
 import { readJson } from "../../maintenance/adapters/kubernetes/apiRead";
 import { run } from "../../maintenance/cli/main";
-import { stringifyYaml } from "../../maintenance/objects/kubernetesYaml";
+import { stringifyYaml } from "../../maintenance/export/kubernetesYaml";
 import { policies } from "../../policies/policies";
 import { LIVE_RULES, WORKLOAD_RULES } from "../../policies/rules/workloadRules";
 import { fakeIo } from "../fakes/fakeIo";

@@ -31,7 +31,7 @@ const SEAMS = [
     {
         // `quorate init` and the steps create the endpoint that a stack configures.
         inside: /^(maintenance\/(endpoints\/|init\/|cli\/commands\/runInit\.ts)|steps\/)/,
-        message: "Do not test the kind of endpoint or load balancer; use maintenance/endpoints/design.ts.",
+        message: "Do not test the kind of endpoint or load balancer; use maintenance/adapters/loadBalancers/design.ts.",
         selectors: [
             `MemberExpression[property.name=kind]${named("object", "/(endpoint|balancer)$/i")}`,
             `VariableDeclarator${named("init", "/(endpoint|balancer)$/i")} > ObjectPattern > Property[key.name=kind]`,

@@ -5,7 +5,7 @@ import { renderHostScript, renderSettings } from "../../../steps/hostScript";
 import { delivery, sharedScriptsDigest } from "../../../steps/shared/sharedScripts";
 import { execOk, type Remote, RemoteError, type RemoteHost } from "../../adapters/ssh/remote";
 import type { Clock } from "../../base/clock";
-import { tryQuery, valueOf } from "../../facts/queryResult";
+import { tryQuery, valueOf } from "../../checks/facts/queryResult";
 
 /** A host that is still booting may also lack its user or its host key, until cloud-init has run. */
 const BOOT_TIMEOUT = Duration.seconds(240);

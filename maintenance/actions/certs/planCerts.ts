@@ -6,16 +6,16 @@ import { evaluate, reasons } from "../../checks/evaluate";
 import { withReady } from "../../checks/nodesReady";
 import { workerSteps } from "../../checks/disruption/batches";
 import { knownFaults, waitsCanEnd } from "../../checks/disruption/faults";
-import type { BatchLimit } from "../../cluster/batchLimit";
-import { expiresBy, type HostCertificates } from "../../cluster/certificates";
-import { remediesFor } from "../../distributions/distribution";
+import type { BatchLimit } from "../../ports/batchLimit";
+import { expiresBy, type HostCertificates } from "../../ports/certificates";
+import { remediesFor } from "../../ports/distributions/distribution";
 import { plannedHosts, type PlanStep, type RunPlan } from "../../engine/plan";
 import { oneByOne } from "../../rolling/rolling";
 import { zoneByZone } from "../../rolling/zoneByZone";
-import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
-import type { Planned } from "../../preflight/check";
+import type { DisruptionFacts } from "../../checks/facts/disruption/disruptionFacts";
+import type { Planned } from "../../rolling/preflight/check";
 import { etcdWarnings, externalCaProblems, isAllUnmanaged } from "./unmanaged";
-import { certifiedHosts } from "../../facts/topology";
+import { certifiedHosts } from "../../checks/facts/topology";
 
 /** The facts that a renewal is planned from. */
 export interface CertsFacts extends DisruptionFacts {

@@ -8,7 +8,7 @@ import {
     isRenewable,
     renewerOf,
     API_SERVING_CERTIFICATE,
-} from "../../cluster/certificates";
+} from "../../ports/certificates";
 
 /** The certificates that quorate does not renew on another installer's hosts, and how the operator renews them. */
 

@@ -1,6 +1,6 @@
 import type { ClusterInventory } from "../../../model/inventory";
 import { errorLine } from "../../base/errorLine";
-import type { ClusterPorts } from "../../cluster/clusterPorts";
+import type { ClusterPorts } from "../../ports/clusterPorts";
 
 const INTERVAL_MILLISECONDS = 2000;
 

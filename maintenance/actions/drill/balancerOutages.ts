@@ -1,6 +1,6 @@
 import type { ClusterInventory, InventoryLoadBalancer } from "../../../model/inventory";
 import { canReplace } from "../../checks/disruption/drainedPeers";
-import { unitOf } from "../../endpoints/design";
+import { unitOf } from "../../adapters/loadBalancers/design";
 import type { Drill } from "./drills";
 
 /** Whether a drill stops the load balancer on its host, if there is one. */

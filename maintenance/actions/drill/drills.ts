@@ -1,5 +1,5 @@
 import type { Fault } from "../../../steps/drill/faultScripts";
-import { OVERLOAD } from "../../cluster/faults";
+import { OVERLOAD } from "../../ports/faults";
 import type { ResponseName } from "./responses";
 import type { TargetName } from "./targets";
 

@@ -1,9 +1,9 @@
 import type { ClusterInventory } from "../../../model/inventory";
 import { errorLine } from "../../base/errorLine";
 import { shortList } from "../../base/shortList";
-import type { ClusterPorts } from "../../cluster/clusterPorts";
-import { isHealthyVoter } from "../../cluster/etcd";
-import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
+import type { ClusterPorts } from "../../ports/clusterPorts";
+import { isHealthyVoter } from "../../ports/etcd";
+import { queryEach } from "../../checks/facts/disruption/gatherDisruptionFacts";
 import { hostsOf } from "./plan";
 import type { Trial } from "./verdict";
 

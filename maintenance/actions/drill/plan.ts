@@ -1,8 +1,8 @@
 import { Duration } from "../../../model/duration";
 import { isOwnMachine } from "../../base/machineName";
-import type { ClusterPorts } from "../../cluster/clusterPorts";
-import type { FaultControl } from "../../cluster/faults";
-import { distributionOf } from "../../distributions/distribution";
+import type { ClusterPorts } from "../../ports/clusterPorts";
+import type { FaultControl } from "../../ports/faults";
+import { distributionOf } from "../../ports/distributions/distribution";
 import { balancerOutages, stopsBalancer } from "./balancerOutages";
 import type { Drill, Scenario } from "./drills";
 import { expectedResponse } from "./responses";

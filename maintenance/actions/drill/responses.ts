@@ -1,11 +1,11 @@
 import { PRESETS } from "../../../model/cluster/failureDetection";
 import type { ClusterInventory } from "../../../model/inventory";
 import { holderHost, isRenewed } from "../../checks/leases";
-import { settableBalancers } from "../../cluster/balancers";
-import type { FaultObserver } from "../../cluster/faults";
-import type { LeaderReadings, LeaseFacts } from "../../cluster/leaders";
-import { CHECK_TIMES } from "../../endpoints/gaps/checkGaps";
-import { electsApiAddress } from "../../endpoints/design";
+import { settableBalancers } from "../../ports/balancers";
+import type { FaultObserver } from "../../ports/faults";
+import type { LeaderReadings, LeaseFacts } from "../../ports/leaders";
+import { CHECK_TIMES } from "../../adapters/loadBalancers/gaps/checkGaps";
+import { electsApiAddress } from "../../adapters/loadBalancers/design";
 import type { Drill } from "./drills";
 import type { DrillFacts } from "./targets";
 

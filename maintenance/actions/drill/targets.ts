@@ -10,12 +10,12 @@ import { HEALTH } from "../../checks/checks";
 import { healthChecks } from "../../checks/healthChecks";
 import { reasons } from "../../checks/evaluate";
 import { isRenewed } from "../../checks/leases";
-import type { Application } from "../../cluster/faults";
-import type { LeaseFacts } from "../../cluster/leaders";
-import { distributionOf } from "../../distributions/distribution";
-import { unitOf } from "../../endpoints/design";
-import { type Hostnames, possibleHolders } from "../../facts/hostnames";
-import type { SharedFacts } from "../../facts/sharedFacts";
+import type { Application } from "../../ports/faults";
+import type { LeaseFacts } from "../../ports/leaders";
+import { distributionOf } from "../../ports/distributions/distribution";
+import { unitOf } from "../../adapters/loadBalancers/design";
+import { type Hostnames, possibleHolders } from "../../checks/facts/hostnames";
+import type { SharedFacts } from "../../checks/facts/sharedFacts";
 import { seeded } from "../../probe/seeded";
 
 // Selects the hosts on which a drill injects its fault.

@@ -1,7 +1,7 @@
 import type { Duration } from "../../../model/duration";
-import type { Overload } from "../../cluster/faults";
-import type { AvailabilityGap } from "../../cluster/gaps";
-import { distributionOf } from "../../distributions/distribution";
+import type { Overload } from "../../ports/faults";
+import type { AvailabilityGap } from "../../ports/gaps";
+import { distributionOf } from "../../ports/distributions/distribution";
 import { type Impact, impactOf, lostWritesIn } from "../../probe/impact";
 import type { Sample } from "../../probe/sample";
 import type { DrillResult } from "../../report/drillReport";

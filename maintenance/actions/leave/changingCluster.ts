@@ -13,7 +13,7 @@ import { execOk, type Remote, type Tunnels } from "../../adapters/ssh/remote";
 import { systemClock } from "../../base/clock";
 import type { ChangeReadings, ChangedCluster } from "./admitChange";
 import type { ReadStoredState } from "./hostState";
-import { endpointPorts } from "../../endpoints/endpoint";
+import { endpointPorts } from "../../adapters/loadBalancers/endpoint";
 
 const API_TIMEOUT = Duration.seconds(10);
 

@@ -6,7 +6,7 @@ import type { Phase } from "../../base/phase";
 import type { RunReporter } from "../../base/runReporter";
 import type { Action, Sequence, Steps } from "../../engine/action";
 import type { HostScope } from "../../phases/hostScope";
-import { fencedPorts } from "../../rolling/fencedPorts";
+import { fencedPorts } from "../../rolling/guardedPorts";
 import { withoutJournal } from "../../rolling/withoutJournal";
 import { handOverAddress } from "../../phases/address/handOverAddress";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";

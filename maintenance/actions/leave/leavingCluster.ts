@@ -5,7 +5,7 @@ import { openHostTeardown } from "../../adapters/host/hostTeardown";
 import { type AccessOverSsh, openAccessOverSsh } from "../../adapters/kubernetes/accessOverSsh";
 import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { readInventoryRecord } from "../../adapters/kubernetes/inventoryRecord";
-import { openClusterPorts } from "../../ports/openClusterPorts";
+import { openClusterPorts } from "../../adapters/open/openClusterPorts";
 import type { Remote, Tunnels } from "../../adapters/ssh/remote";
 import { withoutHost } from "../../adapters/ssh/withoutHost";
 import { systemClock } from "../../base/clock";

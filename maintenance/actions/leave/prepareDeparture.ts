@@ -1,10 +1,10 @@
 import { isNode } from "../../../model/hosts";
 import type { ClusterInventory } from "../../../model/inventory";
 import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
-import type { ClusterPorts } from "../../cluster/clusterPorts";
-import { parseHolder } from "../../cluster/lockHolder";
-import type { NodeReadings } from "../../cluster/nodes";
-import { departureRun } from "../../cluster/upRun";
+import type { ClusterPorts } from "../../ports/clusterPorts";
+import { parseHolder } from "../../ports/lockHolder";
+import type { NodeReadings } from "../../ports/nodes";
+import { departureRun } from "../../ports/upRun";
 import type { Action } from "../../engine/action";
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";

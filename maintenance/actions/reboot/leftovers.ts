@@ -1,12 +1,12 @@
 import { Duration } from "../../../model/duration";
 import type { Phase } from "../../base/phase";
 import { untilOrLast } from "../../base/until";
-import type { ClusterPorts } from "../../cluster/clusterPorts";
-import type { DrainRecord } from "../../cluster/drains";
-import { SIGTERM_DELAY } from "../../cluster/kubelets";
-import type { NodeView } from "../../cluster/nodes";
-import { isUpRun } from "../../cluster/upRun";
-import { SHUTDOWN_RUN } from "../../cluster/wholeCluster";
+import type { ClusterPorts } from "../../ports/clusterPorts";
+import type { DrainRecord } from "../../ports/drains";
+import { SIGTERM_DELAY } from "../../ports/kubelets";
+import type { NodeView } from "../../ports/nodes";
+import { isUpRun } from "../../ports/upRun";
+import { SHUTDOWN_RUN } from "../../ports/wholeCluster";
 import type { Action, PlanRun } from "../../engine/action";
 import type { HostScope } from "../../phases/hostScope";
 import { cordon } from "../../phases/node/cordon";

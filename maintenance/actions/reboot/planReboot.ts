@@ -5,16 +5,16 @@ import { PODS } from "../../checks/checks";
 import { evaluate } from "../../checks/evaluate";
 import { workerSteps } from "../../checks/disruption/batches";
 import { surgingPods, withoutSurging } from "../../checks/disruption/singlePods";
-import type { BatchLimit } from "../../cluster/batchLimit";
-import { primariesLast } from "../../cluster/primaries";
-import { zoneOrder } from "../../cluster/zones";
+import type { BatchLimit } from "../../ports/batchLimit";
+import { primariesLast } from "../../ports/primaries";
+import { zoneOrder } from "../../ports/zones";
 import { selectedHosts } from "../../rolling/draining";
 import type { PlanStep, RunPlan } from "../../engine/plan";
 import { oneByOne } from "../../rolling/rolling";
 import { zoneByZone } from "../../rolling/zoneByZone";
-import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../../checks/facts/disruption/disruptionFacts";
 import type { DrainPolicy } from "../../phases/hostScope";
-import type { Planned } from "../../preflight/check";
+import type { Planned } from "../../rolling/preflight/check";
 
 /** Selects the hosts to reboot. An empty list means all. */
 export interface RebootSelection {

@@ -4,10 +4,10 @@ import { apiServers } from "../../checks/apiServers";
 import { HEALTH } from "../../checks/checks";
 import { evaluate, findingText } from "../../checks/evaluate";
 import { virtualAddress } from "../../checks/virtualAddress";
-import type { ServerView } from "../../cluster/balancers";
-import type { ClusterPorts } from "../../cluster/clusterPorts";
-import type { Drift } from "../../cluster/drift";
-import { gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
+import type { ServerView } from "../../ports/balancers";
+import type { ClusterPorts } from "../../ports/clusterPorts";
+import type { Drift } from "../../ports/drift";
+import { gatherDisruptionFacts } from "../../checks/facts/disruption/gatherDisruptionFacts";
 
 /** A problem of the cluster, and the hosts whose drift could be its cause. */
 export interface Problem {

@@ -1,15 +1,15 @@
 import { hasApiServer, inService, inventoryHosts } from "../../../model/inventory";
 import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";
-import type { DrainRecord } from "../../cluster/drains";
+import type { DrainRecord } from "../../ports/drains";
 import { namesDrainedHost, refuseChangedDrains, withoutDrained } from "../../rolling/drained";
 import { downWorkers, skipWarnings, type Tolerance, withoutDeclared } from "../../rolling/outOfService";
 import { transientJob } from "../../rolling/jobs";
 import { refuseUnknownHosts } from "../../rolling/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster, SshCluster } from "../../engine/session";
-import { gatherDrift } from "../../facts/gatherDrift";
-import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
+import { gatherDrift } from "../../checks/facts/gatherDrift";
+import { queryEach } from "../../checks/facts/disruption/gatherDisruptionFacts";
 import { driftText } from "../../report/driftText";
 import { noColours } from "../../report/paint";
 import { RECONCILE, type ReconcileContext } from "./phases";

@@ -2,7 +2,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import type { Clock } from "../../base/clock";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
-import type { Drift, DriftControl } from "../../cluster/drift";
+import type { Drift, DriftControl } from "../../ports/drift";
 import type { Step } from "../../engine/plan";
 import type { HostScope } from "../../phases/hostScope";
 

@@ -3,8 +3,8 @@ import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
 import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
-import { settableBalancers } from "../../cluster/balancers";
-import { distributionOf } from "../../distributions/distribution";
+import { settableBalancers } from "../../ports/balancers";
+import { distributionOf } from "../../ports/distributions/distribution";
 import { type Action, RESUME } from "../../engine/action";
 import { REPLACE_MEMBER } from "../../phases/etcd/replaceMember";
 import {

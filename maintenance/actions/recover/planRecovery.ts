@@ -1,5 +1,5 @@
 import { RefusedError } from "../../base/refusedError";
-import type { LogEntry, MemberData, MemberRemains } from "../../cluster/recovery";
+import type { LogEntry, MemberData, MemberRemains } from "../../ports/recovery";
 
 /** What is left of etcd on a host with a member. */
 export interface SurvivingData extends Pick<MemberRemains, "dataProblem" | "joinProblem"> {

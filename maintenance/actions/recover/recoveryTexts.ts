@@ -2,7 +2,7 @@ import { layoutOf } from "../../../model/hostLayout";
 import { type ClusterInventory, hasApiServer } from "../../../model/inventory";
 import { hostOfUrl } from "../../../model/ipFamily";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
-import { remediesFor } from "../../distributions/distribution";
+import { remediesFor } from "../../ports/distributions/distribution";
 import type { Proposal } from "../../engine/run";
 import { drainable, type RecoverContext } from "./phases";
 import type { RecoveryPlan, SurvivingData } from "./planRecovery";

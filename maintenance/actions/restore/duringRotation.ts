@@ -1,6 +1,6 @@
 import { RefusedError } from "../../base/refusedError";
-import { servingHosts } from "../../cluster/recoveryPorts";
-import { FINISH_ROTATION } from "../../cluster/rotation";
+import { servingHosts } from "../../ports/recoveryPorts";
+import { FINISH_ROTATION } from "../../ports/rotation";
 import type { LockState } from "../../engine/lock/hostLock";
 import type { SshCluster } from "../../engine/session";
 

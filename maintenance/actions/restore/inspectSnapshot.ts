@@ -3,11 +3,11 @@ import { parses } from "../../../model/storedValues";
 import { Version } from "../../../model/version";
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
-import { findSnapshot, type SnapshotCluster, snapshotProblems } from "../../cluster/findSnapshot";
-import type { Report } from "../../cluster/report";
-import type { NewerObjects, OtherCluster, RestoreReadings } from "../../cluster/restore";
-import type { OpenedSnapshot, SnapshotManifest, SnapshotPlace } from "../../cluster/snapshots";
-import { distributionOf } from "../../distributions/distribution";
+import { findSnapshot, type SnapshotCluster, snapshotProblems } from "../../ports/findSnapshot";
+import type { Report } from "../../ports/report";
+import type { NewerObjects, OtherCluster, RestoreReadings } from "../../ports/restore";
+import type { OpenedSnapshot, SnapshotManifest, SnapshotPlace } from "../../ports/snapshots";
+import { distributionOf } from "../../ports/distributions/distribution";
 import { restorePlan, type RestorePlan } from "../../report/restoreText";
 import { otherClusterProblems, otherCluster, snapshotVersionProblems } from "./otherCluster";
 

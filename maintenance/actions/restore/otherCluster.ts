@@ -2,7 +2,7 @@ import { hasOwnCni } from "../../../model/cluster/network";
 import { type ClusterInventory, inventoryNodes } from "../../../model/inventory";
 import { minorDistance } from "../../../model/release";
 import { Version } from "../../../model/version";
-import type { OtherCluster } from "../../cluster/restore";
+import type { OtherCluster } from "../../ports/restore";
 
 /** Settings that a cluster's objects or clients depend on, and that a restore cannot change. */
 const FIXED: Readonly<Record<string, (inventory: ClusterInventory) => string>> = {

@@ -6,9 +6,9 @@ import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { shortList } from "../../base/shortList";
-import { servingHosts } from "../../cluster/recoveryPorts";
-import type { RestoreSource } from "../../cluster/restore";
-import { revisionBefore } from "../../cluster/restoreRevision";
+import { servingHosts } from "../../ports/recoveryPorts";
+import type { RestoreSource } from "../../ports/restore";
+import { revisionBefore } from "../../ports/restoreRevision";
 import { type Action, RESUME } from "../../engine/action";
 import {
     reportFor,

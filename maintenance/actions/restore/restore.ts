@@ -4,11 +4,11 @@ import { type ClusterInventory, hasMember, inventoryMembers } from "../../../mod
 import type { Remedies } from "../../../model/remedies";
 import { withSnapshotFile } from "../../adapters/host/snapshotFile";
 import { RefusedError } from "../../base/refusedError";
-import type { EtcdReadings, EtcdView } from "../../cluster/etcd";
-import { lockableHosts, servingHosts } from "../../cluster/recoveryPorts";
-import { lockedCommand, type RestoreLock, type StoredRestoreState, withAbsentHosts } from "../../cluster/restore";
-import { restoreId, restoreIdsOf } from "../../cluster/restoreRevision";
-import { distributionOf, remediesFor } from "../../distributions/distribution";
+import type { EtcdReadings, EtcdView } from "../../ports/etcd";
+import { lockableHosts, servingHosts } from "../../ports/recoveryPorts";
+import { lockedCommand, type RestoreLock, type StoredRestoreState, withAbsentHosts } from "../../ports/restore";
+import { restoreId, restoreIdsOf } from "../../ports/restoreRevision";
+import { distributionOf, remediesFor } from "../../ports/distributions/distribution";
 import type { LockState } from "../../engine/lock/hostLock";
 import { RESUME } from "../../engine/action";
 import { hostJob, type HostProposal, type Job } from "../../engine/run";

@@ -1,5 +1,5 @@
 import type { InventoryHost } from "../../../model/inventory";
-import { hasReached, type HostKeys } from "../../cluster/rotation";
+import { hasReached, type HostKeys } from "../../ports/rotation";
 import type { Pass } from "./settings";
 
 /** A host that takes part in a rotation, with what was found on it. */

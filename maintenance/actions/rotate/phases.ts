@@ -4,7 +4,7 @@ import type { Stage } from "../../../steps/rotation/rotationScripts";
 import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
 import { shortList } from "../../base/shortList";
-import type { Milestone } from "../../cluster/rotation";
+import type { Milestone } from "../../ports/rotation";
 import type { LockstepSequence, Sequence, Sequences } from "../../engine/action";
 import { prepareCertificates } from "../../phases/certificates/prepareCertificates";
 import { isRenewed } from "../../phases/certificates/renewedNotes";

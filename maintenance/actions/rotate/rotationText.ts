@@ -1,6 +1,6 @@
 import type { ClusterInventory } from "../../../model/inventory";
-import type { RotationProgress } from "../../cluster/rotation";
-import { remediesFor } from "../../distributions/distribution";
+import type { RotationProgress } from "../../ports/rotation";
+import { remediesFor } from "../../ports/distributions/distribution";
 import type { Step } from "../../engine/plan";
 import { hostLines, hostsText, roundLines, stepLines } from "../../engine/planLines";
 import { type ActionWords, possibleSteps } from "../../rolling/planText";

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { ClusterInventory, InventoryHost } from "../../../model/inventory";
 import { type RotationScope, STAGES } from "../../../steps/rotation/rotationScripts";
-import { certifiedHosts } from "../../facts/topology";
+import { certifiedHosts } from "../../checks/facts/topology";
 import type { RollingContext } from "../../phases/hostScope";
 import { readSettings, type RunSettings } from "../../phases/runSettings";
 

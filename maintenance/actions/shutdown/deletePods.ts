@@ -1,8 +1,8 @@
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
 import { unlessLockLost } from "../../base/lockErrors";
-import { type EvictablePod, podNames } from "../../cluster/pods";
-import type { RunningCluster } from "../../cluster/wholeCluster";
+import { type EvictablePod, podNames } from "../../ports/pods";
+import type { RunningCluster } from "../../ports/wholeCluster";
 import { type PodOrder, readPodOrder, type Wave } from "./podOrder";
 import { missingAfter, PARALLEL } from "./shared";
 import { preparation, RETRY, type ShutdownScope, type ShutdownSettings } from "./shutdownContext";

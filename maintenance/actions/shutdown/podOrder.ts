@@ -1,7 +1,7 @@
-import { ownerKey } from "../../cluster/evictionQueues";
-import type { BudgetView, EvictablePod } from "../../cluster/pods";
-import { primaryBudgets } from "../../cluster/primaries";
-import type { InfrastructurePods, RunningCluster } from "../../cluster/wholeCluster";
+import { ownerKey } from "../../ports/evictionQueues";
+import type { BudgetView, EvictablePod } from "../../ports/pods";
+import { primaryBudgets } from "../../ports/primaries";
+import type { InfrastructurePods, RunningCluster } from "../../ports/wholeCluster";
 
 /**
  * The order in which pods are deleted.

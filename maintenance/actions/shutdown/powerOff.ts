@@ -1,7 +1,7 @@
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
 import { UnreachableError } from "../../adapters/ssh/remote";
-import { fenced } from "../../base/fence";
+import { fenced } from "../../base/lockGuard";
 import { unlessLockLost } from "../../base/lockErrors";
 import type { Phase } from "../../base/phase";
 import { hasAgent, lackingAfter, PARALLEL } from "./shared";

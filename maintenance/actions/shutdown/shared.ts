@@ -4,16 +4,16 @@ import type { Clock } from "../../base/clock";
 import { unlessLockLost } from "../../base/lockErrors";
 import { untilOrLast } from "../../base/until";
 import { withoutName } from "../../base/withoutName";
-import { drainedText, type DrainRecord } from "../../cluster/drains";
-import type { NodeView } from "../../cluster/nodes";
+import { drainedText, type DrainRecord } from "../../ports/drains";
+import type { NodeView } from "../../ports/nodes";
 import {
     type RunningCluster,
     SHUTDOWN_RUN,
     type ShutdownRecord,
     START_COMMAND,
     type WholeCluster,
-} from "../../cluster/wholeCluster";
-import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
+} from "../../ports/wholeCluster";
+import { queryEach } from "../../checks/facts/disruption/gatherDisruptionFacts";
 import { summary } from "../../phases/awaitNonePending";
 import type { HostProgress } from "../../phases/hostScope";
 

@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { InterruptedError } from "../../base/interruptedError";
 import { unlessLockLost } from "../../base/lockErrors";
 import type { Phase } from "../../base/phase";
-import type { RunningCluster, ShutdownRecord } from "../../cluster/wholeCluster";
+import type { RunningCluster, ShutdownRecord } from "../../ports/wholeCluster";
 import { summary } from "../../phases/awaitNonePending";
 import type { Scope } from "../../phases/hostScope";
 import type { PowerContext } from "./shared";

@@ -1,6 +1,6 @@
 import { unlessLockLost } from "../../base/lockErrors";
 import type { Phase } from "../../base/phase";
-import { SHUTDOWN_COMMAND } from "../../cluster/wholeCluster";
+import { SHUTDOWN_COMMAND } from "../../ports/wholeCluster";
 import type { Action } from "../../engine/action";
 import { summary } from "../../phases/awaitNonePending";
 import { deletePods } from "./deletePods";

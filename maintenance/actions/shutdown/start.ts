@@ -3,10 +3,10 @@ import { type ClusterInventory, hasApiServer, hasMember, inService } from "../..
 import { RefusedError } from "../../base/refusedError";
 import { shortList } from "../../base/shortList";
 import { untilOrLast } from "../../base/until";
-import { markDrained } from "../../cluster/drains";
-import { lockableHosts } from "../../cluster/recoveryPorts";
-import { restoreId } from "../../cluster/restoreRevision";
-import { SHUTDOWN_RUN, type ShutdownRecord, type WholeCluster } from "../../cluster/wholeCluster";
+import { markDrained } from "../../ports/drains";
+import { lockableHosts } from "../../ports/recoveryPorts";
+import { restoreId } from "../../ports/restoreRevision";
+import { SHUTDOWN_RUN, type ShutdownRecord, type WholeCluster } from "../../ports/wholeCluster";
 import type { Action } from "../../engine/action";
 import type { LockState, Operation } from "../../engine/lock/hostLock";
 import type { Job, Proposal } from "../../engine/run";

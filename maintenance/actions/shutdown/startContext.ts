@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
-import type { RunningCluster, ShutdownRecord } from "../../cluster/wholeCluster";
+import type { RunningCluster, ShutdownRecord } from "../../ports/wholeCluster";
 import type { Scope } from "../../phases/hostScope";
 import type { PowerContext } from "./shared";
 

@@ -1,8 +1,8 @@
 import { inventoryNodes } from "../../../model/inventory";
 import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
-import { parseHolder } from "../../cluster/lockHolder";
-import { isShutdownLock, START_COMMAND } from "../../cluster/wholeCluster";
+import { parseHolder } from "../../ports/lockHolder";
+import { isShutdownLock, START_COMMAND } from "../../ports/wholeCluster";
 import type { Action } from "../../engine/action";
 import { summary } from "../../phases/awaitNonePending";
 import { checkRecord, requireApi, startHosts, startServers } from "./powerOn";

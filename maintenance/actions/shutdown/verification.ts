@@ -1,10 +1,10 @@
 import pLimit from "p-limit";
 import { inventoryNodes } from "../../../model/inventory";
 import type { Phase } from "../../base/phase";
-import { settableBalancers } from "../../cluster/balancers";
-import type { CheckResult } from "../../cluster/hosts";
-import type { PodFault } from "../../cluster/pods";
-import { baselineOf, type RunBaseline } from "../../cluster/runBaseline";
+import { settableBalancers } from "../../ports/balancers";
+import type { CheckResult } from "../../ports/hosts";
+import type { PodFault } from "../../ports/pods";
+import { baselineOf, type RunBaseline } from "../../ports/runBaseline";
 import { summary } from "../../phases/awaitNonePending";
 import { currentHealthProblems } from "../../rolling/settle";
 import { lackingAfter, missingAfter, PARALLEL } from "./shared";

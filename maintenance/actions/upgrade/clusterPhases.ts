@@ -5,7 +5,7 @@ import { LockLostError } from "../../base/lockErrors";
 import type { Phase } from "../../base/phase";
 import { RollbackError } from "../../base/rollbackError";
 import { DeadlineError, until } from "../../base/until";
-import { remediesFor } from "../../distributions/distribution";
+import { remediesFor } from "../../ports/distributions/distribution";
 import { awaitCheck } from "../../phases/verify";
 import type { HostScope, Scope as AnyScope } from "../../phases/hostScope";
 import { NETWORK_CHECK, networkCheck, verifyNetwork } from "../../phases/node/verifyNetwork";

@@ -1,7 +1,7 @@
 import { inventoryHosts } from "../../../model/inventory";
 import { blocker, type Finding } from "../../checks/check";
-import { FINISH_ROTATION } from "../../cluster/rotation";
-import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
+import { FINISH_ROTATION } from "../../ports/rotation";
+import { queryEach } from "../../checks/facts/disruption/gatherDisruptionFacts";
 import type { RollingContext } from "../../phases/hostScope";
 import type { UpgradeSettings } from "./settings";
 

@@ -10,15 +10,15 @@ import type { Failures, Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { RollbackError } from "../../base/rollbackError";
 import { DeadlineError } from "../../base/until";
-import type { Report } from "../../cluster/report";
-import { distributionOf } from "../../distributions/distribution";
+import type { Report } from "../../ports/report";
+import { distributionOf } from "../../ports/distributions/distribution";
 import { releaseAddress } from "../../phases/address/releaseAddress";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { verify } from "../../phases/verify";
 import { ensureNotLeader, moveLeaderAway, runsMember } from "../../phases/etcd/moveLeaderAway";
 import { requireQuorumWithout } from "../../phases/lastChecks";
 import { rebootHost } from "../../phases/host/rebootHost";
-import type { StopOptions } from "../../cluster/hosts";
+import type { StopOptions } from "../../ports/hosts";
 import type { HostContext, HostScope } from "../../phases/hostScope";
 import { notedLocalPods, noteLocalPods } from "../../phases/node/localPodsNote";
 import { uncordon } from "../../phases/node/uncordon";
@@ -26,7 +26,7 @@ import { withoutStaticEndpoints } from "../../phases/pods/leaveServices";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
 import { type HostWork, targetRelease, type UpgradeContext } from "./settings";
 import { verificationFailure } from "./verification";
-import { vipOf } from "../../endpoints/design";
+import { vipOf } from "../../adapters/loadBalancers/design";
 
 // The phases of an upgrade on one host. A release is a set of component versions that is already staged there. The
 // phases prepare and activate it, install package updates, restart the host or its services, and verify the result.

@@ -4,16 +4,16 @@ import type { Addon } from "../../../steps/release/releaseScripts";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { errorLine } from "../../base/errorLine";
 import { findingsOf } from "../../checks/check";
-import type { ClusterPorts } from "../../cluster/clusterPorts";
+import type { ClusterPorts } from "../../ports/clusterPorts";
 import {
     type KubeadmCluster,
     type KubeadmTarget,
     type ManualEdit,
     type NodePreview,
     tagVersion,
-} from "../../cluster/kubeadm";
-import type { Report } from "../../cluster/report";
-import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
+} from "../../ports/kubeadm";
+import type { Report } from "../../ports/report";
+import { queryEach } from "../../checks/facts/disruption/gatherDisruptionFacts";
 import {
     addonTarget,
     etcdTarget,

@@ -1,8 +1,8 @@
 import type { InventoryHost } from "../../../model/inventory";
 import { isOlder, minorDistance } from "../../../model/release";
 import { shortList } from "../../base/shortList";
-import { imageParts, isUpstreamTag, type KubeadmAddon, tagVersion } from "../../cluster/kubeadm";
-import type { NodeFacts } from "../../cluster/nodes";
+import { imageParts, isUpstreamTag, type KubeadmAddon, tagVersion } from "../../ports/kubeadm";
+import type { NodeFacts } from "../../ports/nodes";
 import { ETCD_NEEDS, minorOf } from "./upgradeRules";
 
 // The version rules for upgrading a kubeadm cluster: Kubernetes, etcd, containerd and the add-ons.

@@ -9,11 +9,11 @@ import { RefusedError } from "../../base/refusedError";
 import { findingLines, findingsOf } from "../../checks/check";
 import { evaluate } from "../../checks/evaluate";
 import { hostsReachable } from "../../checks/hostsReachable";
-import { type HostPart, outagesOf } from "../../cluster/outages";
-import type { Report } from "../../cluster/report";
-import { distributionOf } from "../../distributions/distribution";
+import { type HostPart, outagesOf } from "../../ports/outages";
+import type { Report } from "../../ports/report";
+import { distributionOf } from "../../ports/distributions/distribution";
 import type { PlanRun, Sequences, Steps } from "../../engine/action";
-import { rollingDowntime } from "../../rolling/downtime";
+import { rollingDowntime } from "../../rolling/rollingDowntime";
 import {
     DRAIN,
     DRAINING,
@@ -22,7 +22,7 @@ import {
     isSelectedWorker,
     selectedHosts,
 } from "../../rolling/draining";
-import { alertFindings, declaredGates, podFindings } from "../../preflight/gates";
+import { alertFindings, declaredGates, podFindings } from "../../rolling/preflight/gates";
 import { leaseJob } from "../../rolling/jobs";
 import { type RollingAction, rollingAction } from "../../rolling/rolling";
 import { restoreSpread } from "../../rolling/restoreSpread";
@@ -31,9 +31,9 @@ import type { MaintenanceCluster } from "../../engine/session";
 import { writeSettings } from "../../phases/runSettings";
 import { settleBefore } from "../../rolling/settle";
 import { longestWaitingFirst, type UnattendedRequest } from "../../rolling/unattendedOrder";
-import { withBatchFacts } from "../../facts/disruption/gatherBatchFacts";
-import { queryEach, gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
-import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import { withBatchFacts } from "../../checks/facts/disruption/gatherBatchFacts";
+import { queryEach, gatherDisruptionFacts } from "../../checks/facts/disruption/gatherDisruptionFacts";
+import type { DisruptionFacts } from "../../checks/facts/disruption/disruptionFacts";
 import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
 import { moveServiceAddresses } from "../../phases/address/moveServiceAddresses";
 import { releaseAddress } from "../../phases/address/releaseAddress";

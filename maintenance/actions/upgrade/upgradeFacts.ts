@@ -8,13 +8,13 @@ import { errorLine } from "../../base/errorLine";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import { withoutName } from "../../base/withoutName";
 import { type Finding, findingsOf, hostFindings } from "../../checks/check";
-import type { ClusterPorts } from "../../cluster/clusterPorts";
-import type { PackageState } from "../../cluster/hosts";
-import type { ManualEdit, NodePreview } from "../../cluster/kubeadm";
-import type { PackageOffer } from "../../cluster/kubernetesPackages";
-import type { ClusterRelease, HostReleases } from "../../cluster/releases";
-import type { Report } from "../../cluster/report";
-import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
+import type { ClusterPorts } from "../../ports/clusterPorts";
+import type { PackageState } from "../../ports/hosts";
+import type { ManualEdit, NodePreview } from "../../ports/kubeadm";
+import type { PackageOffer } from "../../ports/kubernetesPackages";
+import type { ClusterRelease, HostReleases } from "../../ports/releases";
+import type { Report } from "../../ports/report";
+import { queryEach } from "../../checks/facts/disruption/gatherDisruptionFacts";
 import type { KubeadmWork, RebootMode } from "./settings";
 
 /** How many hosts are queried concurrently. */

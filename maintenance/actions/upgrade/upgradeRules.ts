@@ -1,7 +1,7 @@
 import { isNode } from "../../../model/hosts";
 import { type ClusterInventory, inventoryMembers } from "../../../model/inventory";
 import { changedKeys, isOlder, minorDistance, type Release, UNMANAGED } from "../../../model/release";
-import type { ReportedKey } from "../../cluster/releases";
+import type { ReportedKey } from "../../ports/releases";
 import type { HostFacts, UpgradeFacts } from "./upgradeFacts";
 
 // The version skew rules that an upgrade must satisfy. A blocker is a message that refuses the upgrade.

@@ -4,7 +4,7 @@ import { type Release, UNMANAGED } from "../../../model/release";
 import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
 import { DeadlineError, until } from "../../base/until";
-import type { RunningComponents } from "../../cluster/releases";
+import type { RunningComponents } from "../../ports/releases";
 import type { HostScope } from "../../phases/hostScope";
 import { targetRelease, type UpgradeContext } from "./settings";
 

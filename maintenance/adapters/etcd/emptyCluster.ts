@@ -3,7 +3,7 @@ import { type ClusterInventory, inventoryMembers } from "../../../model/inventor
 import { etcdctlScript } from "../../../steps/etcd/etcdctlCommand";
 import { profileOf } from "../../../steps/hostProfile";
 import { hasDataScript } from "../../../steps/recover/recoverScripts";
-import type { EtcdHealth } from "../../cluster/etcd";
+import type { EtcdHealth } from "../../ports/etcd";
 import { execOk, type Remote, RemoteError, type RemoteHost } from "../ssh/remote";
 import { type Etcd, openEtcd } from "./etcdctl";
 import { parseMemberList } from "./etcdOutput";

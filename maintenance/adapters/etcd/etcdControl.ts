@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
-import type { EtcdControl } from "../../cluster/etcd";
+import type { EtcdControl } from "../../ports/etcd";
 import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
 import { until } from "../../base/until";

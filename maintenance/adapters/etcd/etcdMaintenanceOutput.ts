@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { KindSize, MemberHash } from "../../cluster/etcdMaintenance";
+import type { KindSize, MemberHash } from "../../ports/etcdMaintenance";
 import { read } from "./etcdOutput";
 
 const hashListSchema = z.tuple([z.object({ HashKV: z.object({ hash: z.number(), compact_revision: z.number() }) })]);

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { EtcdMember, EtcdStatus, EtcdHealth, EtcdAlarm } from "../../cluster/etcd";
+import type { EtcdMember, EtcdStatus, EtcdHealth, EtcdAlarm } from "../../ports/etcd";
 
 /** IDs exceed JavaScript's safe integers, so they are read as strings. */
 const ID_FIELDS = /"(ID|memberID|member_id|cluster_id|leader)":(\d+)/g;

@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import { inventoryMembers, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
-import { drainOf } from "../../cluster/drains";
-import type { EtcdView, EtcdMember, EtcdHealth, EtcdAlarm } from "../../cluster/etcd";
+import { drainOf } from "../../ports/drains";
+import type { EtcdView, EtcdMember, EtcdHealth, EtcdAlarm } from "../../ports/etcd";
 import { errorLine } from "../../base/errorLine";
 import type { Etcd } from "./etcdctl";
 

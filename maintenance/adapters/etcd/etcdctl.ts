@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import type { EtcdMember, EtcdStatus, EtcdHealth, EtcdAlarm } from "../../cluster/etcd";
+import type { EtcdMember, EtcdStatus, EtcdHealth, EtcdAlarm } from "../../ports/etcd";
 import {
     parseAlarms,
     parseEndpointHealth,

@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { inventoryHosts, inventoryMembers, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
-import type { EtcdStatus } from "../../cluster/etcd";
-import type { Leadership } from "../../cluster/membership";
+import type { EtcdStatus } from "../../ports/etcd";
+import type { Leadership } from "../../ports/membership";
 import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
 import { until } from "../../base/until";

@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { FILL_DEADLINE, showFillScript } from "../../../steps/etcd/etcdScripts";
 import { DEFRAGMENT_DEADLINE, defragmentScript } from "../../../steps/members/defragmentScript";
-import type { EtcdMaintenance, MemberDatabase } from "../../cluster/etcdMaintenance";
+import type { EtcdMaintenance, MemberDatabase } from "../../ports/etcdMaintenance";
 import { runDetached } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, tail, type ExecResult, type Remote } from "../ssh/remote";

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { showDiskScript } from "../../../steps/etcd/etcdScripts";
-import type { MemberDisk } from "../../cluster/etcd";
+import type { MemberDisk } from "../../ports/etcd";
 import { execOk, type Remote, type RemoteHost } from "../ssh/remote";
 
 const TIMEOUT = Duration.seconds(12);

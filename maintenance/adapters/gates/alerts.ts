@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { Duration } from "../../../model/duration";
-import type { Labels } from "../../cluster/health";
+import type { Labels } from "../../ports/health";
 import type { Read } from "./alertServer";
 
 /** Twice the default interval at which Prometheus resends alerts. */

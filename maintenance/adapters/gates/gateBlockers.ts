@@ -2,7 +2,7 @@ import type { V1Pod } from "@kubernetes/client-node";
 import type { Duration } from "../../../model/duration";
 import { type AlertServer, type GateSource, NEVER_BLOCKING } from "../../../model/gates";
 import type { Clock } from "../../base/clock";
-import type { Blocker, HealthReadings, Labels } from "../../cluster/health";
+import type { Blocker, HealthReadings, Labels } from "../../ports/health";
 import type { ApiCaller } from "../kubernetes/apiCaller";
 import { readBody } from "../kubernetes/apiRead";
 import { selectorText } from "../kubernetes/labelSelector";

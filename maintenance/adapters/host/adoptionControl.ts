@@ -16,7 +16,7 @@ import {
     renewSecretsScript,
     WAIT_FOR_TOKENS,
 } from "../../../steps/restore/otherClusterScripts";
-import type { AdoptionChanges } from "../../cluster/restore";
+import type { AdoptionChanges } from "../../ports/restore";
 import type { HostScripts } from "./hostScripts";
 
 /** Long enough to copy a large cluster's own objects. */

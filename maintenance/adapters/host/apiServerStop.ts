@@ -11,8 +11,8 @@ import { endpointWatch, watchedStopScript } from "../../../steps/apiServer/watch
 import { withoutKubeVipScript } from "../../../steps/kubeVip/kubeVipScripts";
 import { rollBackScript } from "../../../steps/release/releaseScripts";
 import { keepingNodeReady, LEASE_NOT_RENEWED } from "../../../steps/kubelet/nodeLeaseScripts";
-import { EndpointDownError, type StopOptions, EndpointUnwatchedError } from "../../cluster/hosts";
-import { distributionOf } from "../../distributions/distribution";
+import { EndpointDownError, type StopOptions, EndpointUnwatchedError } from "../../ports/hosts";
+import { distributionOf } from "../../ports/distributions/distribution";
 import { runDetached } from "../ssh/detachedStep";
 import type { Remote } from "../ssh/remote";
 import { readApiRoute } from "./apiRoute";

@@ -1,4 +1,4 @@
-import { type AutomaticReboot, UPDATE_PROGRAMS } from "../../cluster/hosts";
+import { type AutomaticReboot, UPDATE_PROGRAMS } from "../../ports/hosts";
 import { linesOf } from "./releaseOutput";
 
 /** Reads the output of `automatic_reboots`, and ignores other lines. */

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { InventoryHost } from "../../../model/inventory";
-import { isRenewable } from "../../cluster/certificates";
+import { isRenewable } from "../../ports/certificates";
 import type { Remote } from "../ssh/remote";
 import { certificatesIn, readCertificateFiles } from "./certificateFiles";
 

@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { Duration } from "../../../model/duration";
 import type { InventoryHost } from "../../../model/inventory";
 import { showCertificatesScript } from "../../../steps/certificates/certificateScripts";
-import type { CertificateFacts } from "../../cluster/certificates";
+import type { CertificateFacts } from "../../ports/certificates";
 import { execOk, type Remote } from "../ssh/remote";
 
 const TIMEOUT = Duration.seconds(10);

@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { layoutOf } from "../../../model/hostLayout";
 import type { ClusterInventory } from "../../../model/inventory";
 import { holdScript, startUnitScript } from "../../../steps/drain/drainScripts";
-import type { DrainedServices } from "../../cluster/drains";
+import type { DrainedServices } from "../../ports/drains";
 import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
 

@@ -3,7 +3,7 @@ import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../..
 import { shellQuote } from "../../../steps/shellQuote";
 import { EXTRACT_COMMAND } from "../../../steps/snapshot/uninstalledProgram";
 import { errorLine } from "../../base/errorLine";
-import { missingProviders } from "../../cluster/encryptionConfiguration";
+import { missingProviders } from "../../ports/encryptionConfiguration";
 import { execOk, type Remote, UnreachableError } from "../ssh/remote";
 
 /**

@@ -10,9 +10,9 @@ import {
 import { databaseOf } from "../../../steps/restore/restoreFiles";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
 import { UPLOAD_STORE } from "../../../steps/snapshot/snapshotScripts";
-import type { Report } from "../../cluster/report";
-import type { RestoreSource } from "../../cluster/restore";
-import { revisionBump } from "../../cluster/restoreRevision";
+import type { Report } from "../../ports/report";
+import type { RestoreSource } from "../../ports/restore";
+import { revisionBump } from "../../ports/restoreRevision";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, type Remote } from "../ssh/remote";
 import type { HostScripts } from "./hostScripts";

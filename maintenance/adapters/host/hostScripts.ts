@@ -1,6 +1,6 @@
 import type { Duration } from "../../../model/duration";
 import type { ClusterInventory, InventoryHost } from "../../../model/inventory";
-import type { Report } from "../../cluster/report";
+import type { Report } from "../../ports/report";
 import { runDetached, type DetachedStep } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, type Remote } from "../ssh/remote";

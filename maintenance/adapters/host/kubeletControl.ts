@@ -4,7 +4,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { STOP_KUBELET } from "../../../steps/apiServer/apiServerScripts";
 import { DISCONNECT_KUBELET, RECONNECT_KUBELET } from "../../../steps/kubelet/disconnectScripts";
 import { pauseKubeletScript, RESUME_KUBELET } from "../../../steps/kubelet/pauseScripts";
-import type { KubeletControl, PauseResult } from "../../cluster/kubelets";
+import type { KubeletControl, PauseResult } from "../../ports/kubelets";
 import type { ApiCaller } from "../kubernetes/apiCaller";
 import { listPages } from "../kubernetes/listPages";
 import { restartsAfterOneTimeout } from "../kubernetes/podRisks";

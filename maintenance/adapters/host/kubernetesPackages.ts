@@ -7,8 +7,8 @@ import {
     unpackedKubeadm,
 } from "../../../steps/packages/kubernetesScripts";
 import { RefusedError } from "../../base/refusedError";
-import type { KubernetesPackages, PackageOffer } from "../../cluster/kubernetesPackages";
-import type { Report } from "../../cluster/report";
+import type { KubernetesPackages, PackageOffer } from "../../ports/kubernetesPackages";
+import type { Report } from "../../ports/report";
 import type { Remote } from "../ssh/remote";
 import { type HostScripts, openHostScripts } from "./hostScripts";
 import { linesOf } from "./releaseOutput";

@@ -1,8 +1,8 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { packageScript, SHOW_LOCK_HOLDER, SOURCE_REFUSED } from "../../../steps/packages/packageScript";
-import type { PackageControl } from "../../cluster/releases";
-import type { Report } from "../../cluster/report";
+import type { PackageControl } from "../../ports/releases";
+import type { Report } from "../../ports/report";
 import { type Remote, RemoteError } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
 import { linesOf } from "./releaseOutput";

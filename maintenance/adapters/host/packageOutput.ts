@@ -1,4 +1,4 @@
-import type { PackageState } from "../../cluster/hosts";
+import type { PackageState } from "../../ports/hosts";
 import { parseAutomaticReboots } from "./automaticRebootOutput";
 import { linesOf } from "./releaseOutput";
 

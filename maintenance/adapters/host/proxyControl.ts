@@ -5,7 +5,7 @@ import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { bracketed, familyOf, type IpFamily } from "../../../model/ipFamily";
 import { showProxiesScript } from "../../../steps/proofs/proxyScripts";
-import type { LastSync, ProxyControl } from "../../cluster/proxies";
+import type { LastSync, ProxyControl } from "../../ports/proxies";
 import { type ApiCaller, ApiError, CONFLICT, orUndefined } from "../kubernetes/apiCaller";
 import { writeJson } from "../kubernetes/apiRead";
 import { listPages } from "../kubernetes/listPages";

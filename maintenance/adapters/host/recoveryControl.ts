@@ -12,8 +12,8 @@ import {
     startStoppedMemberScript,
 } from "../../../steps/recover/recoverScripts";
 import { forgetApiServersScript } from "../../../steps/restore/restoreScripts";
-import type { Recovery } from "../../cluster/recovery";
-import { revisionBump } from "../../cluster/restoreRevision";
+import type { Recovery } from "../../ports/recovery";
+import { revisionBump } from "../../ports/restoreRevision";
 import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
 

@@ -1,6 +1,6 @@
 import { type Release, releaseSchema } from "../../../model/release";
 import { refuseNewerFormat, StoredFormatError } from "../../../model/storedFormat";
-import type { ClusterRelease, HostReleases, ReportedKey, RunningComponents } from "../../cluster/releases";
+import type { ClusterRelease, HostReleases, ReportedKey, RunningComponents } from "../../ports/releases";
 
 /** The controller manager and the scheduler report no version to anonymous clients. */
 const KEYS: Readonly<Record<string, ReportedKey>> = {

@@ -9,7 +9,7 @@ import {
     setDataAsideScript,
     showReplacementScript,
 } from "../../../steps/members/memberScripts";
-import type { Replacement } from "../../cluster/replacement";
+import type { Replacement } from "../../ports/replacement";
 import { openEtcd } from "../etcd/etcdctl";
 import { memberStatuses } from "../etcd/leadership";
 import type { Remote } from "../ssh/remote";

@@ -19,11 +19,11 @@ import {
     settleScript,
     showRestoresScript,
 } from "../../../steps/restore/restoreScripts";
-import { revisionBump } from "../../cluster/restoreRevision";
-import type { RestoreChanges, RestoreReadings, RestoreSource } from "../../cluster/restore";
-import type { Report } from "../../cluster/report";
+import { revisionBump } from "../../ports/restoreRevision";
+import type { RestoreChanges, RestoreReadings, RestoreSource } from "../../ports/restore";
+import type { Report } from "../../ports/report";
 import { errorLine } from "../../base/errorLine";
-import { distributionOf, remediesFor } from "../../distributions/distribution";
+import { distributionOf, remediesFor } from "../../ports/distributions/distribution";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { RemoteError, type Remote } from "../ssh/remote";
 import { adoptionControl } from "./adoptionControl";

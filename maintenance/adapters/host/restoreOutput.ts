@@ -2,7 +2,7 @@ import { z } from "zod";
 import { refuseNewerFormat, StoredFormatError } from "../../../model/storedFormat";
 import { parses } from "../../../model/storedValues";
 import { HOST_LOCK } from "../../../steps/restore/restoreFiles";
-import type { NewerObjects, RestoreLock, RestoredState, StoredRestoreState } from "../../cluster/restore";
+import type { NewerObjects, RestoreLock, RestoredState, StoredRestoreState } from "../../ports/restore";
 
 const lockSchema = z.object({ id: z.string(), snapshot: z.string(), holder: z.string(), since: z.iso.datetime() });
 

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { refuseNewerFormat, StoredFormatError } from "../../../model/storedFormat";
 import { ROTATION } from "../../../steps/keys/keyFunctions";
 import { STAGES } from "../../../steps/rotation/rotationScripts";
-import { type HostKeys, MILESTONES, type RotationProgress } from "../../cluster/rotation";
+import { type HostKeys, MILESTONES, type RotationProgress } from "../../ports/rotation";
 
 const progressSchema = z.object({
     id: z.string().regex(/^[\w-]+$/),

@@ -14,7 +14,7 @@ import {
     stopControlPlaneScript,
     stopMemberScript,
 } from "../../../steps/restore/restoreScripts";
-import type { RestoreChanges } from "../../cluster/restore";
+import type { RestoreChanges } from "../../ports/restore";
 import type { DetachedStep } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
 import type { HostScripts } from "./hostScripts";

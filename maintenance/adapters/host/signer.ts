@@ -3,7 +3,7 @@ import type { Duration } from "../../../model/duration";
 import { type ClusterInventory, inventoryHosts } from "../../../model/inventory";
 import { signingKeyScript } from "../../../steps/controlPlane/signingKeyScript";
 import { errorLine } from "../../base/errorLine";
-import type { RunMirror } from "../../cluster/runStore";
+import type { RunMirror } from "../../ports/runStore";
 import { execOk, type Remote } from "../ssh/remote";
 
 /** Signs with an HMAC, whose key it reads once from the first control plane that responds. */

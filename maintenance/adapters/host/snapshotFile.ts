@@ -6,7 +6,7 @@ import { ConfigError } from "../../../model/configError";
 import { UPLOAD_STORE } from "../../../steps/snapshot/snapshotScripts";
 import { errorLine } from "../../base/errorLine";
 import { readTextFile } from "../../base/textFile";
-import type { Report } from "../../cluster/report";
+import type { Report } from "../../ports/report";
 import {
     bundleOf,
     readManifest,
@@ -15,7 +15,7 @@ import {
     type SnapshotManifest,
     type SnapshotPlace,
     type Snapshots,
-} from "../../cluster/snapshots";
+} from "../../ports/snapshots";
 import { PART_BYTES, type SnapshotCaller } from "./snapshotCaller";
 
 const ENDING = /\.(tar\.zst\.age|json)$/;

@@ -5,7 +5,7 @@ import {
     type OpenedSnapshot,
     type SnapshotManifest,
     type UnreadableManifest,
-} from "../../cluster/snapshots";
+} from "../../ports/snapshots";
 
 import { counted, uidsIn } from "./restoreOutput";
 

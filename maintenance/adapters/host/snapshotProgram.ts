@@ -6,9 +6,9 @@ import {
     type SnapshotManifest,
     type SnapshotPlace,
     type Snapshots,
-} from "../../cluster/snapshots";
+} from "../../ports/snapshots";
 import { errorLine } from "../../base/errorLine";
-import { distributionOf } from "../../distributions/distribution";
+import { distributionOf } from "../../ports/distributions/distribution";
 import { execOk, RemoteError, tail, type Remote, type RemoteHost } from "../ssh/remote";
 import { encryptionProblems } from "./encryptionFiles";
 import { LONG, SnapshotCaller, type SnapshotCallerOptions } from "./snapshotCaller";

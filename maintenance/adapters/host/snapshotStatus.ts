@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { refuseNewerFormat } from "../../../model/storedFormat";
 import { SNAPSHOT_STATE } from "../../../steps/snapshot/snapshotScripts";
-import { snapshotTime, type SnapshotCheck } from "../../cluster/snapshots";
+import { snapshotTime, type SnapshotCheck } from "../../ports/snapshots";
 import { execOk, type Remote, type RemoteHost } from "../ssh/remote";
 
 const TIMEOUT = Duration.seconds(5);

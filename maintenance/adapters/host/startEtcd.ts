@@ -1,6 +1,6 @@
 import type { ClusterInventory } from "../../../model/inventory";
 import { MEMBER_START_DEADLINE, startMemberScript } from "../../../steps/restore/otherClusterScripts";
-import type { Report } from "../../cluster/report";
+import type { Report } from "../../ports/report";
 import { errorLine } from "../../base/errorLine";
 import { openEtcdMaintenance } from "../etcd/maintenanceControl";
 import { runDetached, type DetachedStep } from "../ssh/detachedStep";

@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import type { InventoryHost } from "../../../model/inventory";
 import { showServicesScript } from "../../../steps/host/showServices";
-import type { HostServices } from "../../cluster/hosts";
+import type { HostServices } from "../../ports/hosts";
 import type { Remote } from "../ssh/remote";
 
 const TIMEOUT = Duration.seconds(5);

@@ -1,7 +1,7 @@
 import type { V1ConfigMap } from "@kubernetes/client-node";
 import { z } from "zod";
 import { type Addon, ADDONS } from "../../../steps/release/releaseScripts";
-import { type KubeadmAddon, type KubeadmCluster, tagVersion } from "../../cluster/kubeadm";
+import { type KubeadmAddon, type KubeadmCluster, tagVersion } from "../../ports/kubeadm";
 import { parseYaml, type Workload } from "./edits";
 
 /** Reads an object from the Kubernetes API; undefined if it does not exist. */

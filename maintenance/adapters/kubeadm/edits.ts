@@ -1,6 +1,6 @@
 import type { V1Container, V1Pod } from "@kubernetes/client-node";
 import { parse, stringify, type Tags, YAMLError } from "yaml";
-import { imageParts, isUpstreamTag, type ManualEdit } from "../../cluster/kubeadm";
+import { imageParts, isUpstreamTag, type ManualEdit } from "../../ports/kubeadm";
 import { type Difference, differences, merge, type Path } from "./merge";
 
 // Finds manual edits of kubeadm's files and add-ons, by comparing them with what kubeadm renders, and carries edits of

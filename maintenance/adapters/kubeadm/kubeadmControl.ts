@@ -3,7 +3,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { listImagesScript, pullScript, renderAddonScript } from "../../../steps/kubeadmUpgrade/upgradeScripts";
 import { ADDONS } from "../../../steps/release/releaseScripts";
 import { RefusedError } from "../../base/refusedError";
-import { imageParts, type KubeadmControl, type KubeadmTarget, type NodePreview } from "../../cluster/kubeadm";
+import { imageParts, type KubeadmControl, type KubeadmTarget, type NodePreview } from "../../ports/kubeadm";
 import { runDetached } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { type Remote, RemoteError } from "../ssh/remote";

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { imageParts } from "../../cluster/kubeadm";
+import { imageParts } from "../../ports/kubeadm";
 
 /** The keys that lead to a value: field names, flags, and the names of list items. */
 export type Path = readonly string[];

@@ -4,7 +4,7 @@ import { layoutOf } from "../../../model/hostLayout";
 import type { InventoryHost } from "../../../model/inventory";
 import { minorDistance, oldestFirst } from "../../../model/release";
 import { CONTROL_PLANE, renderScript, SHOW_NODE } from "../../../steps/kubeadmUpgrade/upgradeScripts";
-import { imageParts, type KubeadmTarget, type ManifestVersions, tagVersion } from "../../cluster/kubeadm";
+import { imageParts, type KubeadmTarget, type ManifestVersions, tagVersion } from "../../ports/kubeadm";
 import { linesOf } from "../host/releaseOutput";
 import { execOk, type Remote } from "../ssh/remote";
 import { type ClusterConfiguration, readConfiguration, type ReadObject } from "./clusterObjects";

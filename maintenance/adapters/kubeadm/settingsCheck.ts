@@ -1,6 +1,6 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import * as scripts from "../../../steps/kubeadmUpgrade/upgradeScripts";
-import type { KubeadmTarget, SettingsCheck } from "../../cluster/kubeadm";
+import type { KubeadmTarget, SettingsCheck } from "../../ports/kubeadm";
 import { linesOf } from "../host/releaseOutput";
 import { mainContainer, manifestPath, parseYaml, type UpgradedManifest } from "./edits";
 import type { NodeFiles } from "./nodeFiles";

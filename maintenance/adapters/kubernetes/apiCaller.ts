@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { Duration } from "../../../model/duration";
-import { verifyLock } from "../../base/fence";
+import { verifyLock } from "../../base/lockGuard";
 import { InterruptedError } from "../../base/interruptedError";
 import { verbatim } from "../../base/verbatim";
 import { ApiConnections, type ApiRequest, type ApiResponse } from "./apiConnections";

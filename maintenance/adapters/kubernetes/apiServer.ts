@@ -2,7 +2,7 @@ import { Agent, request } from "node:https";
 import { checkServerIdentity, type PeerCertificate, type TLSSocket } from "node:tls";
 import type { Duration } from "../../../model/duration";
 import { API_SERVER_NAME, checkApiServerIdentity, trusting } from "../../base/trust";
-import type { ApiServerPath, Readiness } from "../../cluster/components";
+import type { ApiServerPath, Readiness } from "../../ports/components";
 import { ApiError, openApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
 import { useDial } from "./dial";

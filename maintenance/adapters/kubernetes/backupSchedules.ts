@@ -1,6 +1,6 @@
 import type { V1LabelSelector, V1PersistentVolumeClaim } from "@kubernetes/client-node";
 import { matchesWildcard } from "../../../model/matchesWildcard";
-import type { BackupSchedule, EndedBackup } from "../../cluster/components";
+import type { BackupSchedule, EndedBackup } from "../../ports/components";
 import { orUndefined, type ApiCaller } from "./apiCaller";
 import { freshReads } from "./clusterReads";
 import { labelTest } from "./labelSelector";

@@ -1,5 +1,5 @@
 import type { V1PodDisruptionBudget } from "@kubernetes/client-node";
-import { type BudgetView, type EvictablePod, settledDisruptions } from "../../cluster/pods";
+import { type BudgetView, type EvictablePod, settledDisruptions } from "../../ports/pods";
 import type { ClusterReads } from "./clusterReads";
 
 /** An eviction that a PodDisruptionBudget would refuse. */

@@ -1,7 +1,7 @@
 import type { V1Pod } from "@kubernetes/client-node";
-import { isServingOwner, kindToAwait } from "../../cluster/awaitedOwners";
-import type { PodFault } from "../../cluster/pods";
-import type { InfrastructurePods } from "../../cluster/wholeCluster";
+import { isServingOwner, kindToAwait } from "../../ports/awaitedOwners";
+import type { PodFault } from "../../ports/pods";
+import type { InfrastructurePods } from "../../ports/wholeCluster";
 import type { ApiCaller } from "./apiCaller";
 import { freshReads, readEach } from "./clusterReads";
 import type { Pod } from "./pod";

@@ -1,5 +1,5 @@
 import type { V1ContainerStateTerminated, V1Pod } from "@kubernetes/client-node";
-import type { ComponentCrash } from "../../cluster/components";
+import type { ComponentCrash } from "../../ports/components";
 import type { ApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
 import { listedIn } from "./listResponse";

@@ -1,5 +1,5 @@
 import type { V1DaemonSet, VersionInfo } from "@kubernetes/client-node";
-import type { ReplicaCount, ComponentReadings } from "../../cluster/components";
+import type { ReplicaCount, ComponentReadings } from "../../ports/components";
 import type { ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
 import { readBackupSchedules } from "./backupSchedules";

@@ -1,5 +1,5 @@
 import type { V1Namespace } from "@kubernetes/client-node";
-import type { PodObstacle } from "../../cluster/pods";
+import type { PodObstacle } from "../../ports/pods";
 import type { Pod } from "./pod";
 import { isFinished } from "./podView";
 

@@ -1,7 +1,7 @@
 import { compileCondition, type Fields, fieldText } from "../../../model/expression";
 import type { ClusterInventory } from "../../../model/inventory";
 import { type ResourceCheck, resourceChecks } from "../../../model/resourceChecks";
-import type { HealthResult } from "../../cluster/health";
+import type { HealthResult } from "../../ports/health";
 import { type ApiCaller, orUndefined } from "./apiCaller";
 import { collectionPath, orUnreadable, resourcesOf } from "./apiResources";
 import { type MetadataOnly, readEach } from "./clusterReads";

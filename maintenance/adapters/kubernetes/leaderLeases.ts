@@ -1,5 +1,5 @@
 import type { V1Lease } from "@kubernetes/client-node";
-import type { LeaderReadings, LeaseFacts } from "../../cluster/leaders";
+import type { LeaderReadings, LeaseFacts } from "../../ports/leaders";
 import type { ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
 

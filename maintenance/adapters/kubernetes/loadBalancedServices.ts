@@ -1,6 +1,6 @@
 import type { V1Endpoint, V1EndpointSlice, V1LabelSelector, V1Service } from "@kubernetes/client-node";
-import { EXCLUSION } from "../../cluster/nodes";
-import type { LoadBalancedService } from "../../cluster/services";
+import { EXCLUSION } from "../../ports/nodes";
+import type { LoadBalancedService } from "../../ports/services";
 import type { ApiCaller } from "./apiCaller";
 import { freshReads, readEach } from "./clusterReads";
 import { labelTest } from "./labelSelector";

@@ -1,8 +1,8 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import { dataVolumes, doNotEvictMark, isSafeToEvict } from "../../../policies/graph/localState";
 import type { Value } from "../../../policies/graph/value";
-import { kindToAwait } from "../../cluster/awaitedOwners";
-import type { LocalState, LocalVolume } from "../../cluster/impact";
+import { kindToAwait } from "../../ports/awaitedOwners";
+import type { LocalState, LocalVolume } from "../../ports/impact";
 import { isProbePod } from "./probePod";
 
 /** With another `--root-dir`, a volume is not found, and so does not count as empty. */

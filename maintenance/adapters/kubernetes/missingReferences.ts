@@ -1,5 +1,5 @@
 import type { V1PodSpec } from "@kubernetes/client-node";
-import type { ReplacementResult } from "../../cluster/impact";
+import type { ReplacementResult } from "../../ports/impact";
 import type { ApiCaller } from "./apiCaller";
 import { METADATA_ONLY, type MetadataOnly } from "./clusterReads";
 import { listPages } from "./listPages";

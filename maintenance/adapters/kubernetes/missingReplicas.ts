@@ -1,5 +1,5 @@
-import { ownerLabel } from "../../cluster/awaitedOwners";
-import type { Workload } from "../../cluster/pods";
+import { ownerLabel } from "../../ports/awaitedOwners";
+import type { Workload } from "../../ports/pods";
 import type { ApiCaller } from "./apiCaller";
 import { freshReads } from "./clusterReads";
 import { selectorText } from "./labelSelector";

@@ -1,7 +1,7 @@
 import type { V1Service } from "@kubernetes/client-node";
 import type { ClusterInventory } from "../../../model/inventory";
-import { settableBalancers } from "../../cluster/balancers";
-import type { MovableIngress } from "../../cluster/services";
+import { settableBalancers } from "../../ports/balancers";
+import type { MovableIngress } from "../../ports/services";
 import type { ApiCaller } from "./apiCaller";
 import { type ClusterReads, freshReads, readEach } from "./clusterReads";
 import { labelTest } from "./labelSelector";

@@ -1,6 +1,6 @@
 import type { V1NodeAddress, V1NodeCondition, V1NodeSystemInfo, V1Taint } from "@kubernetes/client-node";
 import { FLANNEL_ANNOTATION } from "../../../steps/network/podNetworkFiles";
-import type { NodeFacts } from "../../cluster/nodes";
+import type { NodeFacts } from "../../ports/nodes";
 
 /** The fields of a node that quorate uses. */
 export interface Node {

@@ -8,7 +8,7 @@ import {
     OUT_OF_SERVICE_TAINT,
     REMEDIATION_EXCLUSION,
     type Resources,
-} from "../../cluster/nodes";
+} from "../../ports/nodes";
 import { orUndefined, type ApiCaller } from "./apiCaller";
 import { attachedVolumes } from "./attachedVolumes";
 import { retryOnConflict } from "./retryOnConflict";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { NodeState } from "../../cluster/laneSources";
+import type { NodeState } from "../../ports/laneSources";
 import type { ApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
 

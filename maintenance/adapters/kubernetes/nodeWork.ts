@@ -1,5 +1,5 @@
 import type { V1DaemonSet, V1EndpointSlice } from "@kubernetes/client-node";
-import type { OwnDaemonSet, NodeLocalPods } from "../../cluster/nodes";
+import type { OwnDaemonSet, NodeLocalPods } from "../../ports/nodes";
 import { readEach, type ClusterReads } from "./clusterReads";
 import type { Pod } from "./pod";
 import { belongsToNode, controllerOf, isFinished, isMirror, isReady } from "./podView";

@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import type { Duration } from "../../../model/duration";
 import { errorLine } from "../../base/errorLine";
-import { OVERLOAD, type Overload } from "../../cluster/faults";
+import { OVERLOAD, type Overload } from "../../ports/faults";
 import { type ApiCaller, ApiError } from "./apiCaller";
 import { readBody } from "./apiRead";
 

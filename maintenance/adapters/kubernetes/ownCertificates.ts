@@ -1,8 +1,8 @@
 import { X509Certificate } from "node:crypto";
 import type { ClusterInventory } from "../../../model/inventory";
 import { QUORATE_REMEDIES } from "../../../model/remedies";
-import { CLIENT_CERTIFICATE, type CertificateFacts, USER_CERTIFICATE } from "../../cluster/certificates";
-import { distributionOf } from "../../distributions/distribution";
+import { CLIENT_CERTIFICATE, type CertificateFacts, USER_CERTIFICATE } from "../../ports/certificates";
+import { distributionOf } from "../../ports/distributions/distribution";
 import type { ClusterAccess } from "./kubeconfig";
 
 /** The client certificate of a kubeconfig; none if it uses other credentials, such as a token. */

@@ -4,7 +4,7 @@ import type {
     V1PersistentVolume,
     V1Toleration,
 } from "@kubernetes/client-node";
-import type { PodObstacle } from "../../cluster/pods";
+import type { PodObstacle } from "../../ports/pods";
 import type { Node, Taint } from "./node";
 import type { Pod } from "./pod";
 

@@ -8,7 +8,7 @@ import type {
     EvictionResult,
     PodControl,
     ReadyEndpoints,
-} from "../../cluster/pods";
+} from "../../ports/pods";
 import { labelSearch } from "./labelSelector";
 import { ApiError, NoAnswerError, type ApiCaller } from "./apiCaller";
 import { createBody } from "./apiRead";

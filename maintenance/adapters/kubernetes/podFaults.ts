@@ -1,6 +1,6 @@
-import { isServingOwner, kindToAwait, ownerLabel } from "../../cluster/awaitedOwners";
-import { ownerKey } from "../../cluster/evictionQueues";
-import type { PodFault, Workload } from "../../cluster/pods";
+import { isServingOwner, kindToAwait, ownerLabel } from "../../ports/awaitedOwners";
+import { ownerKey } from "../../ports/evictionQueues";
+import type { PodFault, Workload } from "../../ports/pods";
 import { type ClusterReads, readEach } from "./clusterReads";
 import { unreadyPods, localPodKey } from "./nodeWork";
 import type { Pod } from "./pod";

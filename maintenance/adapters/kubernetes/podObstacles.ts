@@ -1,6 +1,6 @@
 import type { V1Job, V1Namespace, V1PersistentVolume, V1ResourceQuota } from "@kubernetes/client-node";
-import { isServingOwner, kindToAwait } from "../../cluster/awaitedOwners";
-import type { PodObstacle } from "../../cluster/pods";
+import { isServingOwner, kindToAwait } from "../../ports/awaitedOwners";
+import type { PodObstacle } from "../../ports/pods";
 import { type ClusterReads, readEach } from "./clusterReads";
 import { held, isHeld, mayBeHeld, overdue, type PartialObstacle } from "./endingPods";
 import type { Node } from "./node";

@@ -1,7 +1,7 @@
 import type { V1LabelSelector } from "@kubernetes/client-node";
-import { kindToAwait, ownerLabel, type AwaitedKind } from "../../cluster/awaitedOwners";
-import { ownerKey } from "../../cluster/evictionQueues";
-import type { Workload } from "../../cluster/pods";
+import { kindToAwait, ownerLabel, type AwaitedKind } from "../../ports/awaitedOwners";
+import { ownerKey } from "../../ports/evictionQueues";
+import type { Workload } from "../../ports/pods";
 import { readEach, type ClusterReads, type Resources, type ListFilter } from "./clusterReads";
 import type { Owner, Pod } from "./pod";
 import { controllerOf, isFinished } from "./podView";

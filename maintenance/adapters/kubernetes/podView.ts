@@ -1,4 +1,4 @@
-import type { Resources } from "../../cluster/nodes";
+import type { Resources } from "../../ports/nodes";
 import type { MetadataOnly } from "./clusterReads";
 import { MIRROR_ANNOTATION, type Container, type Owner, type Pod } from "./pod";
 import { tolerates } from "./placement";

@@ -1,6 +1,6 @@
 import type { CoreV1Event, V1ObjectReference, V1Pod } from "@kubernetes/client-node";
-import { isServingOwner } from "../../cluster/awaitedOwners";
-import type { Preemption } from "../../cluster/replacementPods";
+import { isServingOwner } from "../../ports/awaitedOwners";
+import type { Preemption } from "../../ports/replacementPods";
 import type { ApiCaller } from "./apiCaller";
 import { freshReads, readEach } from "./clusterReads";
 import { listPages } from "./listPages";

@@ -1,6 +1,6 @@
 import type { V1ResourceQuota } from "@kubernetes/client-node";
 import { parseQuantity } from "../../../model/quantity";
-import type { EvictablePod } from "../../cluster/pods";
+import type { EvictablePod } from "../../ports/pods";
 import type { ClusterReads } from "./clusterReads";
 import type { LimitedContainer, TemplateSpec } from "./deployment";
 import { orEmpty } from "./optionalList";

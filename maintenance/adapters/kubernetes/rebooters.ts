@@ -1,5 +1,5 @@
 import type { V1Container, V1DaemonSet } from "@kubernetes/client-node";
-import type { Rebooter } from "../../cluster/nodes";
+import type { Rebooter } from "../../ports/nodes";
 import { ApiError, type ApiCaller, NOT_FOUND, orUndefined } from "./apiCaller";
 import { readJson } from "./apiRead";
 import type { ClusterReads } from "./clusterReads";

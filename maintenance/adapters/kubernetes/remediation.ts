@@ -1,5 +1,5 @@
 import type { V1DaemonSet, V1LabelSelector } from "@kubernetes/client-node";
-import { type NodeHealthCheck, REMEDIATION_EXCLUSION, type Remediators } from "../../cluster/nodes";
+import { type NodeHealthCheck, REMEDIATION_EXCLUSION, type Remediators } from "../../ports/nodes";
 import { ApiError, type ApiCaller, orUndefined } from "./apiCaller";
 import { readJson } from "./apiRead";
 import type { ClusterReads } from "./clusterReads";

@@ -1,7 +1,7 @@
 import type { V1Pod } from "@kubernetes/client-node";
-import { kindToAwait } from "../../cluster/awaitedOwners";
-import type { Workload } from "../../cluster/pods";
-import type { ReplacementPodReadings, UnschedulablePod, WorkloadEvidence } from "../../cluster/replacementPods";
+import { kindToAwait } from "../../ports/awaitedOwners";
+import type { Workload } from "../../ports/pods";
+import type { ReplacementPodReadings, UnschedulablePod, WorkloadEvidence } from "../../ports/replacementPods";
 import type { ApiCaller } from "./apiCaller";
 import { type ClusterReads, freshReads, type MetadataOnly, readEach } from "./clusterReads";
 import { listPages } from "./listPages";

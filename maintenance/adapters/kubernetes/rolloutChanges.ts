@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import { ownerKey } from "../../cluster/evictionQueues";
-import type { RolloutChanges } from "../../cluster/rollouts";
+import { ownerKey } from "../../ports/evictionQueues";
+import type { RolloutChanges } from "../../ports/rollouts";
 import { type ApiCaller, ApiError, CONFLICT, NoAnswerError, orUndefined } from "./apiCaller";
 import { patchBody } from "./apiRead";
 import { freshReads } from "./clusterReads";

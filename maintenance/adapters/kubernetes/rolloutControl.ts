@@ -1,7 +1,7 @@
 import pLimit from "p-limit";
-import { ownerKey } from "../../cluster/evictionQueues";
-import type { EvictablePod } from "../../cluster/pods";
-import type { AbandonedPod, MovingPod, RolloutControl, SinglePod, SurgeSettings } from "../../cluster/rollouts";
+import { ownerKey } from "../../ports/evictionQueues";
+import type { EvictablePod } from "../../ports/pods";
+import type { AbandonedPod, MovingPod, RolloutControl, SinglePod, SurgeSettings } from "../../ports/rollouts";
 import type { ApiCaller } from "./apiCaller";
 import { freshReads, type ClusterReads } from "./clusterReads";
 import { restartedAt } from "./deployment";

@@ -1,4 +1,4 @@
-import type { EvictedPod, PodIdentity } from "../../cluster/pods";
+import type { EvictedPod, PodIdentity } from "../../ports/pods";
 import type { ClusterReads } from "./clusterReads";
 import type { Deployment, DeploymentStatus } from "./deployment";
 import { redact } from "../../base/redact";

@@ -1,4 +1,4 @@
-import type { BudgetView, StorageLayout } from "../../cluster/pods";
+import type { BudgetView, StorageLayout } from "../../ports/pods";
 import { ApiError, type ApiCaller } from "./apiCaller";
 import type { ClusterReads } from "./clusterReads";
 import { listPages } from "./listPages";

@@ -1,10 +1,10 @@
 import type { V1ConfigMap, V1Lease } from "@kubernetes/client-node";
 import { z } from "zod";
 import { refuseNewerFormat, STORED_FORMATS, StoredFormatError } from "../../../model/storedFormat";
-import { drainRecordSchema, type DrainStore } from "../../cluster/drains";
-import { faultRecordSchema, type FaultStore } from "../../cluster/faultRecord";
-import { powerRecordSchema, type PowerStore } from "../../cluster/power";
-import type { LeaseRecord, RunLease, RunMirror } from "../../cluster/runStore";
+import { drainRecordSchema, type DrainStore } from "../../ports/drains";
+import { faultRecordSchema, type FaultStore } from "../../ports/faultRecord";
+import { powerRecordSchema, type PowerStore } from "../../ports/power";
+import type { LeaseRecord, RunLease, RunMirror } from "../../ports/runStore";
 import { ApiError, CONFLICT, NOT_FOUND, orUndefined, type ApiCaller } from "./apiCaller";
 import { readJson, writeJson } from "./apiRead";
 

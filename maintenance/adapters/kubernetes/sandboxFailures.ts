@@ -1,6 +1,6 @@
 import type { CoreV1Event, V1Pod } from "@kubernetes/client-node";
 import { redact } from "../../base/redact";
-import type { SandboxFailure } from "../../cluster/components";
+import type { SandboxFailure } from "../../ports/components";
 import type { ApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
 import { listedIn } from "./listResponse";

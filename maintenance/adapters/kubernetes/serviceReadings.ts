@@ -1,5 +1,5 @@
 import type { ClusterInventory } from "../../../model/inventory";
-import type { ServiceReadings } from "../../cluster/services";
+import type { ServiceReadings } from "../../ports/services";
 import type { ApiCaller } from "./apiCaller";
 import { loadBalancedServices } from "./loadBalancedServices";
 import { movableIngress } from "./movableIngress";

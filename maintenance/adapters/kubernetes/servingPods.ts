@@ -1,6 +1,6 @@
 import type { V1Endpoint, V1EndpointSlice, V1Service } from "@kubernetes/client-node";
 import { isServingPort } from "../../../model/containers";
-import type { PodIdentity, ServingPod } from "../../cluster/pods";
+import type { PodIdentity, ServingPod } from "../../ports/pods";
 import { type ApiCaller, ApiError } from "./apiCaller";
 import { patchBody } from "./apiRead";
 import { type ClusterReads, readEach } from "./clusterReads";

@@ -1,7 +1,7 @@
 import { rolloutLimit, usesRecreate } from "../../../policies/graph/rollouts";
 import type { Value } from "../../../policies/graph/value";
-import { kindToAwait } from "../../cluster/awaitedOwners";
-import type { EvictablePod } from "../../cluster/pods";
+import { kindToAwait } from "../../ports/awaitedOwners";
+import type { EvictablePod } from "../../ports/pods";
 import type { ApiCaller } from "./apiCaller";
 import { freshReads } from "./clusterReads";
 import { labelTest, selectorText } from "./labelSelector";

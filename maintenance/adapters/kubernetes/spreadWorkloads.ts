@@ -1,7 +1,7 @@
 import type { V1LabelSelector, V1Pod, V1Service, V1TopologySpreadConstraint } from "@kubernetes/client-node";
-import { ownerKey } from "../../cluster/evictionQueues";
-import type { EvictablePod, Workload } from "../../cluster/pods";
-import type { Spread, SpreadWorkload } from "../../cluster/spread";
+import { ownerKey } from "../../ports/evictionQueues";
+import type { EvictablePod, Workload } from "../../ports/pods";
+import type { Spread, SpreadWorkload } from "../../ports/spread";
 import type { ClusterReads } from "./clusterReads";
 import { labelSearch, labelTest } from "./labelSelector";
 import type { Node } from "./node";

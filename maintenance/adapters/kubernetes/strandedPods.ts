@@ -1,4 +1,4 @@
-import { OUT_OF_SERVICE_TAINT, type StrandedPods } from "../../cluster/nodes";
+import { OUT_OF_SERVICE_TAINT, type StrandedPods } from "../../ports/nodes";
 import { localPodKey } from "./nodeWork";
 import { tolerates } from "./placement";
 import type { Pod } from "./pod";

@@ -1,6 +1,6 @@
 import { specSurgeObstacle } from "../../../policies/graph/rollouts";
 import type { Value } from "../../../policies/graph/value";
-import type { EvictablePod } from "../../cluster/pods";
+import type { EvictablePod } from "../../ports/pods";
 import type { ClusterReads } from "./clusterReads";
 import type { Deployment, DeploymentSpec } from "./deployment";
 import { labelTest } from "./labelSelector";

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { V1ConfigMap } from "@kubernetes/client-node";
 import { refuseNewerFormat, STORED_FORMATS, StoredFormatError } from "../../../model/storedFormat";
-import { unattendedSchema, type UnattendedState, type UnattendedStore } from "../../cluster/unattended";
+import { unattendedSchema, type UnattendedState, type UnattendedStore } from "../../ports/unattended";
 import { type ApiCaller, ApiError, CONFLICT, orUndefined } from "./apiCaller";
 import { readJson, writeJson } from "./apiRead";
 

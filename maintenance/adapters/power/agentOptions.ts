@@ -2,7 +2,7 @@ import { type HostPower, isSecretOption, OPTION_NAME, whyForbidden } from "../..
 import { ConfigError } from "../../../model/configError";
 import { whyNotRunnable } from "../../base/localProgram";
 import { readTextFile } from "../../base/textFile";
-import { PowerError } from "../../cluster/power";
+import { PowerError } from "../../ports/power";
 
 /** The options of a fence agent. The last of several with one name wins. */
 export type Options = readonly (readonly [name: string, value: string])[];

@@ -4,7 +4,7 @@ import { type HostPower, isSecretOption } from "../../../model/cluster/power";
 import { Duration } from "../../../model/duration";
 import { errorLine } from "../../base/errorLine";
 import { type ProgramRequest, type ProgramResult, runProgram } from "../../base/localProgram";
-import { PowerError, type PowerState } from "../../cluster/power";
+import { PowerError, type PowerState } from "../../ports/power";
 import { agentFailure } from "./agentFailure";
 import { commentHint, directEnvironment, type Options, optionsOf } from "./agentOptions";
 import { withoutFalseFlags } from "./falseFlags";

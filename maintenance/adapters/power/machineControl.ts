@@ -7,8 +7,8 @@ import {
 } from "../../../steps/apiServer/apiServerScripts";
 import { FORCE_POWER_OFF, resumeScript } from "../../../steps/power/shutdownScripts";
 import { bootIdScript, rebootScript } from "../../../steps/reboot/rebootScripts";
-import { RebootInhibitedError } from "../../cluster/hosts";
-import type { Machines } from "../../cluster/wholeCluster";
+import { RebootInhibitedError } from "../../ports/hosts";
+import type { Machines } from "../../ports/wholeCluster";
 import { unreadyApiServer } from "../host/apiServerOnHost";
 import { openHostScripts } from "../host/hostScripts";
 import type { Remote } from "../ssh/remote";

@@ -1,8 +1,8 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { respondsScript, SHOW_PREVIOUS_KERNEL_LOG } from "../../../steps/power/powerScripts";
-import { verifyLock } from "../../base/fence";
-import { type PowerControl, PowerError, type PowerStore } from "../../cluster/power";
+import { verifyLock } from "../../base/lockGuard";
+import { type PowerControl, PowerError, type PowerStore } from "../../ports/power";
 import { openHostScripts } from "../host/hostScripts";
 import { inventoryHost } from "../ssh/inventoryHost";
 import type { Remote } from "../ssh/remote";

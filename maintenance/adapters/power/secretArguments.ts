@@ -4,7 +4,7 @@ import { basename, join } from "node:path";
 import type { Duration } from "../../../model/duration";
 import { errorLine } from "../../base/errorLine";
 import { runProgram } from "../../base/localProgram";
-import { PowerError } from "../../cluster/power";
+import { PowerError } from "../../ports/power";
 import { type Options, valueOf, without } from "./agentOptions";
 
 // Some fence agents pass credentials to another program as arguments, which every user of the machine can see. Those

@@ -1,4 +1,4 @@
-import type { IngressRoute } from "../../cluster/hosts";
+import type { IngressRoute } from "../../ports/hosts";
 import { type ApiCaller, ApiError } from "../kubernetes/apiCaller";
 import { listPages } from "../kubernetes/listPages";
 import { type DeclaredRoute, selectRoutes } from "./ingressRoutes";

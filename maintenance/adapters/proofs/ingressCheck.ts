@@ -1,9 +1,9 @@
 import { Duration } from "../../../model/duration";
 import { inventoryHosts, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
-import { settableBalancers } from "../../cluster/balancers";
-import { isAmong, type ServerName } from "../../cluster/downServers";
-import type { IngressRoute, CheckResult } from "../../cluster/hosts";
-import { hasNoReadyPod, type MovableIngress } from "../../cluster/services";
+import { settableBalancers } from "../../ports/balancers";
+import { isAmong, type ServerName } from "../../ports/downServers";
+import type { IngressRoute, CheckResult } from "../../ports/hosts";
+import { hasNoReadyPod, type MovableIngress } from "../../ports/services";
 import { errorLine } from "../../base/errorLine";
 import type { ApiCaller } from "../kubernetes/apiCaller";
 import { movableIngress } from "../kubernetes/movableIngress";

@@ -1,5 +1,5 @@
 import type { ClusterInventory } from "../../../model/inventory";
-import { settableBalancers } from "../../cluster/balancers";
+import { settableBalancers } from "../../ports/balancers";
 import type { IngressPod } from "../../../steps/apiServer/apiServerScripts";
 import type { ApiCaller } from "../kubernetes/apiCaller";
 import { freshReads } from "../kubernetes/clusterReads";

@@ -1,5 +1,5 @@
 import type { V1Ingress } from "@kubernetes/client-node";
-import type { IngressRoute } from "../../cluster/hosts";
+import type { IngressRoute } from "../../ports/hosts";
 import type { ApiCaller } from "../kubernetes/apiCaller";
 import { listPages } from "../kubernetes/listPages";
 

@@ -1,7 +1,7 @@
 import type { V1Pod, V1Service } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
 import { type ClusterInventory, dnsServiceName } from "../../../model/inventory";
-import type { CheckResult, Reachable } from "../../cluster/hosts";
+import type { CheckResult, Reachable } from "../../ports/hosts";
 import { orUndefined, type ApiCaller } from "../kubernetes/apiCaller";
 import { networkScript, ROUNDS } from "../../../steps/proofs/networkScript";
 import { readJson } from "../kubernetes/apiRead";

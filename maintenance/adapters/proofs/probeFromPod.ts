@@ -3,7 +3,7 @@ import { hasOwnCni } from "../../../model/cluster/network";
 import { Duration } from "../../../model/duration";
 import { inService, inventoryNodes } from "../../../model/inventory";
 import { inPodScript } from "../../../steps/proofs/podScripts";
-import type { CheckResult } from "../../cluster/hosts";
+import type { CheckResult } from "../../ports/hosts";
 import { type ApiCaller, orUndefined } from "../kubernetes/apiCaller";
 import type { MetadataOnly } from "../kubernetes/clusterReads";
 import { listPages } from "../kubernetes/listPages";

@@ -1,6 +1,6 @@
 import type { Duplex } from "node:stream";
 import { Duration } from "../../../model/duration";
-import { verifyLock } from "../../base/fence";
+import { verifyLock } from "../../base/lockGuard";
 import { handshakeLimit, type Limit } from "../../base/staggered";
 import { type DialAttempt, dialBackoff } from "./dialBackoff";
 import {

@@ -8,7 +8,7 @@ import {
     readAnswer,
     remoteInput,
 } from "../../../steps/remoteCommand";
-import { verifyLock } from "../../base/fence";
+import { verifyLock } from "../../base/lockGuard";
 import { suspendSafeTimeout } from "../../base/suspendSafeTimeout";
 import { BrokenConnectionError, RemoteError, tail, type ExecResult, type RemoteHost } from "./remote";
 import type { SudoPassword, Verdict } from "./sudoPassword";

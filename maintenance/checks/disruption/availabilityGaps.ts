@@ -1,4 +1,4 @@
-import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { type Check, staysUp, warning } from "../check";
 
 /** A warning: the operator may accept failed requests. */

@@ -1,8 +1,8 @@
-import { type BatchLimit, batchSize } from "../../cluster/batchLimit";
-import { outagesOf } from "../../cluster/outages";
-import { primariesLast } from "../../cluster/primaries";
-import { byZone, hostZones } from "../../cluster/zones";
-import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import { type BatchLimit, batchSize } from "../../ports/batchLimit";
+import { outagesOf } from "../../ports/outages";
+import { primariesLast } from "../../ports/primaries";
+import { byZone, hostZones } from "../../ports/zones";
+import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { BATCH_CHECKS } from "../checks";
 import { capacity } from "./capacity";
 import { fitTogether } from "./fitTogether";

@@ -1,7 +1,7 @@
-import { kindToAwait } from "../../cluster/awaitedOwners";
-import type { NodeView, Resources } from "../../cluster/nodes";
-import type { EvictablePod, PodObstacle } from "../../cluster/pods";
-import type { PodFacts, DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import { kindToAwait } from "../../ports/awaitedOwners";
+import type { NodeView, Resources } from "../../ports/nodes";
+import type { EvictablePod, PodObstacle } from "../../ports/pods";
+import type { PodFacts, DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { blocker, staysUp, type Check, type Finding, type PlannedDisruption } from "../check";
 import { groupedOnce } from "../groupedOnce";
 

@@ -4,8 +4,8 @@ import {
     type DrainedHost,
     type InventoryLoadBalancer,
 } from "../../../model/inventory";
-import { drainedText, drainOf, dutiesOf } from "../../cluster/drains";
-import type { SharedFacts } from "../../facts/sharedFacts";
+import { drainedText, drainOf, dutiesOf } from "../../ports/drains";
+import type { SharedFacts } from "../facts/sharedFacts";
 import { blocker, type Check } from "../check";
 
 /**

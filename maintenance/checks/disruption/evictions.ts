@@ -1,8 +1,8 @@
 import { shortList } from "../../base/shortList";
-import { kindToAwait } from "../../cluster/awaitedOwners";
-import { ownerKey } from "../../cluster/evictionQueues";
-import { type EvictablePod, type PodObstacle, settledDisruptions } from "../../cluster/pods";
-import type { BlockedPod, PodFacts, DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import { kindToAwait } from "../../ports/awaitedOwners";
+import { ownerKey } from "../../ports/evictionQueues";
+import { type EvictablePod, type PodObstacle, settledDisruptions } from "../../ports/pods";
+import type { BlockedPod, PodFacts, DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { blocker, joinWithAnd, staysUp, type Check, type Finding, type PlannedDisruption } from "../check";
 
 // Checks whether the pods of the nodes that go down can be evicted, from dry runs and from their PodDisruptionBudgets

@@ -1,6 +1,6 @@
 import { shortList } from "../../base/shortList";
-import { ownerKey } from "../../cluster/evictionQueues";
-import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import { ownerKey } from "../../ports/evictionQueues";
+import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { blocker, type Check, staysUp } from "../check";
 
 /** Without a baseline, every pod that a host will wait for must be ready beforehand (TRAPS 32, 64). */

@@ -1,7 +1,7 @@
-import { kindToAwait } from "../../cluster/awaitedOwners";
-import type { NodeView } from "../../cluster/nodes";
-import { type EvictablePod, podNames } from "../../cluster/pods";
-import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import { kindToAwait } from "../../ports/awaitedOwners";
+import type { NodeView } from "../../ports/nodes";
+import { type EvictablePod, podNames } from "../../ports/pods";
+import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { blocker, type Check, staysUp } from "../check";
 import { amount, capacity, type CapacityFacts, freeOn, movingPods, remainingNodes, resourceKinds } from "./capacity";
 

@@ -1,10 +1,10 @@
 import { checkPlannedDrain } from "../../../policies/checkWorkloads";
 import { shortList } from "../../base/shortList";
-import { ownerLabel } from "../../cluster/awaitedOwners";
-import type { Impact } from "../../cluster/impact";
-import { ownerKey } from "../../cluster/evictionQueues";
-import type { ImpactFacts } from "../../facts/disruption/gatherImpactFacts";
-import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import { ownerLabel } from "../../ports/awaitedOwners";
+import type { Impact } from "../../ports/impact";
+import { ownerKey } from "../../ports/evictionQueues";
+import type { ImpactFacts } from "../facts/disruption/gatherImpactFacts";
+import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { blocker, type Check, staysUp } from "../check";
 import { liveWorkloads } from "./liveWorkloads";
 

@@ -1,4 +1,4 @@
-import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { blocker, staysUp, type Check, type PlannedDisruption } from "../check";
 
 /** Ingress hosts are taken down one at a time. */

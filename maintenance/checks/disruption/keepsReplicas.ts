@@ -1,7 +1,7 @@
-import { isServingOwner, ownerLabel } from "../../cluster/awaitedOwners";
-import { ownerKey } from "../../cluster/evictionQueues";
-import type { BudgetView, EvictablePod, ServingPod } from "../../cluster/pods";
-import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import { isServingOwner, ownerLabel } from "../../ports/awaitedOwners";
+import { ownerKey } from "../../ports/evictionQueues";
+import type { BudgetView, EvictablePod, ServingPod } from "../../ports/pods";
+import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { blocker, type Check, joinWithAnd, type PlannedDisruption } from "../check";
 import { groupedOnce } from "../groupedOnce";
 import { isStateless } from "./evictions";

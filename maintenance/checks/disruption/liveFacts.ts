@@ -1,7 +1,7 @@
 import type { Cause, LiveFacts, LiveWorkload } from "../../../policies/graph/live";
-import type { ServingPod } from "../../cluster/pods";
-import type { PodFacts } from "../../facts/disruption/disruptionFacts";
-import type { ImpactFacts } from "../../facts/disruption/gatherImpactFacts";
+import type { ServingPod } from "../../ports/pods";
+import type { PodFacts } from "../facts/disruption/disruptionFacts";
+import type { ImpactFacts } from "../facts/disruption/gatherImpactFacts";
 import { capacity } from "./capacity";
 import { budgetRemedy, decisiveObstacles, mayBeOperated } from "./evictions";
 import { fitTogether } from "./fitTogether";

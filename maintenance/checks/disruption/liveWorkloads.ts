@@ -1,8 +1,8 @@
 import type { LivePod, LiveWorkload } from "../../../policies/graph/live";
-import { isServingOwner } from "../../cluster/awaitedOwners";
-import { ownerKey } from "../../cluster/evictionQueues";
-import { boundTest, type EvictablePod } from "../../cluster/pods";
-import type { ImpactFacts } from "../../facts/disruption/gatherImpactFacts";
+import { isServingOwner } from "../../ports/awaitedOwners";
+import { ownerKey } from "../../ports/evictionQueues";
+import { boundTest, type EvictablePod } from "../../ports/pods";
+import type { ImpactFacts } from "../facts/disruption/gatherImpactFacts";
 import { lostVolumes } from "./losses";
 
 /** The pods on these nodes as the workload rules read them, by owner. Those that are likely to lose the most come first. Pure. */

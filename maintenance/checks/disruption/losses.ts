@@ -1,9 +1,9 @@
 import { disposableLines, isDisposable } from "../../../model/disposable";
 import type { ClusterInventory } from "../../../model/inventory";
 import { oneLine } from "../../base/printable";
-import { ownerLabel } from "../../cluster/awaitedOwners";
-import type { EvictablePod, PodObstacle } from "../../cluster/pods";
-import { remediesFor } from "../../distributions/distribution";
+import { ownerLabel } from "../../ports/awaitedOwners";
+import type { EvictablePod, PodObstacle } from "../../ports/pods";
+import { remediesFor } from "../../ports/distributions/distribution";
 import { blocker, type Finding } from "../check";
 
 /** Why a host must not be drained now. */

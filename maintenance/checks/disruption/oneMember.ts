@@ -1,5 +1,5 @@
 import { hasMember } from "../../../model/inventory";
-import type { MemberFacts } from "../../facts/sharedFacts";
+import type { MemberFacts } from "../facts/sharedFacts";
 import { blocker, type Check } from "../check";
 
 /**

@@ -1,4 +1,4 @@
-import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { blocker, staysUp, type Check } from "../check";
 
 /** With `--only-required`, every selected host can report whether it needs a reboot. */

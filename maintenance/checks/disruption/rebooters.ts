@@ -1,5 +1,5 @@
-import type { Rebooter } from "../../cluster/nodes";
-import type { SharedFacts } from "../../facts/sharedFacts";
+import type { Rebooter } from "../../ports/nodes";
+import type { SharedFacts } from "../facts/sharedFacts";
 import { blocker, type Check, type Finding } from "../check";
 
 /** Two tools with separate locks can take two control planes down at once. */

@@ -1,6 +1,6 @@
-import { ownerLabel } from "../../cluster/awaitedOwners";
-import type { SinglePod } from "../../cluster/rollouts";
-import type { DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import { ownerLabel } from "../../ports/awaitedOwners";
+import type { SinglePod } from "../../ports/rollouts";
+import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 
 /** The pods that are surged with a rolling restart, each as its Deployment and node. */
 export function surgingPods({ singles }: DisruptionFacts, goingDown: readonly string[]): string[] {

@@ -1,7 +1,7 @@
-import { kindToAwait } from "../../cluster/awaitedOwners";
-import type { NodeView } from "../../cluster/nodes";
-import type { EvictablePod } from "../../cluster/pods";
-import type { Spread, SpreadWorkload } from "../../cluster/spread";
+import { kindToAwait } from "../../ports/awaitedOwners";
+import type { NodeView } from "../../ports/nodes";
+import type { EvictablePod } from "../../ports/pods";
+import type { Spread, SpreadWorkload } from "../../ports/spread";
 import { amount, freeOn } from "./capacity";
 
 // Decides which pod to evict so that a workload's spread improves. The scheduler chooses the new node; this only

@@ -1,8 +1,8 @@
-import { kindToAwait } from "../../cluster/awaitedOwners";
-import { ownerKey } from "../../cluster/evictionQueues";
-import type { BudgetView, EvictablePod, PodObstacle } from "../../cluster/pods";
-import { hostZones } from "../../cluster/zones";
-import type { BlockedPod, DisruptionFacts } from "../../facts/disruption/disruptionFacts";
+import { kindToAwait } from "../../ports/awaitedOwners";
+import { ownerKey } from "../../ports/evictionQueues";
+import type { BudgetView, EvictablePod, PodObstacle } from "../../ports/pods";
+import { hostZones } from "../../ports/zones";
+import type { BlockedPod, DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { blocker, type Check, type PlannedDisruption, joinWithAnd, staysUp } from "../check";
 import { groupedOnce } from "../groupedOnce";
 import { isStateless } from "./evictions";

@@ -1,4 +1,4 @@
-import type { SharedFacts } from "../../facts/sharedFacts";
+import type { SharedFacts } from "../facts/sharedFacts";
 import { type Check, staysUp, warning } from "../check";
 import { canReplace } from "./drainedPeers";
 

@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError, Option } from "commander";
-import type { HostRequest } from "../../actions/drain/drain";
+import type { HostRequest } from "../../actions/outOfService/drain";
 import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
 import { drainOptions, outOfServiceOption, policyOption } from "../options/drainOptions";

@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import { inGroup } from "../options/commonOptions";
 import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
-import type { Answers } from "../../init/answers";
+import type { Answers } from "../../setup/init/answers";
 
 /** Options of `quorate init`. */
 export interface InitOptions extends Partial<Answers> {

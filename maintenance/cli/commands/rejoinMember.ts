@@ -1,5 +1,5 @@
-import type { DeadHostRequest } from "../../actions/drain/deadHostJob";
-import { needsNewMember, powerOnJob } from "../../actions/drain/rejoin";
+import type { DeadHostRequest } from "../../actions/outOfService/deadHostJob";
+import { needsNewMember, powerOnJob } from "../../actions/outOfService/rejoin";
 import { replaceJob } from "../../actions/etcd/members";
 import { EXIT } from "../../base/exitCodes";
 import { InterruptedError } from "../../base/interruptedError";

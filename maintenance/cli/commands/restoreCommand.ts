@@ -41,7 +41,7 @@ export function restoreCommand(io: Io): Command {
         const { missingKeyError, readAgeKeyFile } = require("../ageKeyFile") as typeof import("../ageKeyFile");
         const { keysDirectory, storedIdentities } = require("../snapshotKeys") as typeof import("../snapshotKeys");
         const { distributionOf } =
-            require("../../distributions/distribution") as typeof import("../../distributions/distribution");
+            require("../../ports/distributions/distribution") as typeof import("../../ports/distributions/distribution");
         const { runOnHosts } = require("../session") as typeof import("../session");
         const { key, file, undo, fromCluster } = options;
         requireOneSource(name, options);

@@ -1,18 +1,18 @@
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
-import { KUBECONFIG } from "../../cluster/certificates";
-import { markDrained } from "../../cluster/drains";
+import { KUBECONFIG } from "../../ports/certificates";
+import { markDrained } from "../../ports/drains";
 import { knownDrains } from "../../rolling/drained";
 import { type ClusterOptions, dataFormat } from "../options/commonOptions";
 import type { MaintenanceCluster } from "../../engine/session";
-import { readCertificates } from "../../facts/disruption/readCertificates";
+import { readCertificates } from "../../checks/facts/disruption/readCertificates";
 import { certificateList } from "../../report/certificateList";
 import { certificateTable } from "../../report/certificateTable";
 import { dataText } from "../../report/dataText";
 import { paintFor } from "../../report/paint";
 import { withCluster } from "../session";
 import { skipOutOfService } from "../skippedWorkers";
-import { certifiedHosts } from "../../facts/topology";
+import { certifiedHosts } from "../../checks/facts/topology";
 
 /** Prints every certificate, and returns the exit status: 4 if a host could not be queried. @throws ConfigError */
 export function runCertsList(options: ClusterOptions, io: Io): Promise<number> {

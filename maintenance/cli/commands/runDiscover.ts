@@ -16,13 +16,13 @@ import type { PreviousFile } from "../../discover/previousFile";
 import { type Login, relayHosts } from "../../discover/reachHosts";
 import { openSavedFile } from "../../discover/savedFile";
 import { discoverWithoutApi } from "../../discover/withoutApi";
-import { distributionOf } from "../../distributions/distribution";
-import { availabilityGaps } from "../../endpoints/gaps/availabilityGaps";
+import { distributionOf } from "../../ports/distributions/distribution";
+import { availabilityGaps } from "../../adapters/loadBalancers/gaps/availabilityGaps";
 import { gapsText } from "../../report/gapsText";
 import { userKubeconfig } from "../clusterSource";
 import { openRemote } from "../openRemote";
 import type { DiscoverOptions } from "./discoverCommand";
-import { describeEndpoint, electsServiceAddresses } from "../../endpoints/design";
+import { describeEndpoint, electsServiceAddresses } from "../../adapters/loadBalancers/design";
 
 const OPTIONS = z.object({
     "--name": nameSchema.optional(),

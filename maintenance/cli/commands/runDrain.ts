@@ -1,5 +1,5 @@
-import { drainJob, type HostRequest } from "../../actions/drain/drain";
-import { undrainJob } from "../../actions/drain/undrain";
+import { drainJob, type HostRequest } from "../../actions/outOfService/drain";
+import { undrainJob } from "../../actions/outOfService/undrain";
 import type { Io } from "../../base/io";
 import { run } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";

@@ -6,8 +6,8 @@ import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { type ClusterOptions, dataFormat } from "../options/commonOptions";
 import { type HostsOfCluster, withHosts } from "../hostsOfCluster";
-import { remediesFor } from "../../distributions/distribution";
-import { compareData, type Comparison } from "../../facts/compareData";
+import { remediesFor } from "../../ports/distributions/distribution";
+import { compareData, type Comparison } from "../../checks/facts/compareData";
 import { dataText } from "../../report/dataText";
 
 /** Compares the members' data, and returns the exit status: 4 if one differs or is unreachable. @throws ConfigError */

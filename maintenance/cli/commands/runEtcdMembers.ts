@@ -7,7 +7,7 @@ import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { type ClusterOptions, dataFormat } from "../options/commonOptions";
 import { withHosts } from "../hostsOfCluster";
-import { etcdFacts } from "../../facts/gatherFacts";
+import { etcdFacts } from "../../checks/facts/gatherFacts";
 import { dataText } from "../../report/dataText";
 import { memberTable } from "../../report/memberList";
 import { paintFor } from "../../report/paint";

@@ -4,7 +4,7 @@ import { Duration } from "../../../model/duration";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { operatorName } from "../../base/operator";
-import { activePause, faultAdvice, faultText, pauseText, type UnattendedState } from "../../cluster/unattended";
+import { activePause, faultAdvice, faultText, pauseText, type UnattendedState } from "../../ports/unattended";
 import { dataText } from "../../report/dataText";
 import { unattendedReport } from "../../report/unattendedReport";
 import { REFUSES } from "../matchClusterFile";

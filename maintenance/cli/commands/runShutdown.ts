@@ -6,10 +6,10 @@ import { openShutdownStore, savedOutputs, type StackName } from "../../adapters/
 import { errorLine } from "../../base/errorLine";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
-import type { WholeCluster } from "../../cluster/wholeCluster";
+import type { WholeCluster } from "../../ports/wholeCluster";
 import { stateFolder } from "../../engine/journal/runFolder";
 import { run } from "../../engine/run";
-import { openWholeCluster } from "../../ports/openWholeCluster";
+import { openWholeCluster } from "../../adapters/open/openWholeCluster";
 import { outputsSource } from "../clusterSource";
 import { matchedRemote, REFUSES } from "../matchClusterFile";
 import { openRemote } from "../openRemote";

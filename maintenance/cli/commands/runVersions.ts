@@ -7,17 +7,17 @@ import { COMPONENTS, minorOf, newestInCatalogue } from "../../../steps/artifacts
 import { versionWarnings } from "../../../steps/artifacts/versionWarnings";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
-import { type BundleSpec, parseBundleSpec } from "../../bundle/bundleContents";
-import { edited } from "../../init/stackFile";
-import type { YamlEdit } from "../../init/yamlEdit";
+import { type BundleSpec, parseBundleSpec } from "../../setup/bundle/bundleContents";
+import { edited } from "../../setup/init/stackFile";
+import type { YamlEdit } from "../../setup/init/yamlEdit";
 import { dataText } from "../../report/dataText";
 import { paintFor } from "../../report/paint";
 import { plainTable } from "../../report/plainTable";
-import { LookupError } from "../../versions/lookupError";
-import { pinEdits, withoutEmptySections } from "../../versions/pins";
-import { checkedArtifacts, newestPatch } from "../../versions/releases";
-import type { Source } from "../../versions/upstream";
-import { readVersionedStack, sourceOf, type VersionedStack } from "../../versions/versionedStack";
+import { LookupError } from "../../setup/versions/lookupError";
+import { pinEdits, withoutEmptySections } from "../../setup/versions/pins";
+import { checkedArtifacts, newestPatch } from "../../setup/versions/releases";
+import type { Source } from "../../setup/versions/upstream";
+import { readVersionedStack, sourceOf, type VersionedStack } from "../../setup/versions/versionedStack";
 import { dataFormat } from "../options/commonOptions";
 import type { VersionsOptions } from "./versionsCommand";
 

@@ -5,8 +5,8 @@ import { z } from "zod";
 import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";
 import { readClusterFile } from "../../adapters/readClusterFile";
 import { readTextFile } from "../../base/textFile";
-import { readProject } from "../../init/project";
-import { StackFile } from "../../init/stackFile";
+import { readProject } from "../../setup/init/project";
+import { StackFile } from "../../setup/init/stackFile";
 import { defaultClusterFile } from "../defaultClusterFile";
 
 const TEXT = { type: "string" } as const;

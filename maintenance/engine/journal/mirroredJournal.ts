@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Journal, JournalEntry, NewEntry } from "./journal";
 import { packJournal } from "./journalCopy";
-import type { RunMirror } from "../../cluster/runStore";
+import type { RunMirror } from "../../ports/runStore";
 
 const statusSchema = z.object({
     runId: z.string(),

@@ -1,4 +1,4 @@
-import type { LeaseRecord, RunLease } from "../../cluster/runStore";
+import type { LeaseRecord, RunLease } from "../../ports/runStore";
 
 /** The resourceVersion of a record that could not be written yet. */
 const UNWRITTEN = "";

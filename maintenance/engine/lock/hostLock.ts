@@ -1,15 +1,15 @@
 import { uptime } from "node:os";
 import { Duration } from "../../../model/duration";
 import { ageOf, type ClockReading, readClock } from "../../base/clockReading";
-import { fenced } from "../../base/fence";
+import { fenced } from "../../base/lockGuard";
 import { LockHeldError, LockLostError } from "../../base/lockErrors";
 import { machineName } from "../../base/machineName";
 import { onAllHosts } from "../../base/onAllHosts";
 import { RefusedError } from "../../base/refusedError";
-import { holderText, parseHolder } from "../../cluster/lockHolder";
-import { hostLocks, type RecoveryPorts, type Survey } from "../../cluster/recoveryPorts";
-import { lockedCommand, type RestoreLock, storedCommand } from "../../cluster/restore";
-import { isShutdownLock, SHUTDOWN_LOCK_ADVICE } from "../../cluster/wholeCluster";
+import { holderText, parseHolder } from "../../ports/lockHolder";
+import { hostLocks, type RecoveryPorts, type Survey } from "../../ports/recoveryPorts";
+import { lockedCommand, type RestoreLock, storedCommand } from "../../ports/restore";
+import { isShutdownLock, SHUTDOWN_LOCK_ADVICE } from "../../ports/wholeCluster";
 import { isAliveHere, ownHolder } from "./lease";
 
 // The host lock: a file on the control planes and etcd hosts that names the command in progress. Commands that stop the

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { appendWholeTo } from "../../base/appendWhole";
 import { LockHeldError } from "../../base/lockErrors";
-import { holderText, parseHolder } from "../../cluster/lockHolder";
+import { holderText, parseHolder } from "../../ports/lockHolder";
 import { isAliveHere, ownHolder } from "./lease";
 
 /**

@@ -1,7 +1,7 @@
 import type { Clock } from "../../base/clock";
 import { LockHeldError } from "../../base/lockErrors";
-import { isPlanning, type LockHolder, parseHolder } from "../../cluster/lockHolder";
-import type { LeaseRecord, RunLease } from "../../cluster/runStore";
+import { isPlanning, type LockHolder, parseHolder } from "../../ports/lockHolder";
+import type { LeaseRecord, RunLease } from "../../ports/runStore";
 import { type SilenceWatch, staysUnrenewed } from "./silence";
 
 // Decides whether a process may take over the Lease from its current holder.

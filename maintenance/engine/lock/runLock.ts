@@ -1,10 +1,10 @@
 import { Duration } from "../../../model/duration";
 import { ageOf, type ClockReading, readClock } from "../../base/clockReading";
 import { errorLine } from "../../base/errorLine";
-import { fenced } from "../../base/fence";
+import { fenced } from "../../base/lockGuard";
 import { LockHeldError, LockLostError } from "../../base/lockErrors";
-import { holderText, type LockHolder, planningText } from "../../cluster/lockHolder";
-import type { LeaseRecord } from "../../cluster/runStore";
+import { holderText, type LockHolder, planningText } from "../../ports/lockHolder";
+import type { LeaseRecord } from "../../ports/runStore";
 import { held, isFree, lenderOf, type LockOptions } from "./lockClaim";
 
 /**

@@ -1,5 +1,5 @@
 import type { Clock } from "../../base/clock";
-import type { LeaseRecord, RunLease } from "../../cluster/runStore";
+import type { LeaseRecord, RunLease } from "../../ports/runStore";
 
 const POLL_MILLISECONDS = 1000;
 

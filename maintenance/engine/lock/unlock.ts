@@ -1,7 +1,7 @@
 import type { Clock } from "../../base/clock";
 import { RefusedError } from "../../base/refusedError";
-import { parseHolder } from "../../cluster/lockHolder";
-import type { RunLease } from "../../cluster/runStore";
+import { parseHolder } from "../../ports/lockHolder";
+import type { RunLease } from "../../ports/runStore";
 import { staysUnrenewed } from "./silence";
 
 export interface UnlockOptions {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { replaceFile } from "../../base/replaceFile";
-import type { RunFault } from "../../cluster/unattended";
+import type { RunFault } from "../../ports/unattended";
 import { readRun } from "../journal/runEnded";
 import { runIds } from "../journal/runFolder";
 

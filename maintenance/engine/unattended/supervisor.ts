@@ -3,7 +3,7 @@ import { errorLine } from "../../base/errorLine";
 import { isOwnMachine } from "../../base/machineName";
 import { StopRequest } from "../../base/stopRequest";
 import { untilOrLast } from "../../base/until";
-import type { ClusterPorts } from "../../cluster/clusterPorts";
+import type { ClusterPorts } from "../../ports/clusterPorts";
 import {
     activePause,
     faultText,
@@ -12,8 +12,8 @@ import {
     type RunFault,
     type Schedule,
     type UnattendedState,
-} from "../../cluster/unattended";
-import { queryEach } from "../../facts/disruption/gatherDisruptionFacts";
+} from "../../ports/unattended";
+import { queryEach } from "../../checks/facts/disruption/gatherDisruptionFacts";
 import type { Journal } from "../journal/journal";
 import { hostsIn } from "../journal/runState";
 import { type Plan, plannedHosts } from "../plan";

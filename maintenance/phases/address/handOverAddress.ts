@@ -1,12 +1,12 @@
 import { Duration } from "../../../model/duration";
-import { onlyOwner } from "../../cluster/address";
+import { onlyOwner } from "../../ports/address";
 import type { HostScope } from "../hostScope";
-import { HAND_OVER_DEADLINE } from "../../endpoints/forwarding";
+import { HAND_OVER_DEADLINE } from "../../adapters/loadBalancers/forwarding";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError } from "../../base/until";
 import { awaitNonePending } from "../awaitNonePending";
-import { type MovePoint, vipOf } from "../../endpoints/design";
+import { type MovePoint, vipOf } from "../../adapters/loadBalancers/design";
 import { withdrawDrained } from "../traffic/withdrawDrained";
 
 /** The journal note that a load balancer held the VIP when its maintenance started. */

@@ -1,5 +1,5 @@
 import type { Phase } from "../../base/phase";
-import { electsServiceAddresses } from "../../endpoints/design";
+import { electsServiceAddresses } from "../../adapters/loadBalancers/design";
 import type { HostScope } from "../hostScope";
 
 /** kube-vip ignores cordons and the exclusion label. There is nothing to undo: the node remains a candidate. */

@@ -1,5 +1,5 @@
 import type { HostScope } from "../hostScope";
-import { HAND_OVER_DEADLINE } from "../../endpoints/forwarding";
+import { HAND_OVER_DEADLINE } from "../../adapters/loadBalancers/forwarding";
 import type { Phase } from "../../base/phase";
 import { HAD_ADDRESS } from "./handOverAddress";
 

@@ -1,8 +1,8 @@
 import { API_SERVER_START_DEADLINE, API_SERVER_STOP_DEADLINE } from "../../../steps/apiServer/apiServerScripts";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
-import { EndpointDownError, EndpointUnwatchedError } from "../../cluster/hosts";
-import { electsApiAddress } from "../../endpoints/design";
+import { EndpointDownError, EndpointUnwatchedError } from "../../ports/hosts";
+import { electsApiAddress } from "../../adapters/loadBalancers/design";
 import { requireOtherApiServer } from "../lastChecks";
 import type { HostScope } from "../hostScope";
 import { leaveServices } from "../pods/leaveServices";

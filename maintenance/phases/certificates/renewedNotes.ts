@@ -1,5 +1,5 @@
-import { isRenewable, type CertificateFacts, KUBELET_KUBECONFIG } from "../../cluster/certificates";
-import type { Report } from "../../cluster/report";
+import { isRenewable, type CertificateFacts, KUBELET_KUBECONFIG } from "../../ports/certificates";
+import type { Report } from "../../ports/report";
 import type { HostScope } from "../hostScope";
 
 const BEFORE = "certificates-before";

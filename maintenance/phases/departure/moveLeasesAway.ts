@@ -1,10 +1,10 @@
 import { Duration } from "../../../model/duration";
 import { inventoryHosts } from "../../../model/inventory";
-import type { LeaseFacts } from "../../cluster/leaders";
+import type { LeaseFacts } from "../../ports/leaders";
 import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
 import { until } from "../../base/until";
-import { gatherHostnames, possibleHolders } from "../../facts/hostnames";
+import { gatherHostnames, possibleHolders } from "../../checks/facts/hostnames";
 import type { HostScope } from "../hostScope";
 
 /** Time for the other candidates, which poll every few seconds, to notice a free Lease on busy machines. */

@@ -4,7 +4,7 @@ import type { HostContext, HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError } from "../../base/until";
-import { needsEveryMember } from "../../cluster/outages";
+import { needsEveryMember } from "../../ports/outages";
 import { awaitNonePending } from "../awaitNonePending";
 
 /**

@@ -5,12 +5,12 @@ import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
 import { unknownHostAdvice } from "../../base/suggestHost";
 import { corruptMemberAdvice } from "../../checks/memberWords";
-import { expiresBy, type HostCertificates, isAmong, NEEDED_TO_SERVE } from "../../cluster/certificates";
-import { drainedText, type DrainRecord } from "../../cluster/drains";
-import { type EtcdView, isHealthyVoter, isOrphaned, UNIDENTIFIED_MEMBER } from "../../cluster/etcd";
-import { serverHosts } from "../../cluster/recoveryPorts";
-import { remediesFor } from "../../distributions/distribution";
-import { readCertificates } from "../../facts/disruption/readCertificates";
+import { expiresBy, type HostCertificates, isAmong, NEEDED_TO_SERVE } from "../../ports/certificates";
+import { drainedText, type DrainRecord } from "../../ports/drains";
+import { type EtcdView, isHealthyVoter, isOrphaned, UNIDENTIFIED_MEMBER } from "../../ports/etcd";
+import { serverHosts } from "../../ports/recoveryPorts";
+import { remediesFor } from "../../ports/distributions/distribution";
+import { readCertificates } from "../../checks/facts/disruption/readCertificates";
 import type { RecoveryContext } from "../hostScope";
 
 /** Preflight checks for the commands that change etcd. Each refusal names the command to use instead. */

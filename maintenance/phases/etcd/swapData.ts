@@ -2,9 +2,9 @@ import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
 import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
-import type { Report } from "../../cluster/report";
-import type { StoredRestoreState } from "../../cluster/restore";
-import { remediesFor } from "../../distributions/distribution";
+import type { Report } from "../../ports/report";
+import type { StoredRestoreState } from "../../ports/restore";
+import { remediesFor } from "../../ports/distributions/distribution";
 import type { RecoveryContext, Scope } from "../hostScope";
 
 /**

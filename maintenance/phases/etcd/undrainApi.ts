@@ -1,7 +1,7 @@
 import { errorLine } from "../../base/errorLine";
 import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
-import type { RecoveryPorts } from "../../cluster/recoveryPorts";
+import type { RecoveryPorts } from "../../ports/recoveryPorts";
 import type { Context, Scope } from "../hostScope";
 
 type Ports = Pick<RecoveryPorts, "clock" | "balancers" | "restore">;

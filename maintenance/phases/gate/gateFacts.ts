@@ -1,11 +1,11 @@
 import { coalesced } from "../../base/coalesced";
 import { automaticRebootWarning, uncheckedReboots } from "../../checks/automaticReboots";
 import type { Finding } from "../../checks/check";
-import { hostLocks, lockableHosts } from "../../cluster/recoveryPorts";
-import { lockedCommand } from "../../cluster/restore";
-import { queryEach, gatherDisruptionFacts } from "../../facts/disruption/gatherDisruptionFacts";
-import type { GateFacts } from "../../facts/disruption/disruptionFacts";
-import { sharedHosts, pulumiActivity } from "../../facts/pulumiActivity";
+import { hostLocks, lockableHosts } from "../../ports/recoveryPorts";
+import { lockedCommand } from "../../ports/restore";
+import { queryEach, gatherDisruptionFacts } from "../../checks/facts/disruption/gatherDisruptionFacts";
+import type { GateFacts } from "../../checks/facts/disruption/disruptionFacts";
+import { sharedHosts, pulumiActivity } from "../../checks/facts/pulumiActivity";
 import type { HostScope } from "../hostScope";
 
 /** Queries the host and the cluster, without the other hosts of its batch. @throws when the API or the load balancers cannot be read */

@@ -3,7 +3,7 @@ import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { untilOrLast } from "../../base/until";
-import type { HostReadings } from "../../cluster/hosts";
+import type { HostReadings } from "../../ports/hosts";
 import type { HostScope } from "../hostScope";
 
 /** How long problems are retried, to ride out a dropped connection or a file that is being written. */

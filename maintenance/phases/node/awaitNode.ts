@@ -1,6 +1,6 @@
 import type { HostContext, HostScope } from "../hostScope";
 import type { Failures, Phase } from "../../base/phase";
-import { notUpText } from "../../cluster/downServers";
+import { notUpText } from "../../ports/downServers";
 import { memberFailures } from "../etcd/awaitMember";
 import { failuresOf, hasNewFailure, notedKeys, TIMED_OUT_NOTE, verify } from "../verify";
 import { notedLocalPods } from "./localPodsNote";

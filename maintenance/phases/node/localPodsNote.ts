@@ -1,5 +1,5 @@
 import { isNode } from "../../../model/hosts";
-import type { NodeLocalPods } from "../../cluster/nodes";
+import type { NodeLocalPods } from "../../ports/nodes";
 import { BOOT_ID_NOTE } from "../host/rebootHost";
 import type { HostScope } from "../hostScope";
 

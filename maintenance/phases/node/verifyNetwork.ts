@@ -1,7 +1,7 @@
 import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
-import type { CheckResult, Reachable } from "../../cluster/hosts";
+import type { CheckResult, Reachable } from "../../ports/hosts";
 import { awaitCheck, awaitVerification, checkFailures } from "../verify";
 
 /** The journal note with what the host reached before the run. Used by older journals, and by `quorate undrain`. */

@@ -3,7 +3,7 @@ import { errorLine } from "../../base/errorLine";
 import { LockLostError } from "../../base/lockErrors";
 import { shortList } from "../../base/shortList";
 import { untilOrLast } from "../../base/until";
-import type { LastSync, ProxyControl, ServiceProxy } from "../../cluster/proxies";
+import type { LastSync, ProxyControl, ServiceProxy } from "../../ports/proxies";
 import { type HostScope, GATE_VALIDITY } from "../hostScope";
 
 /** After an outage, client-go waits for up to 60 s before it watches again, and as long again if it must relist. */

@@ -1,6 +1,6 @@
 import { BlockedError } from "../../base/blockedError";
 import { DeadlineError } from "../../base/until";
-import type { EvictablePod } from "../../cluster/pods";
+import type { EvictablePod } from "../../ports/pods";
 import { awaitNonePending } from "../awaitNonePending";
 import type { HostScope } from "../hostScope";
 import { workloadOf } from "../workloadRecord";

@@ -1,5 +1,5 @@
 import { BlockedError } from "../../base/blockedError";
-import type { PodControl } from "../../cluster/pods";
+import type { PodControl } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
 import { awaitProxies } from "./awaitProxies";
 import { evictedBefore } from "./evictedPods";

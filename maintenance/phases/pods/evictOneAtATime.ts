@@ -1,9 +1,9 @@
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
 import { isStateless } from "../../checks/disruption/evictions";
-import { isServingOwner, kindToAwait, ownerLabel } from "../../cluster/awaitedOwners";
-import { ownerKey } from "../../cluster/evictionQueues";
-import type { EvictablePod, EvictionResult } from "../../cluster/pods";
+import { isServingOwner, kindToAwait, ownerLabel } from "../../ports/awaitedOwners";
+import { ownerKey } from "../../ports/evictionQueues";
+import type { EvictablePod, EvictionResult } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
 import { errorLine } from "../../base/errorLine";
 import { LockLostError } from "../../base/lockErrors";

@@ -1,4 +1,4 @@
-import type { EvictablePod, EvictedPod } from "../../cluster/pods";
+import type { EvictablePod, EvictedPod } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
 import { BlockedError } from "../../base/blockedError";
 import { DeadlineError } from "../../base/until";

@@ -1,4 +1,4 @@
-import type { EvictablePod } from "../../cluster/pods";
+import type { EvictablePod } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
 import { finishWithdrawals, moveTraffic } from "./moveTraffic";

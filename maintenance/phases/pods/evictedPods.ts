@@ -1,5 +1,5 @@
-import { ownerKey } from "../../cluster/evictionQueues";
-import type { EvictablePod, EvictedPod } from "../../cluster/pods";
+import { ownerKey } from "../../ports/evictionQueues";
+import type { EvictablePod, EvictedPod } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
 
 const NOTES = ["evicted-storage", "evicted-rest"] as const;

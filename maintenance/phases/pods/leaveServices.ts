@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { isNode } from "../../../model/hosts";
 import { DeadlineError } from "../../base/until";
-import { podNames, type ServingPod } from "../../cluster/pods";
+import { podNames, type ServingPod } from "../../ports/pods";
 import { awaitNonePending } from "../awaitNonePending";
 import type { HostScope } from "../hostScope";
 import { leavesIngressRotation } from "../traffic/behindBalancers";

@@ -1,8 +1,8 @@
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
-import { ownerKey } from "../../cluster/evictionQueues";
-import type { EvictablePod } from "../../cluster/pods";
-import type { Preemption } from "../../cluster/replacementPods";
+import { ownerKey } from "../../ports/evictionQueues";
+import type { EvictablePod } from "../../ports/pods";
+import type { Preemption } from "../../ports/replacementPods";
 import type { HostScope } from "../hostScope";
 import { parseWorkloads, WORKLOADS_NOTE } from "../workloadRecord";
 

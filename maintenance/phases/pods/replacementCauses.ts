@@ -1,8 +1,8 @@
 import { verbatim } from "../../base/verbatim";
-import { ownerLabel } from "../../cluster/awaitedOwners";
-import { ownerKey } from "../../cluster/evictionQueues";
-import type { Workload } from "../../cluster/pods";
-import { remediesFor } from "../../distributions/distribution";
+import { ownerLabel } from "../../ports/awaitedOwners";
+import { ownerKey } from "../../ports/evictionQueues";
+import type { Workload } from "../../ports/pods";
+import { remediesFor } from "../../ports/distributions/distribution";
 import { type Cause, subjectOf, withoutSecrets } from "../../doctor/diagnosis";
 import { podCause, refusalCause } from "../../doctor/podRules";
 import type { RollingContext } from "../hostScope";

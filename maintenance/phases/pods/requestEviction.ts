@@ -1,4 +1,4 @@
-import type { EvictablePod, EvictionResult } from "../../cluster/pods";
+import type { EvictablePod, EvictionResult } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
 import { ApiError } from "../../adapters/kubernetes/apiCaller";
 import { errorLine } from "../../base/errorLine";

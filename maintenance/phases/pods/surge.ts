@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
-import { ownerLabel } from "../../cluster/awaitedOwners";
+import { ownerLabel } from "../../ports/awaitedOwners";
 import type { HostScope } from "../hostScope";
-import type { MovingPod, SinglePod, SurgedPod } from "../../cluster/rollouts";
+import type { MovingPod, SinglePod, SurgedPod } from "../../ports/rollouts";
 import { unlessLockLost } from "../../base/lockErrors";
 import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";

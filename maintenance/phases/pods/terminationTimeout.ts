@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import type { EvictablePod } from "../../cluster/pods";
+import type { EvictablePod } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
 
 /**

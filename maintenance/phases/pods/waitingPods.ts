@@ -1,8 +1,8 @@
 import { Duration } from "../../../model/duration";
 import { coalesced } from "../../base/coalesced";
-import { ownerKey } from "../../cluster/evictionQueues";
-import type { Workload } from "../../cluster/pods";
-import type { UnschedulablePod } from "../../cluster/replacementPods";
+import { ownerKey } from "../../ports/evictionQueues";
+import type { Workload } from "../../ports/pods";
+import type { UnschedulablePod } from "../../ports/replacementPods";
 import type { HostScope } from "../hostScope";
 import { parseWorkloads, unscheduledBeforeBatch, WORKLOADS_NOTE } from "../workloadRecord";
 

@@ -1,7 +1,7 @@
 import type { Duration } from "../../../model/duration";
 import { DeadlineError } from "../../base/until";
-import { isAmong, notUpText, type ServerName } from "../../cluster/downServers";
-import { hasNoReadyPod, type IngressPod, type MovableIngress } from "../../cluster/services";
+import { isAmong, notUpText, type ServerName } from "../../ports/downServers";
+import { hasNoReadyPod, type IngressPod, type MovableIngress } from "../../ports/services";
 import { awaitNonePending } from "../awaitNonePending";
 import type { HostScope } from "../hostScope";
 import { failedBefore } from "../verify";

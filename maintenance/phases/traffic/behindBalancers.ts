@@ -1,5 +1,5 @@
-import { settableBalancers } from "../../cluster/balancers";
-import { ingressBackendsOf } from "../../cluster/outages";
+import { settableBalancers } from "../../ports/balancers";
+import { ingressBackendsOf } from "../../ports/outages";
 import type { HostContext, HostScope } from "../hostScope";
 
 /**

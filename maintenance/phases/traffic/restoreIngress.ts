@@ -1,7 +1,7 @@
 import type { HostContext, HostScope } from "../hostScope";
 import type { Failures, Phase } from "../../base/phase";
-import { isAmong, notUpText } from "../../cluster/downServers";
-import { hasNoReadyPod, type MovableIngress } from "../../cluster/services";
+import { isAmong, notUpText } from "../../ports/downServers";
+import { hasNoReadyPod, type MovableIngress } from "../../ports/services";
 import { failuresOf, verify } from "../verify";
 import { awaitLocalIngress } from "./awaitLocalIngress";
 import { behindBalancers } from "./behindBalancers";

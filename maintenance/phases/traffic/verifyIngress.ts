@@ -1,6 +1,6 @@
 import type { HostContext, HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
-import type { CheckResult } from "../../cluster/hosts";
+import type { CheckResult } from "../../ports/hosts";
 import { awaitCheck, checkFailures } from "../verify";
 import { behindBalancers } from "./behindBalancers";
 

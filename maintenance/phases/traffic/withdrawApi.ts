@@ -1,5 +1,5 @@
 import type { HostScope, RollingContext } from "../hostScope";
-import { END_CONNECTIONS_DEADLINE } from "../../endpoints/haproxy/haproxy";
+import { END_CONNECTIONS_DEADLINE } from "../../adapters/loadBalancers/haproxy/haproxy";
 import { errorLine } from "../../base/errorLine";
 import type { Phase } from "../../base/phase";
 import { requireOtherApiServer } from "../lastChecks";

@@ -1,8 +1,8 @@
 import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
 import { errorLine } from "../../base/errorLine";
-import { AGE_LIMIT_ADVICE } from "../../endpoints/connectionAge";
-import { END_CONNECTIONS_DEADLINE } from "../../endpoints/haproxy/haproxy";
+import { AGE_LIMIT_ADVICE } from "../../adapters/loadBalancers/connectionAge";
+import { END_CONNECTIONS_DEADLINE } from "../../adapters/loadBalancers/haproxy/haproxy";
 import { DeadlineError } from "../../base/until";
 import { awaitNonePending } from "../awaitNonePending";
 import { awaitLocalIngress } from "./awaitLocalIngress";

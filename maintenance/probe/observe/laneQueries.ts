@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import type { LaneEvent } from "../maintenanceEvents";
 import type { LaneValue } from "./laneChanges";
-import type { LaneSources } from "../../cluster/laneSources";
+import type { LaneSources } from "../../ports/laneSources";
 import { NO_ANSWER, nodeNames, nodeValues, serverValues } from "./laneWords";
 
 /** A query that is polled for one lane (a row of states) of the availability report. */

@@ -1,8 +1,8 @@
 import { inventoryNodes, type ClusterInventory } from "../../../model/inventory";
-import type { BalancerView, ServerView } from "../../cluster/balancers";
+import type { BalancerView, ServerView } from "../../ports/balancers";
 import type { LaneValue } from "./laneChanges";
-import type { NodeState } from "../../cluster/laneSources";
-import { traitsOf } from "../../endpoints/design";
+import type { NodeState } from "../../ports/laneSources";
+import { traitsOf } from "../../adapters/loadBalancers/design";
 
 /** The state of a subject that could not be queried. */
 export const NO_ANSWER = "no answer";

@@ -13,7 +13,7 @@ import { serves } from "../../adapters/kubernetes/podView";
 import { declaredHttpRoutes } from "../../adapters/proofs/httpRoutes";
 import { type DeclaredRoute, declaredIngressRoutes, matchingName } from "../../adapters/proofs/ingressRoutes";
 import { errorLine } from "../../base/errorLine";
-import { ownerLabel } from "../../cluster/awaitedOwners";
+import { ownerLabel } from "../../ports/awaitedOwners";
 import type { Application } from "../applications";
 import type { EntryPoints } from "./entryPoints";
 import type { Candidate } from "./tryRoute";

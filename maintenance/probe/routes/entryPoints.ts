@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import type { V1Service, V1ServicePort } from "@kubernetes/client-node";
 import { type ClusterInventory, inventoryNodes } from "../../../model/inventory";
 import type { DeclaredRoute } from "../../adapters/proofs/ingressRoutes";
-import { vipOf } from "../../endpoints/design";
+import { vipOf } from "../../adapters/loadBalancers/design";
 import type { RouteAddress } from "./routeChoice";
 
 /** A port at which requests enter the cluster. */

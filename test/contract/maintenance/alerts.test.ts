@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { parse, stringify } from "yaml";
-import { querySucceeded } from "../../../maintenance/facts/queryResult";
+import { querySucceeded } from "../../../maintenance/checks/facts/queryResult";
 import { statusMetrics } from "../../../maintenance/report/statusMetrics";
 import { statusReport } from "../../../maintenance/report/statusReport";
 import { NOW, observation } from "../../fakes/sampleFacts";

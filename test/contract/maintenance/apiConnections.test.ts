@@ -5,7 +5,7 @@ import type { AddressInfo, Socket } from "node:net";
 import { NoAnswerError, openApiCaller, type ApiCaller } from "../../../maintenance/adapters/kubernetes/apiCaller";
 import { applyBody, createBody, readBody, writeJson } from "../../../maintenance/adapters/kubernetes/apiRead";
 import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/kubeconfig";
-import { fenced } from "../../../maintenance/base/fence";
+import { fenced } from "../../../maintenance/base/lockGuard";
 import { Duration } from "../../../model/duration";
 import { testCa } from "../../fakes/testCertificates";
 import { kubeconfigFor } from "./rebootApi";

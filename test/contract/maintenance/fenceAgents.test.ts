@@ -9,7 +9,7 @@ import path from "node:path";
 import { BMC_USER, startBmc } from "../../../lab/hosts/bmc";
 import { finish } from "../../../lab/process";
 import { openFenceAgent } from "../../../maintenance/adapters/power/fenceAgent";
-import { PowerError } from "../../../maintenance/cluster/power";
+import { PowerError } from "../../../maintenance/ports/power";
 import { testCa } from "../../fakes/testCertificates";
 import { skip } from "../../runner/requirements";
 import { missingForLab } from "../../runner/steps";

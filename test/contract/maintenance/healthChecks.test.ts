@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { querySucceeded } from "../../../maintenance/facts/queryResult";
+import { querySucceeded } from "../../../maintenance/checks/facts/queryResult";
 import { noColours } from "../../../maintenance/report/paint";
 import { statusReport } from "../../../maintenance/report/statusReport";
 import { statusTable } from "../../../maintenance/report/statusTable";

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { writeDirectoryAtomically } from "../../../maintenance/objects/exportFolder";
+import { writeDirectoryAtomically } from "../../../maintenance/export/exportFolder";
 import { TYPESCRIPT } from "../../runner/typescript";
 
 describe("an export that is killed while it waits for the API", function () {

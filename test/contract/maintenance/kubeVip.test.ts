@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { stopApiServer } from "../../../maintenance/adapters/host/apiServerStop";
 import { systemClock } from "../../../maintenance/base/clock";
-import { endpointPorts } from "../../../maintenance/endpoints/endpoint";
-import { readKubeVip } from "../../../maintenance/endpoints/kubeVip/processes";
+import { endpointPorts } from "../../../maintenance/adapters/loadBalancers/endpoint";
+import { readKubeVip } from "../../../maintenance/adapters/loadBalancers/kubeVip/processes";
 import { startApiServerScript } from "../../../steps/apiServer/apiServerScripts";
 import { restartKubeVipScript, SHOW_KUBE_VIP, stopKubeVipScript } from "../../../steps/kubeVip/kubeVipScripts";
 import { keepServingScript } from "../../../steps/virtualAddress/addressScripts";

@@ -1,5 +1,5 @@
 import { parseAllDocuments } from "yaml";
-import type { ApiObject } from "../../../maintenance/objects/apiObject";
+import type { ApiObject } from "../../../maintenance/export/apiObject";
 
 /** A variety of objects that users declare, in dependency order. */
 const TEXT = `

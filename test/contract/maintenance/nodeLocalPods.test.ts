@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { NodeControl, NodeLocalPods } from "../../../maintenance/cluster/nodes";
+import type { NodeControl, NodeLocalPods } from "../../../maintenance/ports/nodes";
 import { openNodeControl } from "../../../maintenance/adapters/kubernetes/nodeControl";
 import { list, startRebootApi, type RebootApi } from "./rebootApi";
 

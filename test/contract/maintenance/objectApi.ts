@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import type { ApiObject } from "../../../maintenance/objects/apiObject";
-import { declared } from "../../../maintenance/objects/declared";
+import type { ApiObject } from "../../../maintenance/export/apiObject";
+import { declared } from "../../../maintenance/export/declared";
 import { collectionPath, type ApiResource } from "../../../maintenance/adapters/kubernetes/apiResources";
 import { parse } from "yaml";
 import { canonicalJson } from "./awkwardValues";

@@ -10,7 +10,7 @@ import { rootCertificates, type TLSSocket } from "node:tls";
 import { runVerdict } from "../../../maintenance/report/runVerdict";
 import { type TestCa, testCa } from "../../fakes/testCertificates";
 import { TYPESCRIPT } from "../../runner/typescript";
-import { Operator } from "../../unit/maintenance/preflight/operator";
+import { Operator } from "../../unit/maintenance/rolling/preflight/operator";
 import { loopbackInventory } from "./probeCluster";
 import { GENEROUS_LIMITS, ProbedCluster } from "./probedCluster";
 import { startTlsServer, type TlsServer, TOMORROW } from "./probeTlsServer";

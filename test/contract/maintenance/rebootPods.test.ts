@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { EvictablePod } from "../../../maintenance/cluster/pods";
+import type { EvictablePod } from "../../../maintenance/ports/pods";
 import { Duration } from "../../../model/duration";
 import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
 import { openRunLease, openRunMirror } from "../../../maintenance/adapters/kubernetes/runRecords";

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import os from "node:os";
 import path from "node:path";
-import { openRecoveryPorts } from "../../../maintenance/ports/openRecoveryPorts";
+import { openRecoveryPorts } from "../../../maintenance/adapters/open/openRecoveryPorts";
 import { LockHeldError } from "../../../maintenance/base/lockErrors";
 import { machineName } from "../../../maintenance/base/machineName";
 import { StopRequest } from "../../../maintenance/base/stopRequest";

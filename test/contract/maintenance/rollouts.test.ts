@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { EvictablePod } from "../../../maintenance/cluster/pods";
+import type { EvictablePod } from "../../../maintenance/ports/pods";
 import { openRolloutControl } from "../../../maintenance/adapters/kubernetes/rolloutControl";
 import { list, refusal, startRebootApi, type FakeResponse, type ReceivedRequest, type RebootApi } from "./rebootApi";
 

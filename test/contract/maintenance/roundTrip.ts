@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { run } from "../../../maintenance/cli/main";
 import { EXIT } from "../../../maintenance/base/exitCodes";
-import { importObjects } from "../../../maintenance/objects/importObjects";
+import { importObjects } from "../../../maintenance/export/importObjects";
 import { systemClock } from "../../../maintenance/base/clock";
 import { fakeIo } from "../../fakes/fakeIo";
 import type { KubeApiServer } from "./kubeApiServer";

@@ -8,7 +8,7 @@ import { until } from "../../../lab/wait";
 import { openSystemSsh } from "../../../maintenance/adapters/openssh/systemSsh";
 import type { PoolOptions } from "../../../maintenance/adapters/ssh/pooledRemote";
 import type { Remote, RemoteHost } from "../../../maintenance/adapters/ssh/remote";
-import { fenced } from "../../../maintenance/base/fence";
+import { fenced } from "../../../maintenance/base/lockGuard";
 import { openRemote } from "../../../maintenance/cli/openRemote";
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Notifier } from "../../../maintenance/engine/notifier";
-import { querySucceeded } from "../../../maintenance/facts/queryResult";
+import { querySucceeded } from "../../../maintenance/checks/facts/queryResult";
 import { statusReport } from "../../../maintenance/report/statusReport";
 import { fakeIo } from "../../fakes/fakeIo";
 import { sampleInventory } from "../../fakes/sampleCluster";

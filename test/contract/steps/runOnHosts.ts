@@ -1,9 +1,9 @@
-import { openRecoveryPorts } from "../../../maintenance/ports/openRecoveryPorts";
+import { openRecoveryPorts } from "../../../maintenance/adapters/open/openRecoveryPorts";
 import type { Remote } from "../../../maintenance/adapters/ssh/remote";
 import type { Io } from "../../../maintenance/base/io";
 import type { Phase } from "../../../maintenance/base/phase";
 import { StopRequest } from "../../../maintenance/base/stopRequest";
-import type { RestoreChanges } from "../../../maintenance/cluster/restore";
+import type { RestoreChanges } from "../../../maintenance/ports/restore";
 import { type Job, run } from "../../../maintenance/engine/run";
 import type { Session, SshCluster } from "../../../maintenance/engine/session";
 import type { Context } from "../../../maintenance/phases/hostScope";

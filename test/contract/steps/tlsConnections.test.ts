@@ -11,7 +11,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
 import { until } from "../../../lab/wait";
-import { AGE_LIMITS } from "../../../maintenance/endpoints/connectionAge";
+import { AGE_LIMITS } from "../../../maintenance/adapters/loadBalancers/connectionAge";
 import { busyConnectionsScript, endServerConnectionsScript } from "../../../steps/connections/connectionScripts";
 import { closeConnectionsScript } from "../../../steps/handWritten/handWrittenScripts";
 import { endConnectionsScript } from "../../../steps/virtualAddress/addressScripts";

@@ -11,7 +11,7 @@ import { ageKeys } from "../../contract/steps/snapshotHost";
 import { printedGaps } from "../../fakes/printedGaps";
 import { root } from "../../unit/docs/manualText";
 import { untilExpired } from "../cluster/broken";
-import { CHECK_TIMES } from "../../../maintenance/endpoints/gaps/checkGaps";
+import { CHECK_TIMES } from "../../../maintenance/adapters/loadBalancers/gaps/checkGaps";
 import { runDrill } from "../cluster/drilled";
 import { kubectlOk } from "../cluster/pods";
 import { journal, newestRun, runs } from "../cluster/runFolders";

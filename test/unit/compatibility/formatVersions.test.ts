@@ -10,7 +10,7 @@ import { openSnapshots } from "../../../maintenance/adapters/host/snapshotProgra
 import { openRunLease, openRunMirror } from "../../../maintenance/adapters/kubernetes/runRecords";
 import { listSnapshots } from "../../../maintenance/cli/commands/snapshot/runSnapshotList";
 import { pruneSnapshots } from "../../../maintenance/cli/commands/snapshot/runSnapshotPrune";
-import { findSnapshot } from "../../../maintenance/cluster/findSnapshot";
+import { findSnapshot } from "../../../maintenance/ports/findSnapshot";
 import { refuseHostLock } from "../../../maintenance/engine/lock/hostLock";
 import { RunLock } from "../../../maintenance/engine/lock/runLock";
 import { unlock } from "../../../maintenance/engine/lock/unlock";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { openDrainStore, openPowerStore } from "../../../maintenance/adapters/kubernetes/runRecords";
 import { executePlan, rollBackRun } from "../../../maintenance/engine/execution";
 import { assertNothingBroken, assertNothingLeft } from "../maintenance/engine/simulation/invariants";
-import { Operator } from "../maintenance/preflight/operator";
+import { Operator } from "../maintenance/rolling/preflight/operator";
 import { apiWith } from "./objectStore";
 import { lostFields, releasedJson } from "./released";
 import { afterEachKill, linesOf, storedRuns, vocabulary, worldAt } from "./releasedRuns";

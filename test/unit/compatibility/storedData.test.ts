@@ -13,13 +13,13 @@ import { parseOutputs } from "../../../maintenance/adapters/pulumi/stackOutputs"
 import { readClusterFile } from "../../../maintenance/adapters/readClusterFile";
 import { systemClock } from "../../../maintenance/base/clock";
 import { LockHeldError } from "../../../maintenance/base/lockErrors";
-import { isPlanning, parseHolder } from "../../../maintenance/cluster/lockHolder";
-import { lockedCommand } from "../../../maintenance/cluster/restore";
-import { isUpRun } from "../../../maintenance/cluster/upRun";
+import { isPlanning, parseHolder } from "../../../maintenance/ports/lockHolder";
+import { lockedCommand } from "../../../maintenance/ports/restore";
+import { isUpRun } from "../../../maintenance/ports/upRun";
 import { mirroredJournal } from "../../../maintenance/engine/journal/mirroredJournal";
 import { RunLock } from "../../../maintenance/engine/lock/runLock";
-import { MARKER } from "../../../maintenance/objects/exportFolder";
-import { readObjects } from "../../../maintenance/objects/readObjects";
+import { MARKER } from "../../../maintenance/export/exportFolder";
+import { readObjects } from "../../../maintenance/export/readObjects";
 import { parseEvents } from "../../../maintenance/probe/maintenanceEvents";
 import { parseProbeReport } from "../../../maintenance/probe/reportShape";
 import { sampleSchema } from "../../../maintenance/probe/sample";

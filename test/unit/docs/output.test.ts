@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { withRecipient } from "../../fakes/ageKeys";
 import { parseWorkload } from "../../../components/workload/workloadArgs";
-import { refuseMissingHook } from "../../../maintenance/endpoints/hook/refuseMissingHook";
+import { refuseMissingHook } from "../../../maintenance/adapters/loadBalancers/hook/refuseMissingHook";
 import { messageOf } from "../../../maintenance/base/exitCodes";
 import { statusReport } from "../../../maintenance/report/statusReport";
 import { parseClusterConfig } from "../../../model/clusterConfig";

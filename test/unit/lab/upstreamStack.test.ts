@@ -6,7 +6,7 @@ import { bundlePrograms, ensureBundle } from "../../../lab/artifacts/bundle";
 import { imageRecipes } from "../../../lab/artifacts/imageCatalogue";
 import { Progress } from "../../../lab/progress";
 import { upstreamStack } from "../../../lab/upstreamStack";
-import { bundleFiles, bundleImages, readBundleSpec } from "../../../maintenance/bundle/bundleContents";
+import { bundleFiles, bundleImages, readBundleSpec } from "../../../maintenance/setup/bundle/bundleContents";
 import { temporaryLab } from "./support";
 
 describe("a lab from upstream's downloads", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { commands } from "../../../docs/generate/commandLine";
-import { refuseMissingHook } from "../../../maintenance/endpoints/hook/refuseMissingHook";
+import { refuseMissingHook } from "../../../maintenance/adapters/loadBalancers/hook/refuseMissingHook";
 import { healthChecks } from "../../../maintenance/checks/healthChecks";
 import { evaluate } from "../../../maintenance/checks/evaluate";
 import { outOfService } from "../../../maintenance/checks/outOfService";

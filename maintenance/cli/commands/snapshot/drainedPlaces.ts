@@ -1,6 +1,6 @@
-import type { SnapshotCluster } from "../../../cluster/findSnapshot";
-import type { RecoveryPorts } from "../../../cluster/recoveryPorts";
-import { openRecoveryPorts } from "../../../ports/openRecoveryPorts";
+import type { SnapshotCluster } from "../../../ports/findSnapshot";
+import type { RecoveryPorts } from "../../../ports/recoveryPorts";
+import { openRecoveryPorts } from "../../../adapters/open/openRecoveryPorts";
 import type { Io } from "../../../base/io";
 import { withSnapshots } from "../../hostsOfCluster";
 import type { ClusterOptions } from "../../options/commonOptions";

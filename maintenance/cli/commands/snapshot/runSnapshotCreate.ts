@@ -1,15 +1,15 @@
 import { ConfigError } from "../../../../model/configError";
 import { inventoryHosts } from "../../../../model/inventory";
 import { SNAPSHOT_DIRECTORY } from "../../../../steps/snapshot/uninstalledProgram";
-import { distributionOf } from "../../../distributions/distribution";
+import { distributionOf } from "../../../ports/distributions/distribution";
 import { dataFormat } from "../../options/commonOptions";
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
 import { unknownHostAdvice } from "../../../base/suggestHost";
 import { withProgress } from "../../../report/progressLine";
 import { dataText } from "../../../report/dataText";
-import type { SnapshotCluster } from "../../../cluster/findSnapshot";
-import { isOnDemand } from "../../../cluster/snapshots";
+import type { SnapshotCluster } from "../../../ports/findSnapshot";
+import { isOnDemand } from "../../../ports/snapshots";
 import { withSnapshots } from "../../hostsOfCluster";
 import type { CreateSnapshotOptions } from "./snapshotCommand";
 

@@ -1,4 +1,4 @@
-import { unreadIn, type PlaceContents } from "../../../cluster/snapshots";
+import { unreadIn, type PlaceContents } from "../../../ports/snapshots";
 import { dataFormat } from "../../options/commonOptions";
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";

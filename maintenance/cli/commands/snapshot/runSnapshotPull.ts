@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { mkdir, open, rename, rm } from "node:fs/promises";
 import path from "node:path";
-import { bundleOf, type SnapshotManifest, type SnapshotPlace, type Snapshots } from "../../../cluster/snapshots";
+import { bundleOf, type SnapshotManifest, type SnapshotPlace, type Snapshots } from "../../../ports/snapshots";
 import { dataFormat } from "../../options/commonOptions";
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
@@ -9,7 +9,7 @@ import { replaceFile } from "../../../base/replaceFile";
 import { withProgress, type ProgressLine } from "../../../report/progressLine";
 import { dataText } from "../../../report/dataText";
 import { systemClock } from "../../../base/clock";
-import { findSnapshot, type SnapshotCluster } from "../../../cluster/findSnapshot";
+import { findSnapshot, type SnapshotCluster } from "../../../ports/findSnapshot";
 import { withSnapshots } from "../../hostsOfCluster";
 import type { PullSnapshotOptions } from "./snapshotCommand";
 

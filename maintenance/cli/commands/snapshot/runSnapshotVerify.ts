@@ -1,6 +1,6 @@
 import { ConfigError } from "../../../../model/configError";
 import { withSnapshotFile } from "../../../adapters/host/snapshotFile";
-import type { SnapshotManifest, SnapshotPlace } from "../../../cluster/snapshots";
+import type { SnapshotManifest, SnapshotPlace } from "../../../ports/snapshots";
 import { readAgeKeyFile } from "../../ageKeyFile";
 import { dataFormat } from "../../options/commonOptions";
 import { EXIT } from "../../../base/exitCodes";
@@ -9,7 +9,7 @@ import { withProgress } from "../../../report/progressLine";
 import { dataText } from "../../../report/dataText";
 import { snapshotVerificationText, type Copy, type DecryptedContent } from "../../../report/snapshotVerification";
 import { errorLine } from "../../../base/errorLine";
-import { findSnapshot, type SnapshotCluster, snapshotProblems } from "../../../cluster/findSnapshot";
+import { findSnapshot, type SnapshotCluster, snapshotProblems } from "../../../ports/findSnapshot";
 import { withSnapshots } from "../../hostsOfCluster";
 import { storedIdentities } from "../../snapshotKeys";
 import type { VerifySnapshotOptions } from "./snapshotCommand";

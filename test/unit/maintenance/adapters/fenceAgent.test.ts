@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { openFenceAgent, settingsHash } from "../../../../maintenance/adapters/power/fenceAgent";
 import { openPowerControl } from "../../../../maintenance/adapters/power/powerControl";
-import { fenced } from "../../../../maintenance/base/fence";
+import { fenced } from "../../../../maintenance/base/lockGuard";
 import { Duration } from "../../../../model/duration";
 
 const PASSWORD = "hunter2-correct-horse";

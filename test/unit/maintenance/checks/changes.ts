@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { querySucceeded } from "../../../../maintenance/facts/queryResult";
-import { CLIENT_CERTIFICATE, KUBECONFIG } from "../../../../maintenance/cluster/certificates";
-import type { ClusterFacts, KubernetesFacts } from "../../../../maintenance/facts/clusterFacts";
+import { querySucceeded } from "../../../../maintenance/checks/facts/queryResult";
+import { CLIENT_CERTIFICATE, KUBECONFIG } from "../../../../maintenance/ports/certificates";
+import type { ClusterFacts, KubernetesFacts } from "../../../../maintenance/checks/facts/clusterFacts";
 import { NOW, sampleDisk, sampleMember, sampleServer, sampleStatus } from "../../../fakes/sampleFacts";
 
 /** A test's change to the facts of a healthy cluster. */

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { STATUS } from "../../../../maintenance/checks/checks";
 import { findingText } from "../../../../maintenance/checks/evaluate";
-import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
-import type { ClusterFacts, Observation } from "../../../../maintenance/facts/clusterFacts";
+import { querySucceeded, queryFailed } from "../../../../maintenance/checks/facts/queryResult";
+import type { ClusterFacts, Observation } from "../../../../maintenance/checks/facts/clusterFacts";
 import { statusFindings } from "../../../../maintenance/report/statusReport";
 import { observation, sampleBackups, sampleServer } from "../../../fakes/sampleFacts";
 import { days, etcd, kubernetes, type Change } from "./changes";

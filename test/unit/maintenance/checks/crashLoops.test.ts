@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { componentCrashes } from "../../../../maintenance/adapters/kubernetes/componentCrashes";
 import { leases } from "../../../../maintenance/checks/leases";
-import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
+import { querySucceeded, queryFailed } from "../../../../maintenance/checks/facts/queryResult";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { healthyFacts, NOW } from "../../../fakes/sampleFacts";
 

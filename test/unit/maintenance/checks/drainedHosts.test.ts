@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { querySucceeded } from "../../../../maintenance/facts/queryResult";
-import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
-import { gatherInService } from "../../../../maintenance/facts/gatherInService";
+import { querySucceeded } from "../../../../maintenance/checks/facts/queryResult";
+import { gatherFacts } from "../../../../maintenance/checks/facts/gatherFacts";
+import { gatherInService } from "../../../../maintenance/checks/facts/gatherInService";
 import { noColours } from "../../../../maintenance/report/paint";
 import { statusReport } from "../../../../maintenance/report/statusReport";
 import { statusTable } from "../../../../maintenance/report/statusTable";

@@ -1,4 +1,4 @@
-import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
+import { querySucceeded, queryFailed } from "../../../../maintenance/checks/facts/queryResult";
 import { sampleServer } from "../../../fakes/sampleFacts";
 import { readiness, api, server, noServer, type Case } from "./changes";
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { findingText } from "../../../../maintenance/checks/evaluate";
-import type { Readiness } from "../../../../maintenance/cluster/components";
-import { querySucceeded, type QueryResult, queryFailed } from "../../../../maintenance/facts/queryResult";
-import type { ClusterFacts, Observation } from "../../../../maintenance/facts/clusterFacts";
-import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
+import type { Readiness } from "../../../../maintenance/ports/components";
+import { querySucceeded, type QueryResult, queryFailed } from "../../../../maintenance/checks/facts/queryResult";
+import type { ClusterFacts, Observation } from "../../../../maintenance/checks/facts/clusterFacts";
+import { gatherFacts } from "../../../../maintenance/checks/facts/gatherFacts";
 import { statusFindings } from "../../../../maintenance/report/statusReport";
 import { apiServerRows } from "../../../../maintenance/report/statusRows";
 import { Duration } from "../../../../model/duration";

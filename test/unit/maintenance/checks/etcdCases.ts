@@ -1,4 +1,4 @@
-import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
+import { querySucceeded, queryFailed } from "../../../../maintenance/checks/facts/queryResult";
 import { sampleMember, sampleStatus } from "../../../fakes/sampleFacts";
 import { disk, etcd, members, status, type Case } from "./changes";
 

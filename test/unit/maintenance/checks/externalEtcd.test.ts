@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { findingText } from "../../../../maintenance/checks/evaluate";
-import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
+import { querySucceeded, queryFailed } from "../../../../maintenance/checks/facts/queryResult";
 import { statusFindings } from "../../../../maintenance/report/statusReport";
 import { inventoryWithExternalEtcd } from "../../../fakes/sampleCluster";
 import { NOW, observation, QUIET_SERVICES, sampleDisk } from "../../../fakes/sampleFacts";

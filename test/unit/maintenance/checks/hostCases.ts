@@ -1,5 +1,5 @@
-import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
-import type { ClusterFacts } from "../../../../maintenance/facts/clusterFacts";
+import { querySucceeded, queryFailed } from "../../../../maintenance/checks/facts/queryResult";
+import type { ClusterFacts } from "../../../../maintenance/checks/facts/clusterFacts";
 import { QUIET_SERVICES, sampleSnapshotCheck } from "../../../fakes/sampleFacts";
 import { CLEAN_PACKAGES } from "../../../fakes/sampleReleases";
 import { days, kubeconfig, readiness, api, type Case } from "./changes";

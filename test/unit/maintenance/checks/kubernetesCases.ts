@@ -1,4 +1,4 @@
-import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
+import { querySucceeded, queryFailed } from "../../../../maintenance/checks/facts/queryResult";
 import { NOW, sampleBackups } from "../../../fakes/sampleFacts";
 import { OLD_RELEASE } from "../../../fakes/sampleReleases";
 import { status, api, kubernetes, type Case } from "./changes";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { MEMBERSHIP } from "../../../../maintenance/checks/checks";
 import { reasons } from "../../../../maintenance/checks/evaluate";
-import type { EtcdMemberView, EtcdView } from "../../../../maintenance/cluster/etcd";
+import type { EtcdMemberView, EtcdView } from "../../../../maintenance/ports/etcd";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 
 /** The members on cp1, cp2 and so on, with changes for single hosts. */

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { ClusterFacts } from "../../../../maintenance/facts/clusterFacts";
+import type { ClusterFacts } from "../../../../maintenance/checks/facts/clusterFacts";
 import { statusReport } from "../../../../maintenance/report/statusReport";
 import { inService } from "../../../../model/inventory";
 import { sampleInventory } from "../../../fakes/sampleCluster";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { findingText } from "../../../../maintenance/checks/evaluate";
-import { OWN_BALANCER, type BalancerServer } from "../../../../maintenance/cluster/balancers";
-import { querySucceeded, queryFailed, type QueryResult } from "../../../../maintenance/facts/queryResult";
-import type { Observation } from "../../../../maintenance/facts/clusterFacts";
-import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
-import { serversOf } from "../../../../maintenance/endpoints/hook/hookOutput";
+import { OWN_BALANCER, type BalancerServer } from "../../../../maintenance/ports/balancers";
+import { querySucceeded, queryFailed, type QueryResult } from "../../../../maintenance/checks/facts/queryResult";
+import type { Observation } from "../../../../maintenance/checks/facts/clusterFacts";
+import { gatherFacts } from "../../../../maintenance/checks/facts/gatherFacts";
+import { serversOf } from "../../../../maintenance/adapters/loadBalancers/hook/hookOutput";
 import { noColours } from "../../../../maintenance/report/paint";
 import { statusFindings, statusReport } from "../../../../maintenance/report/statusReport";
 import { statusTable } from "../../../../maintenance/report/statusTable";

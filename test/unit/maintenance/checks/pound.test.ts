@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { findingText } from "../../../../maintenance/checks/evaluate";
-import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
+import { querySucceeded, queryFailed } from "../../../../maintenance/checks/facts/queryResult";
 import { statusFindings } from "../../../../maintenance/report/statusReport";
 import { inventoryWithPound } from "../../../fakes/sampleCluster";
 import { healthyFacts, sampleServer } from "../../../fakes/sampleFacts";

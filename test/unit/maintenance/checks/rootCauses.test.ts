@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { lockedCommand } from "../../../../maintenance/cluster/restore";
-import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
-import type { ClusterFacts } from "../../../../maintenance/facts/clusterFacts";
+import { lockedCommand } from "../../../../maintenance/ports/restore";
+import { querySucceeded, queryFailed } from "../../../../maintenance/checks/facts/queryResult";
+import type { ClusterFacts } from "../../../../maintenance/checks/facts/clusterFacts";
 import { noColours } from "../../../../maintenance/report/paint";
 import { statusReport } from "../../../../maintenance/report/statusReport";
 import { statusTable } from "../../../../maintenance/report/statusTable";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { parseProgress } from "../../../../maintenance/adapters/host/rotationOutput";
 import { findingLines } from "../../../../maintenance/checks/check";
 import { rotation } from "../../../../maintenance/checks/rotation";
-import { querySucceeded } from "../../../../maintenance/facts/queryResult";
+import { querySucceeded } from "../../../../maintenance/checks/facts/queryResult";
 import { kubeadmInventory } from "../../../fakes/kubeadmCluster";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 

@@ -7,7 +7,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { unfinishedRun } from "../../../../maintenance/cli/commands/abortElsewhere";
 import { packJournal, unpackJournal } from "../../../../maintenance/engine/journal/journalCopy";
 import { assertNothingBroken, assertNothingLeft, changeable } from "../engine/simulation/invariants";
-import { Operator } from "../preflight/operator";
+import { Operator } from "../rolling/preflight/operator";
 
 describe("quorate abort on a machine without the run's journal @slow", function () {
     this.timeout(120_000);

@@ -9,8 +9,8 @@ import { outputsSource, userKubeconfig } from "../../../../maintenance/cli/clust
 import { admitCommand } from "../../../../maintenance/cli/admitCommand";
 import { program, run } from "../../../../maintenance/cli/main";
 import { commandLine } from "../../../../maintenance/cli/proberProcess";
-import { queryFailed, querySucceeded } from "../../../../maintenance/facts/queryResult";
-import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
+import { queryFailed, querySucceeded } from "../../../../maintenance/checks/facts/queryResult";
+import { gatherFacts } from "../../../../maintenance/checks/facts/gatherFacts";
 import { statusReport } from "../../../../maintenance/report/statusReport";
 import { systemClock } from "../../../../maintenance/base/clock";
 import { Duration } from "../../../../model/duration";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { suggestHost, unknownHostAdvice } from "../../../../maintenance/base/suggestHost";
 import { requireMember } from "../../../../maintenance/phases/etcd/preflight";
-import { Operator } from "../preflight/operator";
+import { Operator } from "../rolling/preflight/operator";
 
 describe("a short host name", () => {
     let operator: Operator;

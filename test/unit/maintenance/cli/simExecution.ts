@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { REBOOT } from "../../../../maintenance/actions/reboot/reboot";
 import { sessionOf } from "../../../../maintenance/cli/session";
-import type { ClusterPorts } from "../../../../maintenance/cluster/clusterPorts";
+import type { ClusterPorts } from "../../../../maintenance/ports/clusterPorts";
 import type { Execution } from "../../../../maintenance/engine/execution";
 import { openJournalFile } from "../../../../maintenance/engine/journal/journalFile";
 import { RunLock } from "../../../../maintenance/engine/lock/runLock";

@@ -12,7 +12,7 @@ import { restorePlanText } from "../../../../maintenance/report/restoreText";
 import { Duration } from "../../../../model/duration";
 import { fakeIo } from "../../../fakes/fakeIo";
 import { sampleInventory } from "../../../fakes/sampleCluster";
-import { Operator } from "../preflight/operator";
+import { Operator } from "../rolling/preflight/operator";
 
 const kubeconfig = (cluster = {}, user = {}) =>
     JSON.stringify({

@@ -9,7 +9,7 @@ import { matchedRemote, REFUSES, requireMatch } from "../../../../maintenance/cl
 import { compareWithCluster } from "../../../../maintenance/discover/differences";
 import { discover } from "../../../../maintenance/discover/discover";
 import { identifyingRemote } from "../../../../maintenance/discover/identifyingRemote";
-import { describeEndpoint } from "../../../../maintenance/endpoints/design";
+import { describeEndpoint } from "../../../../maintenance/adapters/loadBalancers/design";
 import { Duration } from "../../../../model/duration";
 import { type Responses, startApiServer, type TestApiServer } from "../../../fakes/apiServer";
 import { readAsCommands, withClusterFile } from "../../../fakes/discoveredFile";

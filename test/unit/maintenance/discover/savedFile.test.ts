@@ -11,7 +11,7 @@ import { run } from "../../../../maintenance/cli/main";
 import { discover } from "../../../../maintenance/discover/discover";
 import { openSavedFile } from "../../../../maintenance/discover/savedFile";
 import { discoverWithoutApi } from "../../../../maintenance/discover/withoutApi";
-import { describeEndpoint } from "../../../../maintenance/endpoints/design";
+import { describeEndpoint } from "../../../../maintenance/adapters/loadBalancers/design";
 import { Duration } from "../../../../model/duration";
 import { startApiServer } from "../../../fakes/apiServer";
 import { BALANCER_SCRIPTS, CLUSTER_FILE, CLUSTER_ID, ExistingCluster, machine } from "../../../fakes/existingCluster";

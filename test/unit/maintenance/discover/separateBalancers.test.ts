@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { gatherFacts } from "../../../../maintenance/facts/gatherFacts";
+import { gatherFacts } from "../../../../maintenance/checks/facts/gatherFacts";
 import { statusReport } from "../../../../maintenance/report/statusReport";
 import { Duration } from "../../../../model/duration";
 import { unitsOf } from "../../../../steps/host/hostUnits";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { automaticRebootWarnings } from "../../../../maintenance/doctor/automaticReboots";
-import { querySucceeded } from "../../../../maintenance/facts/queryResult";
+import { querySucceeded } from "../../../../maintenance/checks/facts/queryResult";
 import { statusReport } from "../../../../maintenance/report/statusReport";
 import { observation } from "../../../fakes/sampleFacts";
 import { CLEAN_PACKAGES } from "../../../fakes/sampleReleases";

@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { serverReaders } from "../../../../maintenance/adapters/gates/alertServer";
 import { ApiError } from "../../../../maintenance/adapters/kubernetes/apiCaller";
-import { gates as gateCheck } from "../../../../maintenance/preflight/gates";
-import { refuseProblems } from "../../../../maintenance/preflight/preflight";
+import { gates as gateCheck } from "../../../../maintenance/rolling/preflight/gates";
+import { refuseProblems } from "../../../../maintenance/rolling/preflight/preflight";
 import { Duration } from "../../../../model/duration";
 
 const TIMEOUT = Duration.seconds(20);

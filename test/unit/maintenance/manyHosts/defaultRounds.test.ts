@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { batchSize } from "../../../../maintenance/cluster/batchLimit";
+import { batchSize } from "../../../../maintenance/ports/batchLimit";
 import { longestWaitingFirst } from "../../../../maintenance/rolling/unattendedOrder";
 import { inventoryWithWorkers } from "../../../fakes/largeCluster";
-import { Operator } from "../preflight/operator";
+import { Operator } from "../rolling/preflight/operator";
 
 const REBOOT = "reboot --role worker --yes";
 

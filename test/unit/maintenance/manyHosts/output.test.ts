@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { REBOOT } from "../../../../maintenance/actions/reboot/reboot";
 import { upgradeText } from "../../../../maintenance/actions/upgrade/upgradeText";
 import { planText } from "../../../../maintenance/rolling/planText";
-import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
+import { querySucceeded, queryFailed } from "../../../../maintenance/checks/facts/queryResult";
 import { noColours } from "../../../../maintenance/report/paint";
 import { statusReport } from "../../../../maintenance/report/statusReport";
 import { statusTable } from "../../../../maintenance/report/statusTable";

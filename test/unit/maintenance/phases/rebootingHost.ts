@@ -1,11 +1,11 @@
 import { REBOOT } from "../../../../maintenance/actions/reboot/reboot";
-import { EvictionQueues } from "../../../../maintenance/cluster/evictionQueues";
-import type { ServerView } from "../../../../maintenance/cluster/balancers";
-import type { ClusterPorts } from "../../../../maintenance/cluster/clusterPorts";
-import type { NodeLocalPods } from "../../../../maintenance/cluster/nodes";
-import type { EvictablePod, EvictionResult } from "../../../../maintenance/cluster/pods";
-import type { StopOptions } from "../../../../maintenance/cluster/hosts";
-import type { Report } from "../../../../maintenance/cluster/report";
+import { EvictionQueues } from "../../../../maintenance/ports/evictionQueues";
+import type { ServerView } from "../../../../maintenance/ports/balancers";
+import type { ClusterPorts } from "../../../../maintenance/ports/clusterPorts";
+import type { NodeLocalPods } from "../../../../maintenance/ports/nodes";
+import type { EvictablePod, EvictionResult } from "../../../../maintenance/ports/pods";
+import type { StopOptions } from "../../../../maintenance/ports/hosts";
+import type { Report } from "../../../../maintenance/ports/report";
 import type { DrainPolicy, HostScope } from "../../../../maintenance/phases/hostScope";
 import { UnreachableError } from "../../../../maintenance/adapters/ssh/remote";
 import type { Clock } from "../../../../maintenance/base/clock";

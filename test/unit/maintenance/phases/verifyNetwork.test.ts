@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { ApiError, NOT_FOUND } from "../../../../maintenance/adapters/kubernetes/apiCaller";
 import { podNetworkCheck, reachable } from "../../../../maintenance/adapters/proofs/podNetworkCheck";
-import { tryVerification } from "../../../../maintenance/preflight/verification";
+import { tryVerification } from "../../../../maintenance/rolling/preflight/verification";
 import { networkCheck } from "../../../../maintenance/phases/node/verifyNetwork";
 import { Duration } from "../../../../model/duration";
 import { sampleInventory } from "../../../fakes/sampleCluster";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import type { BackupSchedule } from "../../../../maintenance/cluster/components";
-import { querySucceeded, queryFailed } from "../../../../maintenance/facts/queryResult";
-import type { ClusterFacts } from "../../../../maintenance/facts/clusterFacts";
+import type { BackupSchedule } from "../../../../maintenance/ports/components";
+import { querySucceeded, queryFailed } from "../../../../maintenance/checks/facts/queryResult";
+import type { ClusterFacts } from "../../../../maintenance/checks/facts/clusterFacts";
 import { colours, noColours, paintFor } from "../../../../maintenance/report/paint";
 import { statusReport } from "../../../../maintenance/report/statusReport";
 import { statusTable } from "../../../../maintenance/report/statusTable";

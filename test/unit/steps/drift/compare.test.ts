@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { parseComparison } from "../../../../maintenance/adapters/host/driftControl";
-import { gatherDrift } from "../../../../maintenance/facts/gatherDrift";
+import { gatherDrift } from "../../../../maintenance/checks/facts/gatherDrift";
 import { inService } from "../../../../model/inventory";
 import { renderFinalize } from "../../../../steps/controlPlane/controlPlaneScripts";
 import { COMPARE, reconcileScript } from "../../../../steps/drift/driftScripts";

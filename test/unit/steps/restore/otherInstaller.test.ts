@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { openRestoreControl } from "../../../../maintenance/adapters/host/restoreControl";
 import { inventoryHost } from "../../../../maintenance/adapters/ssh/inventoryHost";
-import { distributionOf } from "../../../../maintenance/distributions/distribution";
+import { distributionOf } from "../../../../maintenance/ports/distributions/distribution";
 import { Duration } from "../../../../model/duration";
 import { exchangeDataScript, rollBackDataScript } from "../../../../steps/restore/restoreScripts";
 import { fakeClock } from "../../../fakes/fakeClock";

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { openManagedKeepalived } from "../../../../maintenance/endpoints/keepalived/managedKeepalived";
+import { openManagedKeepalived } from "../../../../maintenance/adapters/loadBalancers/keepalived/managedKeepalived";
 import { endConnectionsScript } from "../../../../steps/virtualAddress/addressScripts";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { bashHost } from "../bashHost";

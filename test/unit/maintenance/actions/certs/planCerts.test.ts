@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import type { CertsFacts } from "../../../../../maintenance/actions/certs/planCerts";
 import { checkedRenewal } from "../../../../fakes/checkedPlans";
-import { renewerOf } from "../../../../../maintenance/cluster/certificates";
-import type { EtcdView } from "../../../../../maintenance/cluster/etcd";
+import { renewerOf } from "../../../../../maintenance/ports/certificates";
+import type { EtcdView } from "../../../../../maintenance/ports/etcd";
 import { Duration } from "../../../../../model/duration";
 import { kubeadmInventory } from "../../../../fakes/kubeadmCluster";
 import { inventoryWithExternalEtcd, inventoryWithPound } from "../../../../fakes/sampleCluster";
 import { sampleDisruptionFacts } from "../../checks/disruption/sampleDisruptionFacts";
-import { certifiedHosts } from "../../../../../maintenance/facts/topology";
+import { certifiedHosts } from "../../../../../maintenance/checks/facts/topology";
 
 const NOW = new Date("2026-11-21T12:00:00Z");
 const inDays = (days: number) => new Date(NOW.getTime() + days * 86_400_000);

@@ -5,7 +5,7 @@ import { restoreJob } from "../../../../../maintenance/actions/restore/restore";
 import { ApiError, NoAnswerError } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
 import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
 import { renewCerts } from "../../../../../maintenance/cli/session";
-import { NEEDED_TO_SERVE } from "../../../../../maintenance/cluster/certificates";
+import { NEEDED_TO_SERVE } from "../../../../../maintenance/ports/certificates";
 import { expiredHosts } from "../../../../../maintenance/phases/etcd/preflight";
 import { ConfigError } from "../../../../../model/configError";
 import { Duration } from "../../../../../model/duration";

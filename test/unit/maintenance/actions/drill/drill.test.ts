@@ -3,7 +3,7 @@ import { DRILLS, scenarioOf } from "../../../../../maintenance/actions/drill/dri
 import { lifetimeOf } from "../../../../../maintenance/actions/drill/plan";
 import { faultOn } from "../../../../../maintenance/actions/drill/targets";
 import { readClusterText } from "../../../../../maintenance/adapters/readClusterFile";
-import { distributionOf } from "../../../../../maintenance/distributions/distribution";
+import { distributionOf } from "../../../../../maintenance/ports/distributions/distribution";
 import { Duration } from "../../../../../model/duration";
 import { CLUSTER_FILE } from "../../../../fakes/existingCluster";
 import { kubeadmInventory } from "../../../../fakes/kubeadmCluster";

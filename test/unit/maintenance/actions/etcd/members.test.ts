@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { planRemoval, replaceJob } from "../../../../../maintenance/actions/etcd/members";
-import type { EtcdMemberView, EtcdView } from "../../../../../maintenance/cluster/etcd";
+import type { EtcdMemberView, EtcdView } from "../../../../../maintenance/ports/etcd";
 import { alarmAdvice } from "../../../../../maintenance/phases/etcd/preflight";
 import { checkReplacement, type ReplacementOptions } from "../../../../../maintenance/phases/etcd/replaceMember";
 import { inventoryWithExternalEtcd } from "../../../../fakes/sampleCluster";

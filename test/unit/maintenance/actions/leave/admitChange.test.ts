@@ -4,7 +4,7 @@ import { systemClock } from "../../../../../maintenance/base/clock";
 import type { Io } from "../../../../../maintenance/base/io";
 import { LockHeldError } from "../../../../../maintenance/base/lockErrors";
 import { RefusedError } from "../../../../../maintenance/base/refusedError";
-import type { RunLease } from "../../../../../maintenance/cluster/runStore";
+import type { RunLease } from "../../../../../maintenance/ports/runStore";
 import { StopRequest } from "../../../../../maintenance/base/stopRequest";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { leaseHeldBy } from "../../../../fakes/heldLease";

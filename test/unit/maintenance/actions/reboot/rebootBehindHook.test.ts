@@ -6,7 +6,7 @@ import { EXIT, exitCodeOf } from "../../../../../maintenance/base/exitCodes";
 import { rebootCluster } from "../../../../../maintenance/cli/session";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { inventoryWithHook, sampleInventory } from "../../../../fakes/sampleCluster";
-import { FakeHook } from "../../endpoints/hook/fakeHook";
+import { FakeHook } from "../../adapters/loadBalancers/hook/fakeHook";
 import { simCluster } from "../../cli/simExecution";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";

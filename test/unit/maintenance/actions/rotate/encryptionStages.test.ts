@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import { encryptedResources, encryptionStages } from "../../../../../maintenance/cluster/encryptionStages";
+import { encryptedResources, encryptionStages } from "../../../../../maintenance/ports/encryptionStages";
 
 const key = (name: string) => ({ name, secret: `${name}-secret` });
 const fileWith = (providers: object[], resources = ["secrets"]) =>

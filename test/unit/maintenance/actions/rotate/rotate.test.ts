@@ -4,7 +4,7 @@ import { NEXT_MINOR, OLD_RELEASE } from "../../../../fakes/sampleReleases";
 import { assertNothingBroken } from "../../engine/simulation/invariants";
 import { stage } from "../../engine/simulation/simReleases";
 import { HostKeys, keysOf, NEW_CA } from "../../engine/simulation/simRotation";
-import { Operator } from "../../preflight/operator";
+import { Operator } from "../../rolling/preflight/operator";
 
 describe("quorate rotate", () => {
     let operator: Operator;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { leadershipOf, memberStatuses } from "../../../../../maintenance/adapters/etcd/leadership";
-import type { EtcdStatus } from "../../../../../maintenance/cluster/etcd";
+import type { EtcdStatus } from "../../../../../maintenance/ports/etcd";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 
 const memberStatus = (id: string, leaderId: string | undefined, raftIndex: number, learner = false): EtcdStatus => ({

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { openCertificateControl } from "../../../../../maintenance/adapters/host/certificateControl";
 import { openHostControl } from "../../../../../maintenance/adapters/host/hostControl";
-import { expiresBy } from "../../../../../maintenance/cluster/certificates";
+import { expiresBy } from "../../../../../maintenance/ports/certificates";
 import { Duration } from "../../../../../model/duration";
 import { installKubeletScript, keepCertificateScript } from "../../../../../steps/certificates/certificateScripts";
 import { DetachedHost } from "../../../../fakes/detachedHost";

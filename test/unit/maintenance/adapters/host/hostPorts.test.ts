@@ -9,7 +9,7 @@ import { fakeClock } from "../../../../fakes/fakeClock";
 import { FakeRemote, type Script } from "../../../../fakes/fakeRemote";
 import { testCa } from "../../../../fakes/testCertificates";
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
-import { haproxyServers } from "../../../../../maintenance/endpoints/haproxy/runtimeSocket";
+import { haproxyServers } from "../../../../../maintenance/adapters/loadBalancers/haproxy/runtimeSocket";
 
 const sample = new LeaveCluster();
 const cp1 = sample.host("cp1");

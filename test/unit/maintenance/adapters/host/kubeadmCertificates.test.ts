@@ -3,7 +3,7 @@ import { rmSync, symlinkSync } from "node:fs";
 import { parseAllDocuments, stringify } from "yaml";
 import { openCertificateControl } from "../../../../../maintenance/adapters/host/certificateControl";
 import type { ApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
-import { isRenewable } from "../../../../../maintenance/cluster/certificates";
+import { isRenewable } from "../../../../../maintenance/ports/certificates";
 import type { HostLayout } from "../../../../../model/hostLayout";
 import { installKubeletScript } from "../../../../../steps/certificates/certificateScripts";
 import { DetachedHost } from "../../../../fakes/detachedHost";

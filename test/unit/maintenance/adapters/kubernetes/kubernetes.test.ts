@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/kubeconfig";
 import { systemClock } from "../../../../../maintenance/base/clock";
-import { openClusterPorts } from "../../../../../maintenance/ports/openClusterPorts";
-import { kubernetesFacts } from "../../../../../maintenance/facts/gatherFacts";
+import { openClusterPorts } from "../../../../../maintenance/adapters/open/openClusterPorts";
+import { kubernetesFacts } from "../../../../../maintenance/checks/facts/gatherFacts";
 import { ConfigError } from "../../../../../model/configError";
 import { Duration } from "../../../../../model/duration";
 import { startApiServer, type Responses, type TestApiServer } from "../../../../fakes/apiServer";

@@ -4,7 +4,7 @@ import { createServer as createHttpsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { TLSSocket } from "node:tls";
 import type { V1Ingress } from "@kubernetes/client-node";
-import type { IngressRoute } from "../../../../../maintenance/cluster/hosts";
+import type { IngressRoute } from "../../../../../maintenance/ports/hosts";
 import { ApiError, type ApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
 import { whyIngressInconclusive, ingressCheck } from "../../../../../maintenance/adapters/proofs/ingressCheck";
 import type { Remote } from "../../../../../maintenance/adapters/ssh/remote";

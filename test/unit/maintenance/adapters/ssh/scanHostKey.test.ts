@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { scanHostKey } from "../../../../../maintenance/adapters/ssh/scanHostKey";
-import { withKeys } from "../../../../../maintenance/init/hostKeys";
+import { withKeys } from "../../../../../maintenance/setup/init/hostKeys";
 import { Duration } from "../../../../../model/duration";
 import { hostKeySchema } from "../../../../../model/hostKey";
 import { otherTypeKey, startSilentServer, startSshServer, testKey } from "../../../../fakes/sshServer";

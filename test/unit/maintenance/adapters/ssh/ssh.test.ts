@@ -8,7 +8,7 @@ import {
     RemoteError,
     UnreachableError,
 } from "../../../../../maintenance/adapters/ssh/remote";
-import { fenced } from "../../../../../maintenance/base/fence";
+import { fenced } from "../../../../../maintenance/base/lockGuard";
 import { Duration } from "../../../../../model/duration";
 import {
     finish,

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { DISRUPTION } from "../../../../../maintenance/checks/checks";
 import { reasons } from "../../../../../maintenance/checks/evaluate";
-import type { DisruptionFacts } from "../../../../../maintenance/facts/disruption/disruptionFacts";
-import type { EtcdView } from "../../../../../maintenance/cluster/etcd";
+import type { DisruptionFacts } from "../../../../../maintenance/checks/facts/disruption/disruptionFacts";
+import type { EtcdView } from "../../../../../maintenance/ports/etcd";
 import { sampleDisruptionFacts } from "./sampleDisruptionFacts";
 
 const ETCD = sampleDisruptionFacts().etcd as EtcdView;

@@ -3,9 +3,9 @@ import { GATE, DISRUPTION } from "../../../../../maintenance/checks/checks";
 import { reasons } from "../../../../../maintenance/checks/evaluate";
 import { capacity } from "../../../../../maintenance/checks/disruption/capacity";
 import { checkedReboot } from "../../../../fakes/checkedPlans";
-import type { DisruptionFacts } from "../../../../../maintenance/facts/disruption/disruptionFacts";
-import type { ServerView } from "../../../../../maintenance/cluster/balancers";
-import type { EtcdMemberView, EtcdView } from "../../../../../maintenance/cluster/etcd";
+import type { DisruptionFacts } from "../../../../../maintenance/checks/facts/disruption/disruptionFacts";
+import type { ServerView } from "../../../../../maintenance/ports/balancers";
+import type { EtcdMemberView, EtcdView } from "../../../../../maintenance/ports/etcd";
 import { sampleNode, samplePod, sampleDisruptionFacts } from "./sampleDisruptionFacts";
 
 const etcd = (

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { gatherDisruptionFacts } from "../../../../../maintenance/facts/disruption/gatherDisruptionFacts";
+import { gatherDisruptionFacts } from "../../../../../maintenance/checks/facts/disruption/gatherDisruptionFacts";
 import { checkedReboot } from "../../../../fakes/checkedPlans";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { sampleDisruptionFacts } from "./sampleDisruptionFacts";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { checkedReboot } from "../../../../fakes/checkedPlans";
 import { plannedHosts } from "../../../../../maintenance/engine/plan";
-import type { DisruptionFacts } from "../../../../../maintenance/facts/disruption/disruptionFacts";
-import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
-import type { EvictablePod, EvictionResult } from "../../../../../maintenance/cluster/pods";
+import type { DisruptionFacts } from "../../../../../maintenance/checks/facts/disruption/disruptionFacts";
+import type { ClusterPorts } from "../../../../../maintenance/ports/clusterPorts";
+import type { EvictablePod, EvictionResult } from "../../../../../maintenance/ports/pods";
 import type { DrainPolicy } from "../../../../../maintenance/phases/hostScope";
-import { tryEvictions } from "../../../../../maintenance/facts/disruption/tryEvictions";
+import { tryEvictions } from "../../../../../maintenance/checks/facts/disruption/tryEvictions";
 import { samplePod, sampleDisruptionFacts } from "./sampleDisruptionFacts";
 
 const plan = (change: Partial<DisruptionFacts>, policy: DrainPolicy) =>

@@ -1,7 +1,7 @@
-import type { DisruptionFacts } from "../../../../../maintenance/facts/disruption/disruptionFacts";
-import type { ServerView } from "../../../../../maintenance/cluster/balancers";
-import type { NodeView } from "../../../../../maintenance/cluster/nodes";
-import type { EvictablePod } from "../../../../../maintenance/cluster/pods";
+import type { DisruptionFacts } from "../../../../../maintenance/checks/facts/disruption/disruptionFacts";
+import type { ServerView } from "../../../../../maintenance/ports/balancers";
+import type { NodeView } from "../../../../../maintenance/ports/nodes";
+import type { EvictablePod } from "../../../../../maintenance/ports/pods";
 import { inventoryHosts, inventoryMembers, type ClusterInventory } from "../../../../../model/inventory";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import type { LockOptions } from "../../../../../maintenance/engine/lock/lockClaim";
-import { holderText, type LockHolder } from "../../../../../maintenance/cluster/lockHolder";
+import { holderText, type LockHolder } from "../../../../../maintenance/ports/lockHolder";
 import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
 import { unlock } from "../../../../../maintenance/engine/lock/unlock";
-import { isUpRun } from "../../../../../maintenance/cluster/upRun";
+import { isUpRun } from "../../../../../maintenance/ports/upRun";
 import { ANN, BOB, keepAlive, setUp } from "./lockInMemory";
 
 const removalHolder = (host: string, pid = 9): LockHolder => ({

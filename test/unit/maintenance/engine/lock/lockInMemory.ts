@@ -1,7 +1,7 @@
 import type { LockOptions } from "../../../../../maintenance/engine/lock/lockClaim";
-import type { LockHolder } from "../../../../../maintenance/cluster/lockHolder";
+import type { LockHolder } from "../../../../../maintenance/ports/lockHolder";
 import type { RunLock } from "../../../../../maintenance/engine/lock/runLock";
-import type { LeaseRecord, RunLease } from "../../../../../maintenance/cluster/runStore";
+import type { LeaseRecord, RunLease } from "../../../../../maintenance/ports/runStore";
 import { fakeClock, type FakeClock } from "../../../../fakes/fakeClock";
 
 export const ANN: LockHolder = { user: "ann", machine: "bastion", pid: 4711, runId: "run-1" };

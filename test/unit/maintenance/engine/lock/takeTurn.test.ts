@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { LockHeldError } from "../../../../../maintenance/base/lockErrors";
 import { StopRequest } from "../../../../../maintenance/base/stopRequest";
-import { departureRun } from "../../../../../maintenance/cluster/upRun";
+import { departureRun } from "../../../../../maintenance/ports/upRun";
 import { lockForPulumiStep } from "../../../../../maintenance/engine/lock/lease";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { leaseHeldBy } from "../../../../fakes/heldLease";

@@ -1,4 +1,4 @@
-import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
+import type { ClusterPorts } from "../../../../../maintenance/ports/clusterPorts";
 import type { World } from "./world";
 import { isMemberUp, isOnly, isReady, isUp } from "./worldRules";
 

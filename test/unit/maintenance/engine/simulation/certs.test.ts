@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { CERTS, CERTS_IN_PLACE } from "../../../../../maintenance/actions/certs/certs";
 import { checkedRenewal } from "../../../../fakes/checkedPlans";
-import { gatherDisruptionFacts } from "../../../../../maintenance/facts/disruption/gatherDisruptionFacts";
+import { gatherDisruptionFacts } from "../../../../../maintenance/checks/facts/disruption/gatherDisruptionFacts";
 import { plannedHosts, type RunPlan } from "../../../../../maintenance/engine/plan";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
 import { inventoryWithPound, sampleInventory } from "../../../../fakes/sampleCluster";
@@ -12,7 +12,7 @@ import { random, type Random } from "./random";
 import { simPorts } from "./simPorts";
 import { Killed, openSession, RUN_ID } from "./simSession";
 import { idleWorld, randomWorld, type World } from "./world";
-import { certifiedHosts } from "../../../../../maintenance/facts/topology";
+import { certifiedHosts } from "../../../../../maintenance/checks/facts/topology";
 
 /** The number of random clusters. `QUORATE_SIMULATIONS=10000` runs the full simulation. */
 const RUNS = Number(process.env.QUORATE_SIMULATIONS ?? 300);

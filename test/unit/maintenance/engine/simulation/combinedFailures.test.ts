@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Operator } from "../../preflight/operator";
+import { Operator } from "../../rolling/preflight/operator";
 import { isApiDown } from "./apiOutage";
 import { eachSeed, repairHosts } from "./drive";
 import { assertNothingLeft } from "./invariants";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { DRAIN_HOST as action } from "../../../../../maintenance/actions/drain/drain";
+import { DRAIN_HOST as action } from "../../../../../maintenance/actions/outOfService/drain";
 import { eachSeed } from "./drive";
 import { assertNothingBroken, assertNothingLeft } from "./invariants";
 import { DAY, drainedRepair, kills, powerOff, randomRepair, RUNS } from "./repair";

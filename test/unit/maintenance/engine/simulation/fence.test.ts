@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { VERIFY_POWER } from "../../../../../maintenance/actions/reboot/verifyPower";
-import { UNDRAIN_HOST } from "../../../../../maintenance/actions/drain/undrain";
-import { Operator } from "../../preflight/operator";
+import { UNDRAIN_HOST } from "../../../../../maintenance/actions/outOfService/undrain";
+import { Operator } from "../../rolling/preflight/operator";
 import { runToCompletion, eachSeed } from "./drive";
 import { assertNothingBroken, assertNothingLeft } from "./invariants";
 import { DAY, kills, randomRepair, RUNS } from "./repair";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { CERTS } from "../../../../../maintenance/actions/certs/certs";
-import { DRAIN_HOST } from "../../../../../maintenance/actions/drain/drain";
+import { DRAIN_HOST } from "../../../../../maintenance/actions/outOfService/drain";
 import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
 import { keepalivedInventory } from "../../../../fakes/endpoint";

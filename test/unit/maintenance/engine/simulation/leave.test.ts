@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { departureOf } from "../../../../../maintenance/actions/leave/departure";
-import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
+import type { ClusterPorts } from "../../../../../maintenance/ports/clusterPorts";
 import type { Action } from "../../../../../maintenance/engine/action";
 import { HostRunFailed } from "../../../../../maintenance/engine/hostRun";
 import { eachSeed, repairHosts } from "./drive";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { SnapshotCaller } from "../../../../../maintenance/adapters/host/snapshotCaller";
-import { distributionOf } from "../../../../../maintenance/distributions/distribution";
+import { distributionOf } from "../../../../../maintenance/ports/distributions/distribution";
 import { downWorkers, withoutDeclared } from "../../../../../maintenance/rolling/outOfService";
 import { OLD_RELEASE } from "../../../../fakes/sampleReleases";
 import { simCluster } from "../../cli/simExecution";

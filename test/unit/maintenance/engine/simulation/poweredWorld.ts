@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { RemoteError, UnreachableError } from "../../../../../maintenance/adapters/ssh/remote";
 import { exitCodeOf, messageOf } from "../../../../../maintenance/base/exitCodes";
-import { verifyLock } from "../../../../../maintenance/base/fence";
+import { verifyLock } from "../../../../../maintenance/base/lockGuard";
 import { continueRun } from "../../../../../maintenance/cli/commands/runResume";
 import { shutDownCluster, startCluster } from "../../../../../maintenance/cli/commands/runShutdown";
 import { program } from "../../../../../maintenance/cli/main";
 import { rebootCluster } from "../../../../../maintenance/cli/session";
-import { RebootInhibitedError } from "../../../../../maintenance/cluster/hosts";
-import { lockableHosts } from "../../../../../maintenance/cluster/recoveryPorts";
+import { RebootInhibitedError } from "../../../../../maintenance/ports/hosts";
+import { lockableHosts } from "../../../../../maintenance/ports/recoveryPorts";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { isApiDown } from "./apiOutage";
 import { eventPause } from "./eventClock";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { DRAIN_HOST } from "../../../../../maintenance/actions/drain/drain";
+import { DRAIN_HOST } from "../../../../../maintenance/actions/outOfService/drain";
 import { runToCompletion } from "./drive";
 import { random, type Random } from "./random";
 import { simPorts } from "./simPorts";

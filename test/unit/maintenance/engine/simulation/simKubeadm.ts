@@ -1,7 +1,7 @@
 import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
 import { RefusedError } from "../../../../../maintenance/base/refusedError";
-import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
-import type { NodePreview } from "../../../../../maintenance/cluster/kubeadm";
+import type { ClusterPorts } from "../../../../../maintenance/ports/clusterPorts";
+import type { NodePreview } from "../../../../../maintenance/ports/kubeadm";
 import type { Request } from "./simPorts";
 import type { World } from "./world";
 

@@ -1,5 +1,5 @@
-import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
-import type { EvictablePod } from "../../../../../maintenance/cluster/pods";
+import type { ClusterPorts } from "../../../../../maintenance/ports/clusterPorts";
+import type { EvictablePod } from "../../../../../maintenance/ports/pods";
 import type { Random } from "./random";
 import type { Request } from "./simPorts";
 import { schedule, settle } from "./simRollouts";

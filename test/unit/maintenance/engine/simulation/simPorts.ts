@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
-import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
-import { vipOf } from "../../../../../maintenance/endpoints/design";
-import { drainRecordSchema } from "../../../../../maintenance/cluster/drains";
-import type { StopOptions } from "../../../../../maintenance/cluster/hosts";
-import type { LeaseRecord } from "../../../../../maintenance/cluster/runStore";
+import type { ClusterPorts } from "../../../../../maintenance/ports/clusterPorts";
+import { vipOf } from "../../../../../maintenance/adapters/loadBalancers/design";
+import { drainRecordSchema } from "../../../../../maintenance/ports/drains";
+import type { StopOptions } from "../../../../../maintenance/ports/hosts";
+import type { LeaseRecord } from "../../../../../maintenance/ports/runStore";
 import { HEALTH_TIMEOUT } from "../../../../../model/resourceChecks";
 import { CLEAN_PACKAGES } from "../../../../fakes/sampleReleases";
 import { withApiOutages } from "./apiOutage";

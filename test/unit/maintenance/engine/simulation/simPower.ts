@@ -1,4 +1,4 @@
-import { PowerError, powerRecordSchema } from "../../../../../maintenance/cluster/power";
+import { PowerError, powerRecordSchema } from "../../../../../maintenance/ports/power";
 import type { Request } from "./simPorts";
 import { schedule } from "./simRollouts";
 import type { SimHost, World } from "./world";

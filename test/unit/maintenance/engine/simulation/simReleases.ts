@@ -1,6 +1,6 @@
 import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
-import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
-import type { ReportedKey, RunningComponents } from "../../../../../maintenance/cluster/releases";
+import type { ClusterPorts } from "../../../../../maintenance/ports/clusterPorts";
+import type { ReportedKey, RunningComponents } from "../../../../../maintenance/ports/releases";
 import { isNode } from "../../../../../model/hosts";
 import { minorDistance, type Release, type ReleaseKey } from "../../../../../model/release";
 import {

@@ -1,5 +1,5 @@
-import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
-import type { EvictablePod, EvictedPod } from "../../../../../maintenance/cluster/pods";
+import type { ClusterPorts } from "../../../../../maintenance/ports/clusterPorts";
+import type { EvictablePod, EvictedPod } from "../../../../../maintenance/ports/pods";
 import type { Request } from "./simPorts";
 import type { SimPod, World } from "./world";
 import { healthyPods, isReady } from "./worldRules";

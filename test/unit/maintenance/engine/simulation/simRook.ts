@@ -1,5 +1,5 @@
-import type { HealthResult } from "../../../../../maintenance/cluster/health";
-import type { BudgetView, StorageLayout } from "../../../../../maintenance/cluster/pods";
+import type { HealthResult } from "../../../../../maintenance/ports/health";
+import type { BudgetView, StorageLayout } from "../../../../../maintenance/ports/pods";
 import { resourceChecks } from "../../../../../model/resourceChecks";
 import type { SimPod, World } from "./world";
 import { degradedCopies } from "./worldRules";

@@ -1,4 +1,4 @@
-import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
+import type { ClusterPorts } from "../../../../../maintenance/ports/clusterPorts";
 import type { Request } from "./simPorts";
 import type { World } from "./world";
 import { isApiStopped, isOnly } from "./worldRules";

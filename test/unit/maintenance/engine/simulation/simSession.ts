@@ -1,8 +1,8 @@
-import { fencedPorts } from "../../../../../maintenance/rolling/fencedPorts";
-import { gatherDisruptionFacts } from "../../../../../maintenance/facts/disruption/gatherDisruptionFacts";
+import { fencedPorts } from "../../../../../maintenance/rolling/guardedPorts";
+import { gatherDisruptionFacts } from "../../../../../maintenance/checks/facts/disruption/gatherDisruptionFacts";
 import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
 import { checkedReboot } from "../../../../fakes/checkedPlans";
-import type { ClusterPorts } from "../../../../../maintenance/cluster/clusterPorts";
+import type { ClusterPorts } from "../../../../../maintenance/ports/clusterPorts";
 import type { Action, PlanRun, RunOutcome } from "../../../../../maintenance/engine/action";
 import type { RunPlan } from "../../../../../maintenance/engine/plan";
 import { abortRun, runPlan } from "../../../../../maintenance/engine/runPlan";
@@ -11,7 +11,7 @@ import type { Journal, JournalEntry } from "../../../../../maintenance/engine/jo
 import { mirroredJournal } from "../../../../../maintenance/engine/journal/mirroredJournal";
 import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
 import { StopRequest } from "../../../../../maintenance/base/stopRequest";
-import { isInApiOutage } from "../../../../../maintenance/engine/downtime";
+import { isInApiOutage } from "../../../../../maintenance/engine/plannedOutages";
 import { Duration } from "../../../../../model/duration";
 import type { Random } from "./random";
 import { simPorts } from "./simPorts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { baselineOf } from "../../../../../maintenance/cluster/runBaseline";
+import { baselineOf } from "../../../../../maintenance/ports/runBaseline";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { runToCompletion, eachSeed } from "./drive";
 import { assertAllBooted, assertNothingBroken, assertNothingLeft } from "./invariants";

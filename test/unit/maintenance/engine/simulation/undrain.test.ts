@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { UNDRAIN_HOST } from "../../../../../maintenance/actions/drain/undrain";
+import { UNDRAIN_HOST } from "../../../../../maintenance/actions/outOfService/undrain";
 import { runToCompletion, eachSeed, repairHosts } from "./drive";
 import { assertNothingBroken, assertNothingLeft } from "./invariants";
 import { DAY, drainedRepair, kills, powerOff, RUNS } from "./repair";

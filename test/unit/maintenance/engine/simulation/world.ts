@@ -1,10 +1,10 @@
-import type { ServerAdminState } from "../../../../../maintenance/cluster/balancers";
-import type { DrainRecord } from "../../../../../maintenance/cluster/drains";
-import type { FaultRecord } from "../../../../../maintenance/cluster/faultRecord";
-import type { Resources } from "../../../../../maintenance/cluster/nodes";
-import type { PowerRecord } from "../../../../../maintenance/cluster/power";
-import type { LeaseRecord } from "../../../../../maintenance/cluster/runStore";
-import type { UnattendedState } from "../../../../../maintenance/cluster/unattended";
+import type { ServerAdminState } from "../../../../../maintenance/ports/balancers";
+import type { DrainRecord } from "../../../../../maintenance/ports/drains";
+import type { FaultRecord } from "../../../../../maintenance/ports/faultRecord";
+import type { Resources } from "../../../../../maintenance/ports/nodes";
+import type { PowerRecord } from "../../../../../maintenance/ports/power";
+import type { LeaseRecord } from "../../../../../maintenance/ports/runStore";
+import type { UnattendedState } from "../../../../../maintenance/ports/unattended";
 import { isNode } from "../../../../../model/hosts";
 import { inventoryMembers, type ClusterInventory, type InventoryHost } from "../../../../../model/inventory";
 import { memberOn } from "../../../../../steps/cluster/inventory";

@@ -1,4 +1,4 @@
-import { baselineOf } from "../../../../../maintenance/cluster/runBaseline";
+import { baselineOf } from "../../../../../maintenance/ports/runBaseline";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
 import { Duration } from "../../../../../model/duration";
 import { inventoryWithWorkers } from "../../../../fakes/largeCluster";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { departureOf } from "../../../../../maintenance/actions/leave/departure";
-import type { EvictablePod } from "../../../../../maintenance/cluster/pods";
+import type { EvictablePod } from "../../../../../maintenance/ports/pods";
 import type { HostScope } from "../../../../../maintenance/phases/hostScope";
 import { gatePods } from "../../../../../maintenance/phases/departure/gatePods";
 import { sampleInventory } from "../../../../fakes/sampleCluster";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { rebootHost } from "../../../../../maintenance/phases/host/rebootHost";
 import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
-import { RebootInhibitedError } from "../../../../../maintenance/cluster/hosts";
+import { RebootInhibitedError } from "../../../../../maintenance/ports/hosts";
 import { RebootingHost } from "../rebootingHost";
 
 describe("rebooting a host", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { EvictablePod } from "../../../../../maintenance/cluster/pods";
+import type { EvictablePod } from "../../../../../maintenance/ports/pods";
 import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
 import { RebootingHost } from "../rebootingHost";
 

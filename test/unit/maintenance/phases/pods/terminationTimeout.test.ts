@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { EvictablePod } from "../../../../../maintenance/cluster/pods";
+import type { EvictablePod } from "../../../../../maintenance/ports/pods";
 import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
 import { evictStorage } from "../../../../../maintenance/phases/pods/evictStorage";
 import { surge } from "../../../../../maintenance/phases/pods/surge";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import type { LaneSources } from "../../../../../maintenance/cluster/laneSources";
+import type { LaneSources } from "../../../../../maintenance/ports/laneSources";
 import { laneChanges, type LaneValue } from "../../../../../maintenance/probe/observe/laneChanges";
 import { laneQueries, type LaneQuery } from "../../../../../maintenance/probe/observe/laneQueries";
 import { nodeValues, serverValues } from "../../../../../maintenance/probe/observe/laneWords";

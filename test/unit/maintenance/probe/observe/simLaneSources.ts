@@ -1,4 +1,4 @@
-import type { LaneSources } from "../../../../../maintenance/cluster/laneSources";
+import type { LaneSources } from "../../../../../maintenance/ports/laneSources";
 import type { World } from "../../engine/simulation/world";
 import { isReady } from "../../engine/simulation/worldRules";
 

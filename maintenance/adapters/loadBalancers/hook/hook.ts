@@ -1,0 +1,69 @@
+import pLimit from "p-limit";
+import { Duration } from "../../../../model/duration";
+import type { InventoryBalancerHook } from "../../../../model/inventory";
+import { OWN_BALANCER, type BalancerServer } from "../../../ports/balancers";
+import { systemClock, type Clock } from "../../../base/clock";
+import { verifyLock } from "../../../base/lockGuard";
+import { untilOrLast } from "../../../base/until";
+import { label, parseStates, serversOf, type Server } from "./hookOutput";
+import { callHook, type CallHook } from "./hookProgram";
+import type { Balancer, Servers } from "../balancer";
+
+/** How long to wait for API connections to close. Watches stay open until their API server stops. */
+const API_CONNECTIONS = Duration.seconds(15);
+
+/** The hook's dependencies, other than the inventory. */
+export interface HookControlOptions {
+    readonly clock?: Clock;
+    readonly call?: CallHook;
+}
+
+/**
+ * Controls an external load balancer through the user's hook. Calls run one at a time, and each change is read back.
+ * The hook has no `maint` state, so such a server is drained instead.
+ */
+export function openHook(
+    hook: InventoryBalancerHook,
+    { clock = systemClock, call = callHook(hook) }: HookControlOptions = {},
+): Balancer {
+    const limit = pLimit(1);
+    const of = ({ purpose, host }: Servers): Server[] => {
+        const backends = hook.backends.filter((backend) => backend.purpose === purpose);
+        return serversOf({ backends }).filter(({ name }) => name === host);
+    };
+    const states = async (servers: readonly Server[]): Promise<BalancerServer[]> =>
+        servers.length === 0 ? [] : parseStates(await limit(() => call("state", servers)), servers);
+    const set = async (servers: readonly Server[], state: "ready" | "drain"): Promise<void> => {
+        if (servers.length === 0) return;
+        await limit(async () => {
+            await verifyLock();
+            await call(state, servers);
+        });
+        const others = (await states(servers)).filter(({ administrative }) => administrative !== state);
+        if (others.length > 0) throw new Error(notTaken(hook, others, state));
+    };
+    return {
+        declared: { host: OWN_BALANCER, backends: hook.backends },
+        servers: (wanted) => states(wanted ? of(wanted) : serversOf(hook)),
+        set: (wanted, state) => set(of(wanted), state === "ready" ? "ready" : "drain"),
+        endApiConnections: (host) => awaitConnectionsClosed(() => states(of({ purpose: "api", host })), clock),
+    };
+}
+
+/** @returns the number of connections that are left at the timeout */
+function awaitConnectionsClosed(readServers: () => Promise<BalancerServer[]>, clock: Clock): Promise<number> {
+    return untilOrLast({
+        deadline: API_CONNECTIONS,
+        clock,
+        observe: async () => (await readServers()).reduce((sum, { sessions }) => sum + sessions, 0),
+        satisfied: (count) => count === 0,
+    });
+}
+
+function notTaken({ program }: InventoryBalancerHook, others: readonly BalancerServer[], state: string): string {
+    const found = others.map((server) => `${label(server)} ${server.administrative}`);
+    return (
+        `the balancer hook reports ${found.join(", ")} after it was called with ${state}; expected ${state}; ` +
+        `check ${program}, and whether anything else configures the load balancer`
+    );
+}

@@ -1,0 +1,62 @@
+import type { InventoryPound } from "../../../../model/inventory";
+import type { ServerAdminState } from "../../../ports/balancers";
+import { openHaproxy } from "../haproxy/haproxy";
+import { inventoryHost } from "../../ssh/inventoryHost";
+import { RemoteError } from "../../ssh/remote";
+import { backendsOfPound, type PoundServer } from "./poundOutput";
+import { poundServers } from "./poundServers";
+import type { Balancer } from "../balancer";
+import type { EndpointContext } from "../context";
+
+/**
+ * A load balancer on which Pound serves HTTP ingress, and HAProxy everything else. A disabled server gets no new
+ * requests, even from connected clients, and finishes those in flight.
+ */
+export function openPound(context: EndpointContext, balancer: InventoryPound): Balancer {
+    const backends = balancer.backends.filter((backend) => !backendsOfPound(balancer).includes(backend));
+    const haproxy = openHaproxy(context, { ...balancer, backends });
+    const on = inventoryHost(context.inventory, balancer.host);
+    // Pound lists only addresses. Look up the names of hosts that are out of service, which the load balancer's
+    // backends omit.
+    const named = (server: PoundServer): PoundServer => ({
+        ...server,
+        name: context.inventory.absentHosts?.find(({ address }) => address === server.address)?.name ?? server.name,
+    });
+    const query: Query = async (commands) => (await poundServers(context.remote, on, balancer, commands)).map(named);
+    return {
+        ...haproxy,
+        declared: balancer,
+        servers: async () => (await Promise.all([haproxy.servers(), query()])).flat(),
+        async set(wanted, state, inFallback) {
+            await haproxy.set(wanted, state, inFallback);
+            if (wanted.purpose === "ingress") await setServers(balancer, wanted.host, state, query);
+        },
+    };
+}
+
+type Query = (commands?: readonly string[]) => Promise<PoundServer[]>;
+
+/** Looks up the paths of the host's servers, sets their state, and then verifies that the right servers changed. */
+async function setServers(
+    balancer: InventoryPound,
+    host: string,
+    state: ServerAdminState,
+    query: Query,
+): Promise<void> {
+    const wanted = state === "ready" ? "ready" : "maint";
+    const before = await query();
+    const isMeant = ({ name }: PoundServer) => name === host;
+    const paths = before.filter(isMeant).map(({ path }) => path);
+    if (paths.length === 0) return;
+    const after = await query(paths.map((path) => `${wanted === "ready" ? "enable" : "disable"} ${path}`));
+    const wrong = after.filter((server) => {
+        const expected = isMeant(server) ? wanted : before.find(({ path }) => path === server.path)?.administrative;
+        return server.administrative !== expected;
+    });
+    if (wrong.length === 0) return;
+    const found = wrong.map(({ backend, name, administrative }) => `${backend}/${name} ${administrative}`).join(", ");
+    throw new RemoteError(
+        balancer.host,
+        `Pound shows ${found} after ${host} was set to ${state}; check whether another client changes them, or whether Pound was restarted`,
+    );
+}

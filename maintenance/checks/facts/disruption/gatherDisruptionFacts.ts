@@ -1,0 +1,225 @@
+import pLimit from "p-limit";
+import { Duration } from "../../../../model/duration";
+import { inventoryHosts, type ClusterInventory } from "../../../../model/inventory";
+import { errorLine } from "../../../base/errorLine";
+import { untilOrLast } from "../../../base/until";
+import { distributionOf } from "../../../ports/distributions/distribution";
+import type { DisruptionFacts } from "./disruptionFacts";
+import type { ClusterPorts } from "../../../ports/clusterPorts";
+import { ownerKey } from "../../../ports/evictionQueues";
+import { boundTest, type BudgetView, type EvictablePod, type PodFault } from "../../../ports/pods";
+import { baselineOf } from "../../../ports/runBaseline";
+import type { NodeView } from "../../../ports/nodes";
+import { isSingleNode } from "../../../ports/outages";
+import type { Report } from "../../../ports/report";
+import type { SurgeSettings } from "../../../ports/rollouts";
+import { hostZones } from "../../../ports/zones";
+import { readDownServers } from "./readDownServers";
+import { tryEvictions } from "./tryEvictions";
+import { gatherRisks } from "./gatherImpactFacts";
+
+/** Concurrent queries of one kind, so that hundreds of hosts overload neither the API server nor this machine. */
+const PARALLEL = 20;
+/** The time allowed for a pod that is being replaced to become ready. */
+const SETTLING = Duration.seconds(30);
+
+export interface FactsWanted {
+    /** Nodes whose pods would be evicted. */
+    readonly drained: readonly string[];
+    /** The hosts to query for whether they need a reboot. */
+    readonly rebootRequiredOf: readonly string[];
+    /** The hosts that this run has taken down, which are not queried. */
+    readonly inProgress: readonly string[];
+    /**
+     * Set before a plan. It adds the pods that cannot be evicted, and the unhealthy pods on which a drain would time
+     * out. `report` receives progress while pods that are starting get time to become ready.
+     */
+    readonly beforePlan?: {
+        readonly report: Report;
+        /** With `--strict`, existing faults are not accepted as a baseline. */
+        readonly strict?: boolean | undefined;
+        readonly surge?: SurgeSettings;
+        /** More nodes whose DaemonSet and static pods the run waits for. */
+        readonly restarted?: readonly string[];
+    };
+}
+
+/**
+ * Gathers everything that the plan and the gates evaluate, and changes nothing. An unreachable host is recorded as a
+ * fact.
+ * @throws if the Kubernetes API or the load balancers' state cannot be read at all
+ */
+export async function gatherDisruptionFacts(
+    inventory: ClusterInventory,
+    ports: ClusterPorts,
+    { drained, rebootRequiredOf, inProgress, beforePlan }: FactsWanted,
+): Promise<DisruptionFacts> {
+    const queried = inventory.hosts.map(({ name }) => name).filter((name) => !inProgress.includes(name));
+    const controlPlanes = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
+    const [boots, sentinels, apiServers, listed, etcd, balancers, addressOwners, rebooters] = await Promise.all([
+        queryEach(queried, (name) => ports.hosts.bootId(name)),
+        queryEach(rebootRequiredOf, (name) => ports.hosts.rebootRequired(name)),
+        queryEach(controlPlanes, (name) => ports.hosts.unreadyApiServer(name)),
+        // Requests are needed only to check the capacity for evicted pods.
+        ports.nodes.list({ withRequests: drained.length > 0 }),
+        ports.etcd.view().catch(errorLine),
+        ports.balancers.observe(),
+        ports.virtualAddress.owners(),
+        ports.nodes.rebooters(),
+    ]);
+    const isInService = (name: string): boolean => !inventory.outOfService?.includes(name);
+    const nodes = listed.filter(({ name }) => isInService(name));
+    const faults = beforePlan ? await faultsBeforePlan(nodes, drained, ports, beforePlan) : [];
+    const evicted = isSingleNode(inventory) ? [] : drained;
+    const pods = evicted.length === 0 ? [] : await ports.pods.evictable(evicted);
+    const podFacts = await queryPods(pods, evicted, ports, beforePlan !== undefined);
+    const mayShareZone = evicted.length > 1 && hostZones({ inventory, nodes }).size > 0;
+    const storageLayout = mayShareZone ? await readStorageLayout(podFacts.budgets, ports) : undefined;
+    const singles = beforePlan
+        ? await ports.rollouts.singles(movablePods({ ...podFacts, faults }), beforePlan.surge)
+        : [];
+    const risks = beforePlan && (await gatherRisks(pods, ports));
+    const health = beforePlan && drained.length > 0 ? await ports.health.results() : undefined;
+    const drainsIngress = inventory.hosts.some(({ name, ingress }) => ingress && drained.includes(name));
+    const whyIngressInconclusive =
+        beforePlan && drainsIngress ? await ports.hosts.whyIngressInconclusive().catch(errorLine) : "";
+    const isIngressDown = balancers
+        .flatMap(({ servers }) => servers)
+        .some(({ purpose, up, host }) => purpose === "ingress" && !up && isInService(host));
+    const baseline =
+        beforePlan && !beforePlan.strict ? baselineOf(faults, cordonedWorkers(inventory, nodes)) : undefined;
+    if (baseline && distributionOf(inventory).hasAvailabilityGaps)
+        baseline.downServers = await readDownServers(balancers, ports);
+    const unreachable = { ...sentinels.failed, ...boots.failed };
+    const hostsReporting = (answer: boolean | undefined) =>
+        rebootRequiredOf.filter((name) => name in sentinels.answers && sentinels.answers[name] === answer);
+    return {
+        inventory,
+        unreachable,
+        rebootRequired: hostsReporting(true),
+        rebootUnknown: hostsReporting(undefined),
+        bootIds: boots.answers,
+        nodes,
+        etcd,
+        apiServers: { ...apiServers.answers, ...apiServers.failed },
+        balancers: balancers.map((view) => ({
+            ...view,
+            servers: view.servers.filter(({ host }) => isInService(host)),
+        })),
+        ...(isIngressDown && { movableIngress: await ports.services.movableIngress() }),
+        addressOwners,
+        vipObstacles: beforePlan && (await ports.virtualAddress.obstacles?.()),
+        rebooters,
+        ...podFacts,
+        ...(storageLayout && { storageLayout }),
+        ...risks,
+        singles,
+        faults,
+        health,
+        baseline,
+        whyIngressInconclusive,
+        ...(beforePlan && distributionOf(inventory).hasAvailabilityGaps && { gaps: await ports.balancers.gaps() }),
+    };
+}
+
+/**
+ * Reads the failure domains of storage operators. A failure is safe to ignore: hosts with storage then go one at a
+ * time.
+ */
+async function readStorageLayout(budgets: readonly BudgetView[], { pods }: ClusterPorts) {
+    return budgets.some(({ isManaged }) => isManaged) ? pods.storageLayout(budgets).catch(() => undefined) : undefined;
+}
+
+/** A cordon of an unfinished run does not count. */
+function cordonedWorkers(inventory: ClusterInventory, nodes: readonly NodeView[]): string[] {
+    const workers = new Set(inventoryHosts(inventory, "worker").map(({ name }) => name));
+    return nodes
+        .filter(({ name, cordoned, cordonedByRun }) => cordoned && cordonedByRun === undefined && workers.has(name))
+        .map(({ name }) => name);
+}
+
+/** The pods whose replacement can be expected to become ready on another node. */
+function movablePods({
+    pods,
+    obstacles,
+    faults,
+}: Pick<DisruptionFacts, "pods" | "obstacles" | "faults">): EvictablePod[] {
+    const isBound = boundTest(obstacles);
+    const broken = new Set(faults.filter(({ ready }) => ready === 0).map(({ key }) => key));
+    return pods.filter((pod) => !isBound(pod) && !broken.has(ownerKey(pod)));
+}
+
+/** A node that is not Ready has no ready pod, and is reported itself. */
+async function faultsBeforePlan(
+    nodes: readonly NodeView[],
+    drained: readonly string[],
+    ports: ClusterPorts,
+    { report, restarted = [] }: NonNullable<FactsWanted["beforePlan"]>,
+): Promise<readonly PodFault[]> {
+    const wanted = new Set([...drained, ...restarted]);
+    const ready = nodes.filter((node) => node.ready && wanted.has(node.name)).map(({ name }) => name);
+    if (ready.length === 0) return [];
+    const observe = async (): Promise<PodFault[]> =>
+        (await ports.pods.faults(ready)).filter((fault) => fault.ready === undefined || drained.includes(fault.node));
+    return nodes.every((node) => node.ready) ? settledFaults(observe, ports, report) : observe();
+}
+
+/**
+ * Reads the PDBs and, before a plan, tries the evictions. Call it after waiting for unready pods, because a PDB blocks
+ * while it is short of one.
+ * @param pods the pods that would be evicted from the drained nodes
+ */
+export async function queryPods(
+    pods: readonly EvictablePod[],
+    drained: readonly string[],
+    ports: ClusterPorts,
+    isBeforePlan: boolean,
+) {
+    const notQueried = { blocked: [], forbidden: "", obstacles: [] };
+    if (drained.length === 0) return { pods, budgets: [], ...notQueried };
+    const budgets = await ports.pods.budgets();
+    if (!isBeforePlan) return { pods, budgets, ...notQueried };
+    const [tried, obstacles] = await Promise.all([tryEvictions(pods, budgets, ports), ports.pods.obstacles(drained)]);
+    return { pods, budgets, ...tried, obstacles };
+}
+
+interface Answers<T> {
+    readonly answers: Readonly<Record<string, T>>;
+    /** The hosts whose query failed, with the reason. */
+    readonly failed: Readonly<Record<string, string>>;
+}
+
+/** Queries these hosts concurrently. */
+export async function queryEach<T>(hosts: readonly string[], query: (host: string) => Promise<T>): Promise<Answers<T>> {
+    const limit = pLimit(PARALLEL);
+    const answers: Record<string, T> = {};
+    const failed: Record<string, string> = {};
+    const queries = hosts.map((name) =>
+        limit(async () => {
+            try {
+                answers[name] = await query(name);
+            } catch (error) {
+                failed[name] = errorLine(error);
+            }
+        }),
+    );
+    await Promise.all(queries);
+    return { answers, failed };
+}
+
+/** The faults that remain after pods that are starting have had half a minute. */
+export function settledFaults(
+    observe: () => Promise<readonly PodFault[]>,
+    { clock }: Pick<ClusterPorts, "clock">,
+    report: Report,
+): Promise<readonly PodFault[]> {
+    const recent = (faults: readonly PodFault[]): PodFault[] => faults.filter(({ isRecent }) => isRecent);
+    return untilOrLast({
+        deadline: SETTLING,
+        clock,
+        observe,
+        satisfied: (faults) => recent(faults).length === 0,
+        describe: (faults) => [...new Set(recent(faults).map(({ text }) => text))].join("; "),
+        report,
+    });
+}

@@ -1,0 +1,168 @@
+import type { AddressReadings } from "../ports/address";
+import type { BalancerReadings } from "../ports/balancers";
+import type { CertificateReadings } from "../ports/certificates";
+import type { ClusterPorts } from "../ports/clusterPorts";
+import type { DrainStore } from "../ports/drains";
+import type { EtcdReadings } from "../ports/etcd";
+import type { FaultStore } from "../ports/faultRecord";
+import type { HealthReadings } from "../ports/health";
+import type { HostReadings } from "../ports/hosts";
+import type { KubeadmReadings } from "../ports/kubeadm";
+import type { KubernetesPackages } from "../ports/kubernetesPackages";
+import type { LeaderReadings } from "../ports/leaders";
+import type { NodeReadings } from "../ports/nodes";
+import type { PodReadings } from "../ports/pods";
+import type { PowerReadings } from "../ports/power";
+import type { ProxyReadings } from "../ports/proxies";
+import type { AddonControl, PackageControl, ReleaseReadings } from "../ports/releases";
+import type { ReplacementPodReadings } from "../ports/replacementPods";
+import type { RolloutReadings } from "../ports/rollouts";
+import type { RotationReadings } from "../ports/rotation";
+import type { RunMirror } from "../ports/runStore";
+import type { ServiceReadings } from "../ports/services";
+import type { Guard } from "../engine/action";
+
+/** Lists every read-only method of a port, which the compiler enforces. All other methods count as changes. */
+type Names<Port> = Readonly<Record<keyof Port, true>>;
+
+/** A new port does not compile until it is listed here. */
+const READINGS: Record<
+    Exclude<keyof ClusterPorts, "lease" | "unattended" | "components" | "clock" | "at" | "survey">,
+    object
+> = {
+    balancers: {
+        servers: true,
+        unserved: true,
+        gaps: true,
+        observe: true,
+        ingressServers: true,
+    } satisfies Names<BalancerReadings>,
+    virtualAddress: { addresses: true, owners: true, obstacles: true } satisfies Names<AddressReadings>,
+    nodes: {
+        list: true,
+        matching: true,
+        node: true,
+        volumesAttached: true,
+        nodeLocalPods: true,
+        unreadyLocalPods: true,
+        missingLocalPods: true,
+        rebooters: true,
+        remediators: true,
+        strandedPods: true,
+    } satisfies Names<NodeReadings>,
+    pods: {
+        evictable: true,
+        budgets: true,
+        storageLayout: true,
+        readyEndpoints: true,
+        serving: true,
+        evictionsAreWatched: true,
+        obstacles: true,
+        localClaims: true,
+        hostPathClaims: true,
+        risks: true,
+        tryReplacements: true,
+        spreads: true,
+        faults: true,
+        isPresent: true,
+        replicas: true,
+        lacking: true,
+        spareReplicas: true,
+        unsettled: true,
+    } satisfies Names<PodReadings>,
+    replacementPods: {
+        unscheduled: true,
+        unschedulable: true,
+        preemptions: true,
+        evidence: true,
+    } satisfies Names<ReplacementPodReadings>,
+    rollouts: {
+        singles: true,
+        unfinished: true,
+        starting: true,
+        held: true,
+        abandoned: true,
+    } satisfies Names<RolloutReadings>,
+    services: { movableIngress: true, loadBalanced: true } satisfies Names<ServiceReadings>,
+    proxies: { list: true, lastSyncs: true } satisfies Names<ProxyReadings>,
+    health: { results: true, blockers: true } satisfies Names<HealthReadings>,
+    leaders: { leases: true } satisfies Names<LeaderReadings>,
+    etcd: { view: true, members: true, status: true, health: true, alarms: true } satisfies Names<EtcdReadings>,
+    hosts: {
+        services: true,
+        etcdDisk: true,
+        hasEtcdData: true,
+        snapshotStatus: true,
+        emptyDirectories: true,
+        podBridge: true,
+        dnsFailure: true,
+        releaseState: true,
+        bootId: true,
+        rebootRequired: true,
+        packageState: true,
+        automaticReboots: true,
+        rebootObstacles: true,
+        runningStep: true,
+        hostLock: true,
+        unreadyApiServer: true,
+        reachable: true,
+        ingressCheck: true,
+        closedIngress: true,
+        whyIngressInconclusive: true,
+    } satisfies Names<HostReadings>,
+    power: {
+        read: true,
+        status: true,
+        settingsHash: true,
+        respondsTo: true,
+        previousKernelLog: true,
+    } satisfies Names<PowerReadings>,
+    kubelets: {},
+    certificates: { onHost: true } satisfies Names<CertificateReadings>,
+    rotation: {
+        progress: true,
+        inspect: true,
+        encryptionProblems: true,
+        isOwnCredentialOld: true,
+    } satisfies Names<RotationReadings>,
+    packages: { updates: true } satisfies Names<Pick<PackageControl, "updates">>,
+    addons: { cluster: true } satisfies Names<Pick<AddonControl, "cluster">>,
+    releases: { inspect: true, running: true, apiObstacles: true } satisfies Names<ReleaseReadings>,
+    drains: { read: true } satisfies Names<Pick<DrainStore, "read">>,
+    kubeadm: {
+        cluster: true,
+        manifestVersions: true,
+        imageTags: true,
+        preview: true,
+        checkSettings: true,
+        addonEdits: true,
+    } satisfies Names<KubeadmReadings>,
+    kubernetesPackages: { resolve: true } satisfies Names<Pick<KubernetesPackages, "resolve">>,
+    faultRecord: { read: true } satisfies Names<Pick<FaultStore, "read">>,
+    mirror: { read: true } satisfies Names<Pick<RunMirror, "read">>,
+};
+
+type Method = (...args: unknown[]) => Promise<unknown>;
+
+/**
+ * Wraps the ports so that every method except the read-only ones verifies the lock first. The Lease is the lock itself,
+ * and is not wrapped.
+ */
+export function fencedPorts(ports: ClusterPorts, guard: Guard): ClusterPorts {
+    const { survey } = ports;
+    const at = (server: string) => fencedPorts(ports.at(server), guard);
+    return { ...guarded(ports, guard), at, ...(survey && { survey: () => guarded(survey(), guard) }) };
+}
+
+function guarded<Ports extends Partial<ClusterPorts>>(ports: Ports, guard: Guard): Ports {
+    const fenced = Object.entries(READINGS).flatMap(([name, readings]) => {
+        const port = ports[name as keyof typeof READINGS] as unknown as Readonly<Record<string, Method>> | undefined;
+        if (port === undefined) return [];
+        const methods = Object.entries(port).map(([method, work]) => {
+            const change: Method = (...args) => guard(() => work.apply(port, args));
+            return [method, method in readings ? work : change] as const;
+        });
+        return [[name, Object.fromEntries(methods)] as const];
+    });
+    return { ...ports, ...Object.fromEntries(fenced) };
+}

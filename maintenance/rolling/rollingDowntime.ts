@@ -1,0 +1,39 @@
+import type { ClusterInventory } from "../../model/inventory";
+import { hostLocks, lockableHosts, servingHosts } from "../ports/recoveryPorts";
+import type { Downtime } from "../engine/action";
+import type { RollingContext } from "../phases/hostScope";
+
+/** The {@link Downtime} of a rolling action with these outages. */
+export function rollingDowntime(outages: Downtime["outages"]): Downtime {
+    return {
+        outages,
+        isAccepted: ({ settings }) => settings.acceptDowntime === true,
+        async isApiDown({ inventory, ports: { hosts } }) {
+            const [serving, locks, isConnected] = await Promise.all([
+                servingHosts(inventory, hosts),
+                hostLocks(lockableHosts(inventory), (name) => hosts.hostLock(name)),
+                reachesCluster(inventory, hosts),
+            ]);
+            // If a host lock exists, the outage belongs to a restore or a recovery, and not to this run.
+            return isConnected && serving.length === 0 && locks.length === 0;
+        },
+    };
+}
+
+/** How many hosts are probed: enough that some are up. */
+const WITNESSES = 5;
+
+/**
+ * Distinguishes a host that is down from a machine that cannot reach the cluster. That is impossible with a single
+ * host.
+ */
+async function reachesCluster(
+    { hosts }: ClusterInventory,
+    control: RollingContext["ports"]["hosts"],
+): Promise<boolean> {
+    if (hosts.length === 1) return true;
+    return Promise.any(hosts.slice(0, WITNESSES).map(async ({ name }) => control.bootId(name))).then(
+        () => true,
+        () => false,
+    );
+}

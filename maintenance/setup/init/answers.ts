@@ -1,0 +1,95 @@
+import * as ipaddr from "ipaddr.js";
+import type { ClusterConfigInput, Role } from "../../../model/clusterConfig";
+import { isNode } from "../../../model/hosts";
+import { newClusterVersions } from "../../../steps/artifacts/newestVersions";
+import { networksFor } from "./networks";
+
+/** The answer, in place of a list of hosts, that puts the load balancers on the control planes. */
+export const ON_CONTROL_PLANES = "control-planes";
+
+/** The user's answers about a new cluster, as typed; "" where there is none. */
+export interface Answers {
+    readonly stack: string;
+    readonly name: string;
+    /**
+     * Hosts separated by spaces or commas, each `[NAME=]ADDRESS[@SSH_ADDRESS]`. Here also {@link ON_CONTROL_PLANES}.
+     */
+    readonly loadBalancers: string;
+    readonly controlPlanes: string;
+    readonly workers: string;
+    /** The address that clients connect to: an unused one for the VIP, or that of an external load balancer. */
+    readonly endpoint: string;
+    readonly network: string;
+    readonly sshUser: string;
+    readonly sshPort: string;
+}
+
+export interface NamedHost {
+    readonly name: string;
+    readonly address: string;
+    readonly sshAddress?: string;
+    /** There is no `etcd` role here: etcd runs on the control planes. */
+    readonly role: Exclude<Role, "etcd">;
+}
+
+/** The hosts in the answers. Those without a name are numbered by role: lb1, cp1, w1. */
+export function hostsOf(answers: Pick<Answers, "loadBalancers" | "controlPlanes" | "workers">): readonly NamedHost[] {
+    return [
+        ...(answers.loadBalancers === ON_CONTROL_PLANES ? [] : hostsIn(answers.loadBalancers, "load-balancer", "lb")),
+        ...hostsIn(answers.controlPlanes, "control-plane", "cp"),
+        ...hostsIn(answers.workers, "worker", "w"),
+    ];
+}
+
+function hostsIn(text: string, role: NamedHost["role"], prefix: string): NamedHost[] {
+    const words = text.split(/[\s,]+/).filter((word) => word !== "");
+    return words.map((word, index) => {
+        const [addresses = "", name = `${prefix}${index + 1}`] = word.split("=", 2).reverse();
+        // USER@ADDRESS is not split, so that its error quotes all of it.
+        const [, address = addresses, sshAddress] = /^([\d.]+)@(.*)$/.exec(addresses) ?? [];
+        return { name, address, ...(sshAddress !== undefined && { sshAddress }), role };
+    });
+}
+
+/** The smallest network, /24 or larger, that contains all these addresses; "" if there is none. */
+export function commonNetwork(addresses: readonly string[]): string {
+    const known = addresses
+        .filter((address) => ipaddr.IPv4.isValidFourPartDecimal(address))
+        .map((address) => ipaddr.IPv4.parse(address));
+    const [first] = known;
+    if (first === undefined) return "";
+    for (let prefix = 24; prefix >= 8; prefix -= 1) {
+        if (!known.every((address) => address.match(first, prefix))) continue;
+        return `${ipaddr.IPv4.networkAddressFromCIDR(`${first.toString()}/${prefix}`).toString()}/${prefix}`;
+    }
+    return "";
+}
+
+/**
+ * The cluster configuration for the stack file. Without load balancers, the endpoint is external. Without workers, pods
+ * run on the control planes.
+ */
+export function clusterOf(answers: Answers, hostKeyOf: (host: NamedHost) => string): ClusterConfigInput {
+    const hosts = hostsOf(answers);
+    const has = (role: Role) => hosts.some((host) => host.role === role);
+    return {
+        name: answers.name,
+        versions: newClusterVersions(),
+        hosts: hosts.map((host) => ({ ...host, hostKey: hostKeyOf(host) })),
+        ssh: { user: answers.sshUser, port: Number(answers.sshPort) },
+        endpoint: { address: answers.endpoint, ...balancersOf(answers, has("load-balancer")) },
+        network: networksFor(answers.network, hosts.filter(isNode).length),
+        artifacts: { source: "release" },
+        ...(!has("worker") && { schedulePodsOnControlPlanes: true }),
+    };
+}
+
+function balancersOf({ loadBalancers }: Answers, haveHosts: boolean): Omit<ClusterConfigInput["endpoint"], "address"> {
+    if (haveHosts) return { ingress: [SKIPPER] };
+    if (loadBalancers !== ON_CONTROL_PLANES) return { kind: "external" };
+    // The API server and the ingress controller already use the usual ports on these hosts.
+    return { placement: "control-planes", port: 8443, ingress: [{ ...SKIPPER, targetPort: 8080 }] };
+}
+
+/** The ingress settings for Skipper, which quorate's workloads stack installs. */
+const SKIPPER = { name: "ingress-http", port: 80, protocol: "http", checkPath: "/kube-system/healthz" } as const;

@@ -1,0 +1,125 @@
+import { fingerprint } from "../../../model/hostKey";
+import { sshAddressOf } from "../../../model/hosts";
+import { RefusedError } from "../../base/refusedError";
+import { handshakeLimit } from "../../base/staggered";
+import type { NamedHost } from "./answers";
+import { knownHost } from "./knownHosts";
+
+/** Where host keys come from: a scan of the host, and the operator's known_hosts. */
+export interface KeySources {
+    /** @param types the key types to prefer @throws Error saying why there is no key */
+    scan(address: string, port: number, types: readonly string[]): Promise<string>;
+    /** The content of a known_hosts file. */
+    readonly knownHosts: string;
+}
+
+/** A host with the key that it presented. */
+export interface KeyedHost extends NamedHost {
+    readonly hostKey: string;
+    /** Whether the operator's SSH client has accepted this key before. */
+    readonly known: boolean;
+}
+
+const IF_UNREACHABLE =
+    "correct wrong addresses, start hosts that are off, and use --ssh-port if SSH listens on another port";
+const ifChanged = (port: number): string =>
+    `if a host was reinstalled, run \`ssh-keygen -R ${port === 22 ? "ADDRESS" : `'[ADDRESS]:${port}'`}\`; ` +
+    "otherwise find out which machine has its address";
+const IF_SHARED = "on each clone run `rm /etc/ssh/ssh_host_*_key*; ssh-keygen -A` and restart sshd";
+const IF_REVOKED = "replace the revoked key on the host, and find out why it is still in use";
+
+/** A refusal lists at most this many findings. */
+const MAX_LISTED = 30;
+
+interface Finding {
+    readonly hosts: readonly NamedHost[];
+    readonly seen: string;
+    readonly next: string;
+}
+
+/** The keys of some hosts cannot be accepted. */
+export class HostKeysRefusedError extends RefusedError {
+    readonly hosts: readonly NamedHost[];
+    /** True if no host presented a key, which suggests a wrong SSH port. */
+    readonly noneReachable: boolean;
+
+    constructor(findings: readonly Finding[], hostCount: number) {
+        const seen = findings.map((finding) => finding.seen).sort();
+        const more = seen.length > MAX_LISTED ? [`and ${seen.length - MAX_LISTED} more`] : [];
+        super(
+            "init",
+            [...seen.slice(0, MAX_LISTED), ...more],
+            [...new Set(findings.map(({ next }) => next))].join("; "),
+        );
+        this.hosts = findings.flatMap(({ hosts }) => hosts);
+        this.noneReachable = findings.filter(({ next }) => next === IF_UNREACHABLE).length === hostCount;
+    }
+}
+
+/**
+ * Fetches the keys of all hosts concurrently.
+ * @throws HostKeysRefusedError if a key is missing, revoked, differs from known_hosts, or is shared with another host
+ */
+export async function withKeys(
+    hosts: readonly NamedHost[],
+    port: number,
+    { scan, knownHosts }: KeySources,
+): Promise<readonly KeyedHost[]> {
+    const findings: Finding[] = [];
+    const inTurn = handshakeLimit();
+    const keyed = await Promise.all(
+        hosts.map(async (host) => {
+            const { name } = host;
+            const address = sshAddressOf(host);
+            const found = (shows: string, next: string) =>
+                findings.push({ hosts: [host], seen: `${name} (${address}) shows ${shows}`, next });
+            const { keyTypes, statusOf } = knownHost(knownHosts, address, port);
+            try {
+                const hostKey = await inTurn(() => scan(address, port, keyTypes));
+                const status = statusOf(hostKey);
+                if (status === "changed") found("an SSH key that differs from the one in known_hosts", ifChanged(port));
+                if (status === "revoked") found("an SSH key that known_hosts marks @revoked", IF_REVOKED);
+                return { ...host, hostKey, known: status === "known" };
+            } catch (error) {
+                found(`no SSH key at port ${port}: ${(error as Error).message}`, IF_UNREACHABLE);
+                return { ...host, hostKey: "", known: false };
+            }
+        }),
+    );
+    findings.push(...sharedKeys(keyed));
+    if (findings.length === 0) return keyed;
+    throw new HostKeysRefusedError(findings, hosts.length);
+}
+
+/** Hosts that share a key are the same machine or clones, and each could impersonate the others. */
+function sharedKeys(hosts: readonly KeyedHost[]): Finding[] {
+    const groups = Map.groupBy(
+        hosts.filter(({ hostKey }) => hostKey !== ""),
+        ({ hostKey }) => hostKey,
+    );
+    return [...groups.values()]
+        .filter((group) => group.length > 1)
+        .map((group) => {
+            const names = group.map((host) => `${host.name} (${sshAddressOf(host)})`).join(", ");
+            const seen =
+                `${names} show the same SSH key: either these addresses belong to one machine, which can be ` +
+                "listed only once, or a machine was cloned with its keys";
+            return { hosts: group, seen, next: IF_SHARED };
+        });
+}
+
+const COMPARE =
+    "Verify new fingerprints on each host, at its console or over a trusted network:\n" +
+    "  for key in /etc/ssh/ssh_host_*_key.pub; do ssh-keygen -lf $key; done";
+
+/** The fingerprints, for the operator to compare. */
+export function keysText(hosts: readonly KeyedHost[]): string {
+    const rows = hosts.map((host) => {
+        const { name, role, hostKey, known } = host;
+        const [type = "", key = ""] = hostKey.split(" ");
+        return [name, role, sshAddressOf(host), known ? "known" : "new", type, fingerprint(Buffer.from(key, "base64"))];
+    });
+    const width = (column: number) => Math.max(...rows.map((row) => row[column]?.length ?? 0));
+    const lines = rows.map((row) => row.map((cell, column) => cell.padEnd(width(column))).join("  "));
+    return [...lines, "", ...(hosts.every(({ known }) => known) ? [] : [COMPARE, ""])].join("\n");
+}
