@@ -59,8 +59,8 @@ describe("directories", () => {
         assert.deepEqual(circles, []);
     });
 
-    it("of the engine, the preflight and rolling runs have no import cycle among their files", () => {
-        const files = ["engine", "preflight", "rolling"].flatMap((layer) => filesIn(`maintenance/${layer}`));
+    it("of the engine, rolling runs and the commands have no import cycle among their files", () => {
+        const files = ["engine", "rolling", "cli/commands"].flatMap((layer) => filesIn(`maintenance/${layer}`));
         const arrows = new Map(files.map((file) => [file, new Set(importsOf(file).map((name) => `${name}.ts`))]));
         assert.ok(arrows.get("maintenance/engine/run.ts")?.has("maintenance/engine/action.ts"));
         assert.deepEqual(

@@ -1,19 +1,10 @@
 import { Command, Option } from "commander";
 import { type Architecture, ARCHITECTURES } from "../../../steps/artifacts/downloads";
 import type { Io } from "../../base/io";
-import { addFormatOptions, type ClusterOptions } from "../options/commonOptions";
+import { addFormatOptions } from "../options/commonOptions";
 import { examples } from "../options/examples";
 import { oneOf } from "../options/optionValues";
-
-/** Options of `quorate bundle create` and `quorate bundle list`. */
-export interface BundleOptions {
-    readonly stack: string;
-    readonly cwd: string;
-    readonly arch: Architecture;
-}
-
-/** Options of `quorate bundle list`. */
-export type BundleListOptions = BundleOptions & Pick<ClusterOptions, "format" | "json">;
+import type { BundleListOptions, BundleOptions } from "./runBundle";
 
 /** The architectures as `uname -m` prints them. */
 const MACHINE_NAMES = new Map<string, Architecture>([

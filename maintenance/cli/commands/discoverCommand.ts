@@ -1,19 +1,9 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { Io } from "../../base/io";
-import { type ClusterOptions, inGroup, loginOptions, timeoutOption } from "../options/commonOptions";
+import { inGroup, loginOptions, timeoutOption } from "../options/commonOptions";
 import { examples } from "../options/examples";
 import { addNames, listOption, numberOption } from "../options/optionValues";
-
-/** Options of `quorate discover`. */
-export interface DiscoverOptions extends ClusterOptions {
-    readonly name?: string;
-    readonly balancer: readonly string[];
-    readonly controlPlane: readonly string[];
-    readonly save?: string;
-    readonly sshUser?: string;
-    readonly sshPort?: number;
-    readonly sshAddress?: Readonly<Record<string, string>>;
-}
+import type { DiscoverOptions } from "./runDiscover";
 
 /** `quorate discover`: prints the cluster file of a cluster that another installer has created. */
 export function discoverCommand(io: Io): Command {

@@ -1,17 +1,9 @@
 import { Argument, Command, Option } from "commander";
 import type { Io } from "../../base/io";
-import { addClusterOptions, type ClusterOptions, inGroup } from "../options/commonOptions";
+import { addClusterOptions, inGroup } from "../options/commonOptions";
 import { examples } from "../options/examples";
 import { oneOf } from "../options/optionValues";
-
-/** Options of `quorate doctor`. */
-export interface DoctorOptions extends ClusterOptions {
-    readonly namespace?: string;
-    readonly bundle?: string;
-    readonly filename?: readonly string[];
-    readonly policyConfig?: string;
-    readonly all: boolean;
-}
+import type { DoctorOptions } from "./runManifestDoctor";
 
 const KINDS = ["pod", "node", "service"];
 const SHORT_NAMES = new Map([

@@ -1,22 +1,11 @@
 import { Command, Option } from "commander";
-import type { Duration } from "../../../model/duration";
 import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
 import { outOfServiceOption } from "../options/drainOptions";
 import { examples } from "../options/examples";
 import { addNames, limitOption, numberOption } from "../options/optionValues";
-import { dryRunOption, ingressOptions, notifyOption, type SessionOptions } from "../options/runOptions";
-
-/** Options of `quorate drill`. */
-export interface DrillOptions extends SessionOptions {
-    readonly outOfService?: readonly string[];
-    readonly list: boolean;
-    readonly seed?: number;
-    readonly repeat: number;
-    readonly recoverTimeout: Duration;
-    readonly requireAlert?: Duration;
-    readonly junit?: string;
-}
+import { dryRunOption, ingressOptions, notifyOption } from "../options/runOptions";
+import type { DrillOptions } from "./runDrill";
 
 /** `quorate drill`: injects faults, and measures what clients see. */
 export function drillCommand(io: Io): Command {

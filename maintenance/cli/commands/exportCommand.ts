@@ -1,14 +1,9 @@
 import { Command, Option } from "commander";
-import { addClusterOptions, inGroup, takeKubeconfigAlone, type ClusterOptions } from "../options/commonOptions";
-import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
+import { addClusterOptions, inGroup, takeKubeconfigAlone } from "../options/commonOptions";
+import { examples } from "../options/examples";
 import { namespaceOption } from "../options/optionValues";
-
-export interface ExportOptions extends ClusterOptions {
-    readonly namespace: readonly string[];
-    readonly selector?: string;
-    readonly secrets: boolean;
-}
+import type { ExportOptions } from "./runExport";
 
 /** `quorate export`: writes the objects that users have declared to files. */
 export function exportCommand(io: Io): Command {

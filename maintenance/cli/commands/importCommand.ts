@@ -1,15 +1,9 @@
 import { Command, Option } from "commander";
-import { addClusterOptions, inGroup, takeKubeconfigAlone, type ClusterOptions } from "../options/commonOptions";
-import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
+import { addClusterOptions, inGroup, takeKubeconfigAlone } from "../options/commonOptions";
+import { examples } from "../options/examples";
 import { namespaceOption } from "../options/optionValues";
-
-export interface ImportOptions extends ClusterOptions {
-    readonly namespace: readonly string[];
-    readonly filename?: readonly string[];
-    readonly dryRun: boolean;
-    readonly forceConflicts: boolean;
-}
+import type { ImportOptions } from "./runImport";
 
 /** `quorate import`: applies objects from files to a cluster. */
 export function importCommand(io: Io): Command {

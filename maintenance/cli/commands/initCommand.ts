@@ -1,15 +1,8 @@
 import { Command, Option } from "commander";
+import type { Io } from "../../base/io";
 import { inGroup } from "../options/commonOptions";
 import { examples } from "../options/examples";
-import type { Io } from "../../base/io";
-import type { Answers } from "../../setup/init/answers";
-
-/** Options of `quorate init`. */
-export interface InitOptions extends Partial<Answers> {
-    readonly cwd: string;
-    readonly yes: boolean;
-    readonly replace: boolean;
-}
+import type { InitOptions } from "./runInit";
 
 /** `quorate init`: writes a stack file from addresses and roles. */
 export function initCommand(io: Io): Command {

@@ -1,18 +1,8 @@
 import { Command, InvalidArgumentError, Option } from "commander";
-import { addSourceOptions, inGroup, type ClusterOptions } from "../options/commonOptions";
-import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
-
-/** Options of `quorate kubeconfig`. */
-export interface KubeconfigOptions extends Pick<
-    ClusterOptions,
-    "cluster" | "stack" | "cwd" | "outputs" | "kubeconfig"
-> {
-    readonly merge?: boolean;
-    readonly name?: string;
-    readonly useContext?: boolean;
-    readonly replace?: boolean;
-}
+import { addSourceOptions, inGroup } from "../options/commonOptions";
+import { examples } from "../options/examples";
+import type { KubeconfigOptions } from "./runKubeconfig";
 
 /** `quorate kubeconfig`: prints the administrator's kubeconfig, or merges it into the user's. */
 export function kubeconfigCommand(io: Io): Command {

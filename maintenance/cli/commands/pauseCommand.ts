@@ -1,20 +1,9 @@
 import { Command, InvalidArgumentError, Option } from "commander";
-import type { Duration } from "../../../model/duration";
 import type { Io } from "../../base/io";
-import { addClusterOptions, type ClusterOptions } from "../options/commonOptions";
+import { addClusterOptions } from "../options/commonOptions";
 import { examples } from "../options/examples";
 import { durationOption } from "../options/optionValues";
-
-/** Options of `quorate pause`. */
-export interface PauseOptions extends ClusterOptions {
-    readonly for: Duration;
-    readonly reason: string;
-}
-
-/** Options of `quorate unpause`. */
-export interface UnpauseOptions extends ClusterOptions {
-    readonly acceptFaults?: string;
-}
+import type { PauseOptions, UnpauseOptions } from "./runPause";
 
 const TIMEOUT = { meaning: "timeout for each request", value: "10s" };
 const MAX_REASON = 500;

@@ -1,37 +1,12 @@
 import { Command, Option } from "commander";
-import type { Duration } from "../../../model/duration";
-import { budgetOptions, type BudgetOptions } from "../options/budgetOptions";
-import { addClusterOptions, inGroup, type ClusterOptions } from "../options/commonOptions";
-import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
+import { servedStatuses, SUCCESS } from "../../probe/servedStatuses";
+import { budgetOptions } from "../options/budgetOptions";
+import { addClusterOptions, inGroup } from "../options/commonOptions";
+import { examples } from "../options/examples";
 import { limitOption, numberOption, orUsageError, rateOption } from "../options/optionValues";
 import { applicationOptions, PROBER_DEFAULTS, requestOptions } from "../options/requestOptions";
-import type { Repeatable } from "../../probe/applications";
-import type { Method } from "../../probe/ingressRequests";
-import { type ServedStatuses, servedStatuses, SUCCESS } from "../../probe/servedStatuses";
-
-/** Options of `quorate probe`. Rates are requests a second. */
-export interface ProbeOptions extends ClusterOptions, BudgetOptions {
-    readonly ingressUrl?: Repeatable;
-    readonly ingressHostHeader?: Repeatable;
-    readonly caFile?: string;
-    readonly method?: readonly Method[];
-    readonly bodyFile?: string;
-    readonly contentType?: string;
-    readonly expectStatus: ServedStatuses;
-    readonly rate: number;
-    readonly api: boolean;
-    readonly apiRate: number;
-    readonly backendRate: number;
-    readonly namespace: string;
-    readonly duration?: Duration;
-    readonly maxInFlight: number;
-    readonly seed?: number;
-    readonly routes?: string;
-    readonly events?: string;
-    readonly out?: string;
-    readonly untilInputEnds: boolean;
-}
+import type { ProbeOptions } from "./runProbe";
 
 /**
  * `quorate probe`: sends requests and counts failures. Exits 0 within the error budget, 1 over it, and 2 if

@@ -2,13 +2,23 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { versionsSchema } from "../../../model/cluster/programs";
 import { ANY_VERSION, images, programs } from "../../../steps/artifacts/catalogue";
+import type { Architecture } from "../../../steps/artifacts/downloads";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
+import { dataText } from "../../report/dataText";
 import { bundleFiles, bundleImages, readBundleSpec } from "../../setup/bundle/bundleContents";
 import { createBundle, verifyBundle } from "../../setup/bundle/bundleDirectory";
-import { dataText } from "../../report/dataText";
-import { dataFormat } from "../options/commonOptions";
-import type { BundleListOptions, BundleOptions } from "./bundleCommand";
+import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+
+/** Options of `quorate bundle list`. */
+export type BundleListOptions = BundleOptions & Pick<ClusterOptions, "format" | "json">;
+
+/** Options of `quorate bundle create` and `quorate bundle list`. */
+export interface BundleOptions {
+    readonly stack: string;
+    readonly cwd: string;
+    readonly arch: Architecture;
+}
 
 /** `quorate bundle create`. */
 export async function runCreate(directory: string, { cwd, stack, arch }: BundleOptions, io: Io): Promise<void> {

@@ -7,6 +7,8 @@ import { shellQuote } from "../../../steps/shellQuote";
 import { ApiError, NoAnswerError, openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { logIn, readKubeconfig, requireAuthority } from "../../adapters/kubernetes/kubeconfig";
 import { withSshFallback } from "../../adapters/kubernetes/sshFallback";
+import { describeEndpoint, electsServiceAddresses } from "../../adapters/loadBalancers/design";
+import { availabilityGaps } from "../../adapters/loadBalancers/gaps/availabilityGaps";
 import { announcingWaits } from "../../adapters/ssh/announcingWaits";
 import type { Tunnels } from "../../adapters/ssh/remote";
 import type { Io } from "../../base/io";
@@ -17,12 +19,21 @@ import { type Login, relayHosts } from "../../discover/reachHosts";
 import { openSavedFile } from "../../discover/savedFile";
 import { discoverWithoutApi } from "../../discover/withoutApi";
 import { distributionOf } from "../../ports/distributions/distribution";
-import { availabilityGaps } from "../../adapters/loadBalancers/gaps/availabilityGaps";
 import { gapsText } from "../../report/gapsText";
 import { userKubeconfig } from "../clusterSource";
 import { openRemote } from "../openRemote";
-import type { DiscoverOptions } from "./discoverCommand";
-import { describeEndpoint, electsServiceAddresses } from "../../adapters/loadBalancers/design";
+import type { ClusterOptions } from "../options/commonOptions";
+
+/** Options of `quorate discover`. */
+export interface DiscoverOptions extends ClusterOptions {
+    readonly name?: string;
+    readonly balancer: readonly string[];
+    readonly controlPlane: readonly string[];
+    readonly save?: string;
+    readonly sshUser?: string;
+    readonly sshPort?: number;
+    readonly sshAddress?: Readonly<Record<string, string>>;
+}
 
 const OPTIONS = z.object({
     "--name": nameSchema.optional(),

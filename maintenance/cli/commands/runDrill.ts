@@ -6,7 +6,6 @@ import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";
 import { refuseUnwritable, replaceFile } from "../../base/replaceFile";
-import { knownDrains, withoutDrained } from "../../rolling/drained";
 import type { ProberResult } from "../../engine/prober";
 import { run } from "../../engine/run";
 import type { Session } from "../../engine/session";
@@ -14,11 +13,23 @@ import { dataText } from "../../report/dataText";
 import { drillJunit, type DrillReport, drillTable } from "../../report/drillReport";
 import { paintFor } from "../../report/paint";
 import { plainTable } from "../../report/plainTable";
+import { knownDrains, withoutDrained } from "../../rolling/drained";
 import { dataFormat } from "../options/commonOptions";
+import type { SessionOptions } from "../options/runOptions";
 import { startProber } from "../proberProcess";
 import { RELAYED, sessionOf, withCluster } from "../session";
 import { concludeDrills } from "./concludeDrills";
-import type { DrillOptions } from "./drillCommand";
+
+/** Options of `quorate drill`. */
+export interface DrillOptions extends SessionOptions {
+    readonly outOfService?: readonly string[];
+    readonly list: boolean;
+    readonly seed?: number;
+    readonly repeat: number;
+    readonly recoverTimeout: Duration;
+    readonly requireAlert?: Duration;
+    readonly junit?: string;
+}
 
 /**
  * The prober's options. It has no error budget, because requests fail on purpose and each drill has its own limits. A

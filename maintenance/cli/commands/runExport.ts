@@ -1,21 +1,26 @@
 import { setMaxListeners } from "node:events";
 import { stringify } from "yaml";
 import { STORED_FORMATS } from "../../../model/storedFormat";
-import { withClusterApi } from "../clusterApi";
-import { dataFormat } from "../options/commonOptions";
+import type { ApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { EXIT } from "../../base/exitCodes";
 import { InterruptedError } from "../../base/interruptedError";
 import type { Io } from "../../base/io";
-import { withProgress } from "../../report/progressLine";
-import { writeDirectoryAtomically } from "../../export/exportFolder";
-import { exportObjects, type ExportChoice } from "../../export/exportObjects";
+import { RefusedError } from "../../base/refusedError";
 import { SECRETS } from "../../export/exclusions";
-import type { ApiCaller } from "../../adapters/kubernetes/apiCaller";
+import { writeDirectoryAtomically } from "../../export/exportFolder";
+import { type ExportChoice, exportObjects } from "../../export/exportObjects";
 import { dataText } from "../../report/dataText";
 import { exportText } from "../../report/objectsText";
 import { paintFor } from "../../report/paint";
-import { RefusedError } from "../../base/refusedError";
-import type { ExportOptions } from "./exportCommand";
+import { withProgress } from "../../report/progressLine";
+import { withClusterApi } from "../clusterApi";
+import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+
+export interface ExportOptions extends ClusterOptions {
+    readonly namespace: readonly string[];
+    readonly selector?: string;
+    readonly secrets: boolean;
+}
 
 /** Writes the cluster's objects into a directory, and returns the exit status. @throws ConfigError, RefusedError */
 export async function runExport(folder: string, options: ExportOptions, io: Io): Promise<number> {

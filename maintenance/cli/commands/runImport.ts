@@ -1,21 +1,27 @@
 import { ConfigError } from "../../../model/configError";
-import { withClusterApi, type ClusterApi } from "../clusterApi";
-import { dataFormat } from "../options/commonOptions";
+import { readApis } from "../../adapters/kubernetes/apiResources";
+import { systemClock } from "../../base/clock";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
-import { withProgress } from "../../report/progressLine";
+import { StopRequest } from "../../base/stopRequest";
 import type { ApiObject } from "../../export/apiObject";
 import { importObjects } from "../../export/importObjects";
 import { readObjects } from "../../export/readObjects";
 import { selectObjects } from "../../export/selectObjects";
-import { readApis } from "../../adapters/kubernetes/apiResources";
 import { dataText } from "../../report/dataText";
 import { importText } from "../../report/objectsText";
 import { paintFor } from "../../report/paint";
-import { systemClock } from "../../base/clock";
-import { StopRequest } from "../../base/stopRequest";
+import { withProgress } from "../../report/progressLine";
+import { type ClusterApi, withClusterApi } from "../clusterApi";
+import { type ClusterOptions, dataFormat } from "../options/commonOptions";
 import { warner } from "../warner";
-import type { ImportOptions } from "./importCommand";
+
+export interface ImportOptions extends ClusterOptions {
+    readonly namespace: readonly string[];
+    readonly filename?: readonly string[];
+    readonly dryRun: boolean;
+    readonly forceConflicts: boolean;
+}
 
 /** Imports files and directories. Returns the exit status: 1 after a failure or a conflict. @throws ConfigError */
 export async function runImport(sources: readonly string[], options: ImportOptions, io: Io): Promise<number> {

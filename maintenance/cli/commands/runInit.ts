@@ -5,22 +5,28 @@ import { isDeepStrictEqual } from "node:util";
 import { parseClusterConfig } from "../../../model/clusterConfig";
 import { ConfigError } from "../../../model/configError";
 import { Duration } from "../../../model/duration";
-import { isYes, type Io } from "../../base/io";
-import { clusterOf, hostsOf, type Answers } from "../../setup/init/answers";
-import { HostKeysRefusedError, keysText, withKeys, type KeyedHost, type KeySources } from "../../setup/init/hostKeys";
+import { scanHostKey } from "../../adapters/ssh/scanHostKey";
+import { InterruptedError } from "../../base/interruptedError";
+import { type Io, isYes } from "../../base/io";
+import { RefusedError } from "../../base/refusedError";
+import { replaceFile } from "../../base/replaceFile";
+import { decodeText, encodeLike, readBytes, readTextFile } from "../../base/textFile";
+import { type Answers, clusterOf, hostsOf } from "../../setup/init/answers";
+import { HostKeysRefusedError, type KeyedHost, type KeySources, keysText, withKeys } from "../../setup/init/hostKeys";
 import { nextSteps, ownBalancerNotice, snapshotKeyNotice } from "../../setup/init/nextSteps";
 import { HOST_LISTS, problemsOf } from "../../setup/init/problems";
 import { missingProject, readProject } from "../../setup/init/project";
 import { answersTo, NONE, type Round } from "../../setup/init/questions";
 import { StackFile } from "../../setup/init/stackFile";
-import { scanHostKey } from "../../adapters/ssh/scanHostKey";
-import { InterruptedError } from "../../base/interruptedError";
-import { RefusedError } from "../../base/refusedError";
-import { replaceFile } from "../../base/replaceFile";
-import { decodeText, encodeLike, readBytes, readTextFile } from "../../base/textFile";
-import type { InitOptions } from "./initCommand";
 import { packageDirectory } from "../installation";
 import { newSnapshotKey, saveSnapshotKey, storedSnapshotKeys } from "../snapshotKeys";
+
+/** Options of `quorate init`. */
+export interface InitOptions extends Partial<Answers> {
+    readonly cwd: string;
+    readonly yes: boolean;
+    readonly replace: boolean;
+}
 
 const SCAN_TIMEOUT = Duration.seconds(10);
 const STACK_FILE = { source: "stack file", maxMiB: 16 };

@@ -1,15 +1,26 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { ConfigError } from "../../../model/configError";
-import { outputsSource } from "../clusterSource";
-import type { Io } from "../../base/io";
 import { KUBECONFIG_MAX_MIB, kubeconfigPaths, parseKubeconfig } from "../../adapters/kubernetes/kubeconfigFile";
 import { conflictsIn, merged, renamed } from "../../adapters/kubernetes/mergeKubeconfig";
 import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";
+import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";
 import { replaceFile } from "../../base/replaceFile";
 import { readTextFile } from "../../base/textFile";
-import type { KubeconfigOptions } from "./kubeconfigCommand";
+import { outputsSource } from "../clusterSource";
+import type { ClusterOptions } from "../options/commonOptions";
+
+/** Options of `quorate kubeconfig`. */
+export interface KubeconfigOptions extends Pick<
+    ClusterOptions,
+    "cluster" | "stack" | "cwd" | "outputs" | "kubeconfig"
+> {
+    readonly merge?: boolean;
+    readonly name?: string;
+    readonly useContext?: boolean;
+    readonly replace?: boolean;
+}
 
 /** Prints the stack's kubeconfig or merges it. @throws ConfigError, RefusedError; the user's file is unchanged then */
 export async function runKubeconfig(options: KubeconfigOptions, io: Io): Promise<void> {

@@ -11,10 +11,18 @@ import { selectObjects } from "../../export/selectObjects";
 import { dataText } from "../../report/dataText";
 import { paintFor } from "../../report/paint";
 import { outputsSource } from "../clusterSource";
-import { dataFormat } from "../options/commonOptions";
+import { type ClusterOptions, dataFormat } from "../options/commonOptions";
 import { readPolicyConfig } from "../policyConfig";
 import { warner } from "../warner";
-import type { DoctorOptions } from "./doctorCommand";
+
+/** Options of `quorate doctor`. */
+export interface DoctorOptions extends ClusterOptions {
+    readonly namespace?: string;
+    readonly bundle?: string;
+    readonly filename?: readonly string[];
+    readonly policyConfig?: string;
+    readonly all: boolean;
+}
 
 /** `quorate doctor -f`: prints the report, and returns the exit status. Contacts no cluster. @throws ConfigError */
 export async function runManifestDoctor(files: readonly string[], options: DoctorOptions, io: Io): Promise<number> {

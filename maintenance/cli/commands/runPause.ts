@@ -10,7 +10,17 @@ import { unattendedReport } from "../../report/unattendedReport";
 import { REFUSES } from "../matchClusterFile";
 import { type ClusterOptions, dataFormat } from "../options/commonOptions";
 import { withCluster } from "../session";
-import type { PauseOptions, UnpauseOptions } from "./pauseCommand";
+
+/** Options of `quorate pause`. */
+export interface PauseOptions extends ClusterOptions {
+    readonly for: Duration;
+    readonly reason: string;
+}
+
+/** Options of `quorate unpause`. */
+export interface UnpauseOptions extends ClusterOptions {
+    readonly acceptFaults?: string;
+}
 
 const LONGEST = Duration.parse("365d");
 

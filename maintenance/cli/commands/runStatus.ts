@@ -1,29 +1,33 @@
+import type { ClusterInventory } from "../../../model/inventory";
+import { type ClusterAccess, logIn } from "../../adapters/kubernetes/kubeconfig";
+import { ownCertificates } from "../../adapters/kubernetes/ownCertificates";
 import { openClusterPorts } from "../../adapters/open/openClusterPorts";
-import { gatherInService } from "../../checks/facts/gatherInService";
-import { accessTo } from "../clusterAccess";
-import { openRemote } from "../openRemote";
-import { dataFormat, type ClusterOptions } from "../options/commonOptions";
+import type { StackOutputs } from "../../adapters/pulumi/stackOutputs";
+import type { Remote, Tunnels } from "../../adapters/ssh/remote";
+import { systemClock } from "../../base/clock";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
-import { ownCertificates } from "../../adapters/kubernetes/ownCertificates";
-import { KUBECONFIG } from "../../ports/certificates";
-import { querySucceeded } from "../../checks/facts/queryResult";
 import { gatherFacts } from "../../checks/facts/gatherFacts";
+import { gatherInService } from "../../checks/facts/gatherInService";
+import { querySucceeded } from "../../checks/facts/queryResult";
 import { requiredReboots } from "../../checks/facts/requiredReboots";
+import { KUBECONFIG } from "../../ports/certificates";
 import type { ClusterPorts } from "../../ports/clusterPorts";
-import { type ClusterAccess, logIn } from "../../adapters/kubernetes/kubeconfig";
-import type { Remote, Tunnels } from "../../adapters/ssh/remote";
-import type { StackOutputs } from "../../adapters/pulumi/stackOutputs";
 import { dataText } from "../../report/dataText";
 import { paintFor } from "../../report/paint";
 import { statusMetrics } from "../../report/statusMetrics";
-import type { StatusReport } from "../../report/statusShape";
-import type { StatusOptions } from "./statusCommand";
-import { compareClusterFile } from "../matchClusterFile";
 import { statusReport } from "../../report/statusReport";
+import type { StatusReport } from "../../report/statusShape";
 import { statusTable } from "../../report/statusTable";
-import type { ClusterInventory } from "../../../model/inventory";
-import { systemClock } from "../../base/clock";
+import { accessTo } from "../clusterAccess";
+import { compareClusterFile } from "../matchClusterFile";
+import { openRemote } from "../openRemote";
+import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+
+/** Options of `quorate status`. */
+export interface StatusOptions extends Omit<ClusterOptions, "format"> {
+    readonly format?: ClusterOptions["format"] | "prometheus";
+}
 
 /** The share of the timeout that connecting may use, so that a dead host is reported as unreachable and not as slow. */
 const DIAL_SHARE = 0.7;

@@ -12,7 +12,13 @@ import { type Paint, paintFor } from "../../report/paint";
 import { plainTable } from "../../report/plainTable";
 import { withClusterApi } from "../clusterApi";
 import { type ClusterOptions, dataFormat } from "../options/commonOptions";
-import type { AddUserOptions } from "./usersCommand";
+
+/** Options of `quorate users add`. */
+export interface AddUserOptions extends ClusterOptions {
+    readonly role: string;
+    readonly namespace?: string;
+    readonly expires: Duration;
+}
 
 /** `quorate users list -o json` */
 export interface UserList {

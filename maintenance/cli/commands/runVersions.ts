@@ -7,19 +7,28 @@ import { COMPONENTS, minorOf, newestInCatalogue } from "../../../steps/artifacts
 import { versionWarnings } from "../../../steps/artifacts/versionWarnings";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
-import { type BundleSpec, parseBundleSpec } from "../../setup/bundle/bundleContents";
-import { edited } from "../../setup/init/stackFile";
-import type { YamlEdit } from "../../setup/init/yamlEdit";
 import { dataText } from "../../report/dataText";
 import { paintFor } from "../../report/paint";
 import { plainTable } from "../../report/plainTable";
+import { type BundleSpec, parseBundleSpec } from "../../setup/bundle/bundleContents";
+import { edited } from "../../setup/init/stackFile";
+import type { YamlEdit } from "../../setup/init/yamlEdit";
 import { LookupError } from "../../setup/versions/lookupError";
 import { pinEdits, withoutEmptySections } from "../../setup/versions/pins";
 import { checkedArtifacts, newestPatch } from "../../setup/versions/releases";
 import type { Source } from "../../setup/versions/upstream";
 import { readVersionedStack, sourceOf, type VersionedStack } from "../../setup/versions/versionedStack";
-import { dataFormat } from "../options/commonOptions";
-import type { VersionsOptions } from "./versionsCommand";
+import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+
+/** Options of `quorate versions`. */
+export interface VersionsOptions extends Pick<ClusterOptions, "format" | "json"> {
+    readonly stack?: string;
+    readonly cwd: string;
+    readonly pin?: boolean;
+    readonly dryRun?: boolean;
+    readonly from?: string;
+    readonly registry?: string;
+}
 
 /** One argument: a component, and the version or minor version that it names. */
 interface Choice {

@@ -13,7 +13,7 @@ import { paintFor } from "../../report/paint";
 import { kubectlAccess } from "../clusterAccess";
 import { dataFormat } from "../options/commonOptions";
 import { readPolicyConfig } from "../policyConfig";
-import type { DoctorOptions } from "./doctorCommand";
+import type { DoctorOptions } from "./runManifestDoctor";
 
 /** `quorate doctor` with only a kubeconfig: prints the report, and returns the exit status. @throws ConfigError, ApiError, NoAnswerError */
 export async function runWorkloadDoctor(options: DoctorOptions, io: Io): Promise<number> {

@@ -1,12 +1,8 @@
 import { Command } from "commander";
-import { addClusterOptions, type ClusterOptions } from "../options/commonOptions";
-import { examples } from "../options/examples";
 import type { Io } from "../../base/io";
-
-/** Options of `quorate status`. */
-export interface StatusOptions extends Omit<ClusterOptions, "format"> {
-    readonly format?: ClusterOptions["format"] | "prometheus";
-}
+import { addClusterOptions } from "../options/commonOptions";
+import { examples } from "../options/examples";
+import type { StatusOptions } from "./runStatus";
 
 /** `quorate status`: compares the live cluster with the inventory. Exits 0 if it is healthy, and 4 if not. */
 export function statusCommand(io: Io): Command {

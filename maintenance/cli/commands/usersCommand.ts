@@ -5,13 +5,7 @@ import { parseUserName } from "../../base/userName";
 import { addClusterOptions, type ClusterOptions, inGroup, takeKubeconfigAlone } from "../options/commonOptions";
 import { examples } from "../options/examples";
 import { durationOption, orUsageError } from "../options/optionValues";
-
-/** Options of `quorate users add`. */
-export interface AddUserOptions extends ClusterOptions {
-    readonly role: string;
-    readonly namespace?: string;
-    readonly expires: Duration;
-}
+import type { AddUserOptions } from "./runUsers";
 
 /** Kubernetes issues no token for less. */
 const SHORTEST = Duration.seconds(600);

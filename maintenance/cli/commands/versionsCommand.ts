@@ -1,17 +1,8 @@
 import { Command, Option } from "commander";
 import type { Io } from "../../base/io";
-import { addFormatOptions, type ClusterOptions } from "../options/commonOptions";
+import { addFormatOptions } from "../options/commonOptions";
 import { examples } from "../options/examples";
-
-/** Options of `quorate versions`. */
-export interface VersionsOptions extends Pick<ClusterOptions, "format" | "json"> {
-    readonly stack?: string;
-    readonly cwd: string;
-    readonly pin?: boolean;
-    readonly dryRun?: boolean;
-    readonly from?: string;
-    readonly registry?: string;
-}
+import type { VersionsOptions } from "./runVersions";
 
 /** `quorate versions`: the newest patch releases, and their checksums in the stack file. */
 export function versionsCommand(io: Io): Command {

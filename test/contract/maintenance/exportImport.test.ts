@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import path from "node:path";
 import fc from "fast-check";
-import type { ExportOptions } from "../../../maintenance/cli/commands/exportCommand";
-import type { ImportOptions } from "../../../maintenance/cli/commands/importCommand";
+import type { ExportOptions } from "../../../maintenance/cli/commands/runExport";
+import type { ImportOptions } from "../../../maintenance/cli/commands/runImport";
 import { run } from "../../../maintenance/cli/main";
 import { exportCluster } from "../../../maintenance/cli/commands/runExport";
 import { importInto } from "../../../maintenance/cli/commands/runImport";

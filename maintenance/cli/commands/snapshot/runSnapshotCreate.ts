@@ -1,17 +1,22 @@
 import { ConfigError } from "../../../../model/configError";
 import { inventoryHosts } from "../../../../model/inventory";
 import { SNAPSHOT_DIRECTORY } from "../../../../steps/snapshot/uninstalledProgram";
-import { distributionOf } from "../../../ports/distributions/distribution";
-import { dataFormat } from "../../options/commonOptions";
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
 import { unknownHostAdvice } from "../../../base/suggestHost";
-import { withProgress } from "../../../report/progressLine";
-import { dataText } from "../../../report/dataText";
+import { distributionOf } from "../../../ports/distributions/distribution";
 import type { SnapshotCluster } from "../../../ports/findSnapshot";
 import { isOnDemand } from "../../../ports/snapshots";
+import { dataText } from "../../../report/dataText";
+import { withProgress } from "../../../report/progressLine";
 import { withSnapshots } from "../../hostsOfCluster";
-import type { CreateSnapshotOptions } from "./snapshotCommand";
+import { type ClusterOptions, dataFormat } from "../../options/commonOptions";
+
+export interface CreateSnapshotOptions extends ClusterOptions {
+    readonly host?: string | undefined;
+    readonly selector?: string;
+    readonly label?: string;
+}
 
 /** Takes a snapshot on a control plane, and prints its name. @throws ConfigError, RemoteError */
 export function runSnapshotCreate(options: CreateSnapshotOptions, io: Io): Promise<number> {

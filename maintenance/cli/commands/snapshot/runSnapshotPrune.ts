@@ -1,10 +1,13 @@
-import { unreadIn, type PlaceContents } from "../../../ports/snapshots";
-import { dataFormat } from "../../options/commonOptions";
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
+import { type PlaceContents, unreadIn } from "../../../ports/snapshots";
 import { dataText } from "../../../report/dataText";
+import { type ClusterOptions, dataFormat } from "../../options/commonOptions";
 import { areAllDrained, type ClusterWithDrains, withSnapshotsAndDrains } from "./drainedPlaces";
-import type { PruneSnapshotsOptions } from "./snapshotCommand";
+
+export interface PruneSnapshotsOptions extends ClusterOptions {
+    readonly dryRun: boolean;
+}
 
 /** Removes what the policy does not keep; returns the exit status, 4 when a location other than a drained host cannot be read. @throws ConfigError */
 export function runSnapshotPrune(options: PruneSnapshotsOptions, io: Io): Promise<number> {

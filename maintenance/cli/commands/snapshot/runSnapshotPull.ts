@@ -1,17 +1,20 @@
 import { createHash } from "node:crypto";
 import { mkdir, open, rename, rm } from "node:fs/promises";
 import path from "node:path";
-import { bundleOf, type SnapshotManifest, type SnapshotPlace, type Snapshots } from "../../../ports/snapshots";
-import { dataFormat } from "../../options/commonOptions";
+import { systemClock } from "../../../base/clock";
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
 import { replaceFile } from "../../../base/replaceFile";
-import { withProgress, type ProgressLine } from "../../../report/progressLine";
-import { dataText } from "../../../report/dataText";
-import { systemClock } from "../../../base/clock";
 import { findSnapshot, type SnapshotCluster } from "../../../ports/findSnapshot";
+import { bundleOf, type SnapshotManifest, type SnapshotPlace, type Snapshots } from "../../../ports/snapshots";
+import { dataText } from "../../../report/dataText";
+import { type ProgressLine, withProgress } from "../../../report/progressLine";
 import { withSnapshots } from "../../hostsOfCluster";
-import type { PullSnapshotOptions } from "./snapshotCommand";
+import { type ClusterOptions, dataFormat } from "../../options/commonOptions";
+
+export interface PullSnapshotOptions extends ClusterOptions {
+    readonly to: string;
+}
 
 const MEBI = 2 ** 20;
 /** The size of each download. SSH carries it as text, which is held in memory. */

@@ -1,18 +1,23 @@
 import { ConfigError } from "../../../../model/configError";
 import { withSnapshotFile } from "../../../adapters/host/snapshotFile";
-import type { SnapshotManifest, SnapshotPlace } from "../../../ports/snapshots";
-import { readAgeKeyFile } from "../../ageKeyFile";
-import { dataFormat } from "../../options/commonOptions";
+import { errorLine } from "../../../base/errorLine";
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
-import { withProgress } from "../../../report/progressLine";
-import { dataText } from "../../../report/dataText";
-import { snapshotVerificationText, type Copy, type DecryptedContent } from "../../../report/snapshotVerification";
-import { errorLine } from "../../../base/errorLine";
 import { findSnapshot, type SnapshotCluster, snapshotProblems } from "../../../ports/findSnapshot";
+import type { SnapshotManifest, SnapshotPlace } from "../../../ports/snapshots";
+import { dataText } from "../../../report/dataText";
+import { withProgress } from "../../../report/progressLine";
+import { type Copy, type DecryptedContent, snapshotVerificationText } from "../../../report/snapshotVerification";
+import { readAgeKeyFile } from "../../ageKeyFile";
 import { withSnapshots } from "../../hostsOfCluster";
+import { type ClusterOptions, dataFormat } from "../../options/commonOptions";
 import { storedIdentities } from "../../snapshotKeys";
-import type { VerifySnapshotOptions } from "./snapshotCommand";
+
+export interface VerifySnapshotOptions extends ClusterOptions {
+    readonly file?: string;
+    readonly key?: string;
+    readonly deep: boolean;
+}
 
 /** Reads all copies of a snapshot and returns the exit status: 4 when one is damaged. @throws ConfigError */
 export function runSnapshotVerify(name: string | undefined, options: VerifySnapshotOptions, io: Io): Promise<number> {

@@ -1,29 +1,13 @@
 import { Command, Option } from "commander";
-import { addClusterOptions, inGroup, type ClusterOptions } from "../../options/commonOptions";
+import type { Io } from "../../../base/io";
+import { addClusterOptions, type ClusterOptions, inGroup } from "../../options/commonOptions";
 import { examples } from "../../options/examples";
 import { keyOption } from "../../options/keyOption";
 import { selectorOption } from "../../options/runOptions";
-import type { Io } from "../../../base/io";
-
-export interface CreateSnapshotOptions extends ClusterOptions {
-    readonly host?: string | undefined;
-    readonly selector?: string;
-    readonly label?: string;
-}
-
-export interface PruneSnapshotsOptions extends ClusterOptions {
-    readonly dryRun: boolean;
-}
-
-export interface VerifySnapshotOptions extends ClusterOptions {
-    readonly file?: string;
-    readonly key?: string;
-    readonly deep: boolean;
-}
-
-export interface PullSnapshotOptions extends ClusterOptions {
-    readonly to: string;
-}
+import type { CreateSnapshotOptions } from "./runSnapshotCreate";
+import type { PruneSnapshotsOptions } from "./runSnapshotPrune";
+import type { PullSnapshotOptions } from "./runSnapshotPull";
+import type { VerifySnapshotOptions } from "./runSnapshotVerify";
 
 /** `quorate snapshot`: takes, lists, verifies, downloads and prunes etcd snapshots. */
 export function snapshotCommand(io: Io): Command {

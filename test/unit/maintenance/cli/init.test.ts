@@ -3,7 +3,8 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, wr
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parse } from "yaml";
-import { initCommand, type InitOptions } from "../../../../maintenance/cli/commands/initCommand";
+import { initCommand } from "../../../../maintenance/cli/commands/initCommand";
+import type { InitOptions } from "../../../../maintenance/cli/commands/runInit";
 import { runInit } from "../../../../maintenance/cli/commands/runInit";
 import { run } from "../../../../maintenance/cli/main";
 import { InterruptedError } from "../../../../maintenance/base/interruptedError";
