@@ -1,5 +1,6 @@
 import { defineConfig, globalIgnores } from "eslint/config";
 import tseslint from "typescript-eslint";
+import { layers } from "./test/lint/layers.mjs";
 import { seams } from "./test/lint/seams.mjs";
 
 /** Which of our folders each folder may import, beside itself. Nobody else may be reached from it. */
@@ -35,69 +36,9 @@ const arrows = Object.entries(ARROWS).map(([folder, allowed]) => {
     };
 });
 
-/** The layers that reach a cluster. */
-const PORTS = ["base", "cluster", "distributions", "adapters", "endpoints", "ports"];
-
-/**
- * The same between the folders of `maintenance`, each with those that it may import: what stands lower may not know what stands
- * higher, so there is no circle.
- */
-const INNER_ARROWS = {
-    base: [],
-    cluster: ["base"],
-    distributions: ["base", "cluster"],
-    adapters: ["base", "cluster", "distributions"],
-    endpoints: ["base", "cluster", "distributions", "adapters"],
-    ports: ["base", "cluster", "distributions", "adapters", "endpoints"],
-    facts: [...PORTS],
-    checks: [...PORTS, "facts"],
-    phases: [...PORTS, "facts", "checks", "doctor"],
-    engine: [...PORTS, "facts", "checks", "phases", "probe", "report"],
-    preflight: [...PORTS, "facts", "checks", "phases", "engine"],
-    rolling: [...PORTS, "facts", "checks", "phases", "engine", "preflight", "probe", "report"],
-    probe: [...PORTS],
-    init: ["base"],
-    bundle: ["base", "init"],
-    versions: ["base", "init", "bundle"],
-    objects: ["base", "adapters"],
-    discover: [...PORTS],
-    report: [...PORTS, "facts", "checks", "probe", "objects"],
-    doctor: [...PORTS, "facts", "checks", "report", "objects"],
-    actions: [...PORTS, "facts", "checks", "phases", "engine", "preflight", "rolling", "report", "probe"],
-};
-
 /** It is slow to load. */
 const PULUMI_PORT = "maintenance/adapters/pulumi/stackOutputs.ts";
 const noPulumi = { regex: "^@pulumi/", message: `Only ${PULUMI_PORT} talks to Pulumi: it is slow to load.` };
-
-const noOtherAction = {
-    regex: "^[.][.]/[^.]",
-    message: "An action imports no other action; share code through phases/.",
-};
-
-const restricted = (...patterns) => ({ "no-restricted-imports": ["error", { patterns }] });
-
-function arrowOf(folder, allowed) {
-    const forbidden = [...Object.keys(INNER_ARROWS), "cli"].filter(
-        (other) => other !== folder && !allowed.includes(other),
-    );
-    return {
-        regex: `^([.][.]/)+(${forbidden.join("|")})/`,
-        message: `maintenance/${folder} may import ${["itself", ...allowed].join(", ")}.`,
-    };
-}
-
-const innerArrows = Object.entries(INNER_ARROWS).flatMap(([folder, allowed]) => {
-    const arrow = arrowOf(folder, allowed);
-    const files = [`maintenance/${folder}/**/*.ts`];
-    return [
-        { files, ignores: [PULUMI_PORT], rules: restricted(arrow, noPulumi) },
-        ...(folder === "actions"
-            ? [{ files: ["maintenance/actions/*/**/*.ts"], rules: restricted(arrow, noPulumi, noOtherAction) }]
-            : []),
-        ...(folder === "adapters" ? [{ files: [PULUMI_PORT], rules: restricted(arrow) }] : []),
-    ];
-});
 
 export default defineConfig(
     globalIgnores(["dist/", "out/", "node_modules/", "test/fixtures/"]),
@@ -144,11 +85,15 @@ export default defineConfig(
         ],
         rules: { "@typescript-eslint/no-require-imports": "off" },
     },
-    { files: ["maintenance/cli/**/*.ts"], rules: restricted(noPulumi) },
-    innerArrows,
+    {
+        files: ["maintenance/**/*.ts"],
+        ignores: [PULUMI_PORT],
+        rules: { "no-restricted-imports": ["error", { patterns: [noPulumi] }] },
+    },
     {
         files: ["maintenance/**/*.ts", "steps/**/*.ts"],
-        plugins: { quorate: { rules: { seams } } },
+        plugins: { quorate: { rules: { layers, seams } } },
         rules: { "quorate/seams": "error" },
     },
+    { files: ["maintenance/**/*.ts"], rules: { "quorate/layers": "error" } },
 );

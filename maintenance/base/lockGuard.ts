@@ -1,7 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 
-// This fences commands with the cluster lock. `quorate fence`, which turns hosts off, is in actions/drain/fence.ts.
-
 /** Verifies that this run still holds the cluster lock. @throws LockLostError if it does not */
 type LockCheck = () => Promise<void>;
 
@@ -9,15 +7,15 @@ const currentCheck = new AsyncLocalStorage<LockCheck | undefined>();
 
 /**
  * Runs a change so that the lock is verified before each command that it sends, through any port and however long the
- * change takes. The requests of the lock check itself are not fenced.
+ * change takes. The requests of the lock check itself are not guarded.
  */
-export function fenced<T>(checkLock: LockCheck, change: () => Promise<T>): Promise<T> {
+export function withLockCheck<T>(checkLock: LockCheck, change: () => Promise<T>): Promise<T> {
     return currentCheck.run(() => currentCheck.run(undefined, checkLock), change);
 }
 
 /**
  * Verifies the cluster lock. Adapters call this right before each command to a host or an API server. It does nothing
- * outside {@link fenced}.
+ * outside {@link withLockCheck}.
  * @throws LockLostError if the command must not be sent
  */
 export async function verifyLock(): Promise<void> {

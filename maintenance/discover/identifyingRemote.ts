@@ -20,7 +20,7 @@ export interface Identification {
  */
 export function identifyingRemote(remote: Remote & Tunnels, wanted: Identification): Remote & Tunnels {
     const verified = new Set(wanted.comparison.verified);
-    // Each command sends its own identity query. A shared one could deadlock: a fenced command first checks the lock,
+    // Each command sends its own identity query. A shared one could deadlock: a guarded command first checks the lock,
     // which may need a command on the same host.
     const verify = async ({ name }: RemoteHost): Promise<void> => {
         const host = wanted.inventory.hosts.find((each) => each.name === name);

@@ -54,7 +54,7 @@ export interface SshCluster {
 /** A cluster with its API. The methods throw ConfigError when there is no kubeconfig. */
 export interface MaintenanceCluster extends SshCluster {
     /**
-     * The cluster's ports, not yet fenced by the lock.
+     * The cluster's ports, not yet guarded by the lock.
      * @param warn receives anything that may make a step disruptive
      * @param inventory replaces the cluster's, for a run that skips hosts
      */

@@ -28,7 +28,7 @@ import type { UnattendedStore } from "./unattended";
 /**
  * The interfaces through which maintenance reaches a cluster. Hosts are named as in the inventory, and a node has its
  * host's name. Reads change nothing and may be called at any time. Changes are idempotent, return after verifying their
- * result, and throw otherwise. Phases receive them fenced by the cluster lock (see `rolling/fencedPorts.ts`).
+ * result, and throw otherwise. Phases receive them guarded by the cluster lock (see `rolling/guardedPorts.ts`).
  */
 export interface ClusterPorts {
     readonly balancers: BalancerControl;

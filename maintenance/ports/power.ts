@@ -40,7 +40,7 @@ export interface PowerReadings extends Pick<PowerStore, "read"> {
     previousKernelLog(host: string): Promise<readonly string[]>;
 }
 
-/** The power of hosts, through their fence agents. "Fenced" ports (`base/fence.ts`) are about the cluster lock instead. */
+/** The power of hosts, through their fence agents. */
 export interface PowerControl extends PowerReadings, PowerStore {
     /** Returns once the agent reports the host as off. @throws PowerError */
     off(host: string): Promise<void>;

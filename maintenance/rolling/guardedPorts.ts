@@ -148,14 +148,14 @@ type Method = (...args: unknown[]) => Promise<unknown>;
  * Wraps the ports so that every method except the read-only ones verifies the lock first. The Lease is the lock itself,
  * and is not wrapped.
  */
-export function fencedPorts(ports: ClusterPorts, guard: Guard): ClusterPorts {
+export function guardedPorts(ports: ClusterPorts, guard: Guard): ClusterPorts {
     const { survey } = ports;
-    const at = (server: string) => fencedPorts(ports.at(server), guard);
+    const at = (server: string) => guardedPorts(ports.at(server), guard);
     return { ...guarded(ports, guard), at, ...(survey && { survey: () => guarded(survey(), guard) }) };
 }
 
 function guarded<Ports extends Partial<ClusterPorts>>(ports: Ports, guard: Guard): Ports {
-    const fenced = Object.entries(READINGS).flatMap(([name, readings]) => {
+    const wrapped = Object.entries(READINGS).flatMap(([name, readings]) => {
         const port = ports[name as keyof typeof READINGS] as unknown as Readonly<Record<string, Method>> | undefined;
         if (port === undefined) return [];
         const methods = Object.entries(port).map(([method, work]) => {
@@ -164,5 +164,5 @@ function guarded<Ports extends Partial<ClusterPorts>>(ports: Ports, guard: Guard
         });
         return [[name, Object.fromEntries(methods)] as const];
     });
-    return { ...ports, ...Object.fromEntries(fenced) };
+    return { ...ports, ...Object.fromEntries(wrapped) };
 }

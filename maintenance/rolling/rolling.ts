@@ -16,7 +16,7 @@ import { laneQueries } from "../probe/observe/laneQueries";
 import { observeLanes } from "../probe/observe/observer";
 import { type Guard, type PlanRun, RESUME } from "../engine/action";
 import type { Execution } from "../engine/execution";
-import { fencedPorts } from "./guardedPorts";
+import { guardedPorts } from "./guardedPorts";
 import { withHooks } from "./hooks";
 import { mirroredJournal } from "../engine/journal/mirroredJournal";
 import { leaseRequest } from "../engine/lock/clusterLock";
@@ -72,7 +72,7 @@ export function rollingAction(
 /** Fences the changes, hooks included, and mirrors the journal into the cluster. */
 export function withFenceAndMirror(run: PlanRun, guard: Guard): PlanRun {
     const { hookBefore: before, hookAfter: after }: RunSettings = run.settings;
-    const ports = fencedPorts(run.ports, guard);
+    const ports = guardedPorts(run.ports, guard);
     const runHook = runLocally((line) => run.reporter.line(line));
     return {
         ...run,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import path from "node:path";
 import { ESLint } from "eslint";
 
-const ARROWS = ["no-restricted-syntax", "no-restricted-imports"];
+const ARROWS = ["no-restricted-syntax", "no-restricted-imports", "quorate/layers"];
 
 /** The import rules need no types, and are much faster without them. */
 const eslint = new ESLint({
@@ -32,7 +32,7 @@ describe("an import", () => {
         ["maintenance/cli/main.ts", "../../model/inventory"],
         ["maintenance/adapters/ssh/ssh.ts", "../../../steps/remoteCommand"],
         ["maintenance/adapters/pulumi/stackOutputs.ts", "@pulumi/pulumi/automation"],
-        ["maintenance/adapters/etcd/etcdControl.ts", "../../cluster/etcd"],
+        ["maintenance/adapters/etcd/etcdControl.ts", "../../ports/etcd"],
         ["maintenance/actions/reboot/reboot.ts", "../../phases/gate/gate"],
         ["lab/main.ts", "../steps/artifacts/catalogue"],
         ["test/unit/lab/wait.test.ts", "../../../lab/wait"],
@@ -75,7 +75,9 @@ describe("an import", () => {
             /maintenance\/adapters may import itself, /,
         ],
         ["maintenance/phases/gate/gate.ts", "../../actions/actions", /maintenance\/phases may import itself, /],
-        ["maintenance/ports/pods.ts", "../adapters/ssh/remote", /maintenance\/cluster may import itself, base\./],
+        ["maintenance/ports/pods.ts", "../adapters/ssh/remote", /maintenance\/ports may import itself, base\./],
+        ["maintenance/adapters/ssh/ssh.ts", "../open/openClusterPorts", /maintenance\/adapters may import itself, /],
+        ["maintenance/rolling/preflight/gates.ts", "../rolling", /maintenance\/rolling\/preflight may import itself, /],
         ["maintenance/engine/runPlan.ts", "../cli/main", /maintenance\/engine may import itself, /],
         ["maintenance/engine/run.ts", "../actions/actions", /maintenance\/engine may import itself, /],
         ["maintenance/actions/recover/recover.ts", "../restore/phases", /An action imports no other action/],

@@ -15,7 +15,7 @@ const compared = (name, values) => [
 
 const SEAMS = [
     {
-        inside: /^(maintenance\/distributions\/|steps\/hostProfile\.ts)/,
+        inside: /^(maintenance\/ports\/distributions\/|steps\/hostProfile\.ts)/,
         message: "Do not test who installed the cluster; use a property of distributionOf() or profileOf().",
         selectors: [
             "MemberExpression:matches([property.name=installer], [property.value=installer])",
@@ -30,7 +30,7 @@ const SEAMS = [
     },
     {
         // `quorate init` and the steps create the endpoint that a stack configures.
-        inside: /^(maintenance\/(endpoints\/|init\/|cli\/commands\/runInit\.ts)|steps\/)/,
+        inside: /^(maintenance\/(adapters\/loadBalancers\/|setup\/init\/|cli\/commands\/runInit\.ts)|steps\/)/,
         message: "Do not test the kind of endpoint or load balancer; use maintenance/adapters/loadBalancers/design.ts.",
         selectors: [
             `MemberExpression[property.name=kind]${named("object", "/(endpoint|balancer)$/i")}`,
@@ -41,7 +41,7 @@ const SEAMS = [
     },
 ];
 
-/** An ESLint rule: only the distributions know the installer, and only the endpoints know the endpoint's kind. */
+/** An ESLint rule: only the distributions know the installer, and only their adapters know the endpoint's kind. */
 export const seams = {
     meta: { type: "problem", schema: [] },
     create(context) {

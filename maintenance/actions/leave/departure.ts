@@ -6,7 +6,7 @@ import type { Phase } from "../../base/phase";
 import type { RunReporter } from "../../base/runReporter";
 import type { Action, Sequence, Steps } from "../../engine/action";
 import type { HostScope } from "../../phases/hostScope";
-import { fencedPorts } from "../../rolling/guardedPorts";
+import { guardedPorts } from "../../rolling/guardedPorts";
 import { withoutJournal } from "../../rolling/withoutJournal";
 import { handOverAddress } from "../../phases/address/handOverAddress";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
@@ -72,7 +72,7 @@ export const LEAVE: Action = {
     resumeCommand: "pulumi up",
     sequences: {},
     // It publishes no status, which would replace that of a stopped run from which it has borrowed the lock.
-    equip: (run, guard) => ({ ...run, ports: fencedPorts(run.ports, guard), reporter: withoutReasons(run.reporter) }),
+    equip: (run, guard) => ({ ...run, ports: guardedPorts(run.ports, guard), reporter: withoutReasons(run.reporter) }),
     summary: (outcome) =>
         outcome.kind === "finished"
             ? "the host has left the cluster"

@@ -15,7 +15,7 @@ import type { RollingContext } from "../../phases/hostScope";
 import type { RunSettings } from "../../phases/runSettings";
 import { withoutDrained } from "../../rolling/drained";
 import { drainSettings } from "../../rolling/draining";
-import { fencedPorts } from "../../rolling/guardedPorts";
+import { guardedPorts } from "../../rolling/guardedPorts";
 import { transientJob } from "../../rolling/jobs";
 import { withoutDeclared } from "../../rolling/outOfService";
 import { refuseUnknownHosts } from "../../rolling/rolling";
@@ -78,8 +78,8 @@ export function refuseDeclaredOut({ inventory }: MaintenanceCluster, host: strin
 }
 
 /** Wraps a run's ports so that each change first verifies the cluster lock. */
-export function withFencedPorts<C extends RollingContext>(run: PlanRun<C>, guard: Guard): PlanRun<C> {
-    return { ...run, ports: fencedPorts(run.ports, guard) };
+export function withGuardedPorts<C extends RollingContext>(run: PlanRun<C>, guard: Guard): PlanRun<C> {
+    return { ...run, ports: guardedPorts(run.ports, guard) };
 }
 
 async function stoppedRunOn(name: string, hasNode: boolean, ports: ClusterPorts): Promise<string | undefined> {

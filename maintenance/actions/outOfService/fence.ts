@@ -18,7 +18,7 @@ import { readDownServers } from "../../checks/facts/disruption/readDownServers";
 import type { HostContext } from "../../phases/hostScope";
 import type { RunSettings } from "../../phases/runSettings";
 import { evaluateChecks, refuseProblems } from "../../rolling/preflight/preflight";
-import { deadHostJob, type DeadHostRequest, withFencedPorts } from "./deadHostJob";
+import { deadHostJob, type DeadHostRequest, withGuardedPorts } from "./deadHostJob";
 import { FENCE_PREFLIGHT } from "./fenceChecks";
 import { FENCE_SEQUENCE, type FenceContext, type FenceSettings } from "./fencePhases";
 import { type Liveness, liveness } from "./liveness";
@@ -41,7 +41,7 @@ export const FENCE_HOST: Action<FenceContext> = {
     command: "quorate fence",
     resumeCommand: "quorate fence",
     sequences: Object.fromEntries(ROLES.map((role) => [role, FENCE_SEQUENCE])),
-    equip: withFencedPorts,
+    equip: withGuardedPorts,
 };
 
 /**

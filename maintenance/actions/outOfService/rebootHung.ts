@@ -25,7 +25,7 @@ import { cordon } from "../../phases/node/cordon";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
 import { withdrawIngress } from "../../phases/traffic/withdrawIngress";
 import { recordHungBoot } from "../../rolling/drainRecord";
-import { deadHostJob, type DeadHostRequest, withFencedPorts } from "./deadHostJob";
+import { deadHostJob, type DeadHostRequest, withGuardedPorts } from "./deadHostJob";
 import { lastKnownState } from "./fence";
 import { liveness } from "./liveness";
 import { readPower } from "./powerChecks";
@@ -164,7 +164,7 @@ export function rebootHungJob(
             command,
             resumeCommand: `${command} ${name}`,
             sequences: { [host.role]: sequence(alive.bootId) },
-            equip: withFencedPorts,
+            equip: withGuardedPorts,
             summary: (outcome) => (outcome.kind === "finished" ? `${name} has rebooted` : `${outcome.why}; ${retry}`),
         };
         return {

@@ -5,7 +5,7 @@ import type { Action, HostSequence } from "../../engine/action";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
 import type { RollingContext } from "../../phases/hostScope";
-import { deadHostJob, type DeadHostRequest, withFencedPorts } from "./deadHostJob";
+import { deadHostJob, type DeadHostRequest, withGuardedPorts } from "./deadHostJob";
 import { mayBeBooting } from "./powerOn";
 import { baselineFor } from "./undrain";
 import { awaitHost, forget, UNDRAIN_SEQUENCES } from "./undrainPhases";
@@ -23,7 +23,7 @@ export const REPAIR_HOST: Action = {
     command: "quorate repair",
     resumeCommand: "quorate repair",
     sequences: UNDRAIN_SEQUENCES,
-    equip: withFencedPorts,
+    equip: withGuardedPorts,
 };
 
 /**

@@ -1,7 +1,7 @@
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
 import { UnreachableError } from "../../adapters/ssh/remote";
-import { fenced } from "../../base/lockGuard";
+import { withLockCheck } from "../../base/lockGuard";
 import { unlessLockLost } from "../../base/lockErrors";
 import type { Phase } from "../../base/phase";
 import { hasAgent, lackingAfter, PARALLEL } from "./shared";
@@ -32,7 +32,7 @@ export const powerOffServers: Phase<ShutdownScope> = {
     title: () => "shut down the other hosts, and wait until they are off",
     // These hosts store the lock, so it is verified only before the phase.
     run: (scope) =>
-        fenced(
+        withLockCheck(
             () => Promise.resolve(),
             async () => {
                 const { ports, settings } = scope;

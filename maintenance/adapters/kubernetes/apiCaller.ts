@@ -99,7 +99,7 @@ export interface CallOptions {
 }
 
 /**
- * Sends requests to any reachable API server, each with a timeout. Within a fenced change, it verifies the cluster lock
+ * Sends requests to any reachable API server, each with a timeout. Within a guarded change, it verifies the cluster lock
  * first.
  */
 export interface ApiCaller {

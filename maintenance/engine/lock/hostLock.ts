@@ -1,7 +1,7 @@
 import { uptime } from "node:os";
 import { Duration } from "../../../model/duration";
 import { ageOf, type ClockReading, readClock } from "../../base/clockReading";
-import { fenced } from "../../base/lockGuard";
+import { withLockCheck } from "../../base/lockGuard";
 import { LockHeldError, LockLostError } from "../../base/lockErrors";
 import { machineName } from "../../base/machineName";
 import { onAllHosts } from "../../base/onAllHosts";
@@ -204,7 +204,7 @@ export class HostLock {
         this.confirmed = undefined;
         await this.check();
         try {
-            return await fenced(() => this.check(), change);
+            return await withLockCheck(() => this.check(), change);
         } catch (error) {
             throw this.lost ?? error;
         }

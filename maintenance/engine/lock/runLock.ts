@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { ageOf, type ClockReading, readClock } from "../../base/clockReading";
 import { errorLine } from "../../base/errorLine";
-import { fenced } from "../../base/lockGuard";
+import { withLockCheck } from "../../base/lockGuard";
 import { LockHeldError, LockLostError } from "../../base/lockErrors";
 import { holderText, type LockHolder, planningText } from "../../ports/lockHolder";
 import type { LeaseRecord } from "../../ports/runStore";
@@ -77,7 +77,7 @@ export class RunLock {
         do await this.verifyHeld();
         while (!this.isTrusted());
         try {
-            return await fenced(() => this.verifyHeld(), change);
+            return await withLockCheck(() => this.verifyHeld(), change);
         } catch (error) {
             // Report the lost lock, whatever error the change has made of the refused command.
             throw this.lost ?? error;

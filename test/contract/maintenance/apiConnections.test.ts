@@ -5,7 +5,7 @@ import type { AddressInfo, Socket } from "node:net";
 import { NoAnswerError, openApiCaller, type ApiCaller } from "../../../maintenance/adapters/kubernetes/apiCaller";
 import { applyBody, createBody, readBody, writeJson } from "../../../maintenance/adapters/kubernetes/apiRead";
 import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/kubeconfig";
-import { fenced } from "../../../maintenance/base/lockGuard";
+import { withLockCheck } from "../../../maintenance/base/lockGuard";
 import { Duration } from "../../../model/duration";
 import { testCa } from "../../fakes/testCertificates";
 import { kubeconfigFor } from "./rebootApi";
@@ -94,7 +94,7 @@ describe("connections to the Kubernetes API", () => {
         const lost = new Error("the lock is lost");
         let lockChecks = 0;
         const verifyLock = () => (++lockChecks === 2 ? Promise.reject(lost) : Promise.resolve());
-        const read = fenced(verifyLock, () => readBody(api, QUERY));
+        const read = withLockCheck(verifyLock, () => readBody(api, QUERY));
         await assert.rejects(read, lost);
         assert.equal(requests.length, 2);
     });

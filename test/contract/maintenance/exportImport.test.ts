@@ -3,11 +3,9 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import path from "node:path";
 import fc from "fast-check";
-import type { ExportOptions } from "../../../maintenance/cli/commands/runExport";
-import type { ImportOptions } from "../../../maintenance/cli/commands/runImport";
 import { run } from "../../../maintenance/cli/main";
-import { exportCluster } from "../../../maintenance/cli/commands/runExport";
-import { importInto } from "../../../maintenance/cli/commands/runImport";
+import { exportCluster, type ExportOptions } from "../../../maintenance/cli/commands/runExport";
+import { importInto, type ImportOptions } from "../../../maintenance/cli/commands/runImport";
 import { EXIT } from "../../../maintenance/base/exitCodes";
 import type { ApiObject } from "../../../maintenance/export/apiObject";
 import { declared } from "../../../maintenance/export/declared";

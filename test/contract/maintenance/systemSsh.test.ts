@@ -8,7 +8,7 @@ import { until } from "../../../lab/wait";
 import { openSystemSsh } from "../../../maintenance/adapters/openssh/systemSsh";
 import type { PoolOptions } from "../../../maintenance/adapters/ssh/pooledRemote";
 import type { Remote, RemoteHost } from "../../../maintenance/adapters/ssh/remote";
-import { fenced } from "../../../maintenance/base/lockGuard";
+import { withLockCheck } from "../../../maintenance/base/lockGuard";
 import { openRemote } from "../../../maintenance/cli/openRemote";
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
@@ -183,7 +183,7 @@ describe("SSH to a real sshd", function () {
             const verifyLock = () => (++lockChecks < 2 ? Promise.resolve() : Promise.reject(new Error("lock lost")));
             const remote = open();
             const change = () => remote.exec(hostAt("target"), `touch ${server.file("changed")}`);
-            await assert.rejects(fenced(verifyLock, change), /lock lost/);
+            await assert.rejects(withLockCheck(verifyLock, change), /lock lost/);
             assert.equal((await remote.exec(hostAt("target"), `test -e ${server.file("changed")}`)).code, 1);
         });
 

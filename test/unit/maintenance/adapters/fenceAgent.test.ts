@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { openFenceAgent, settingsHash } from "../../../../maintenance/adapters/power/fenceAgent";
 import { openPowerControl } from "../../../../maintenance/adapters/power/powerControl";
-import { fenced } from "../../../../maintenance/base/lockGuard";
+import { withLockCheck } from "../../../../maintenance/base/lockGuard";
 import { Duration } from "../../../../model/duration";
 
 const PASSWORD = "hunter2-correct-horse";
@@ -133,7 +133,7 @@ describe("a fence agent", () => {
         const power = openPowerControl({}, { hosts: [{ name: "w1", power: settings() }] }, {});
         const lockLost = () => Promise.reject(new Error("the lock is lost"));
         await assert.rejects(
-            fenced(lockLost, () => power.off("w1")),
+            withLockCheck(lockLost, () => power.off("w1")),
             /the lock is lost/,
         );
         assert.deepEqual(actions(), ["status"]);

@@ -7,7 +7,7 @@ import type { RunEvent } from "../../../../maintenance/base/runReporter";
 import { StopRequest } from "../../../../maintenance/base/stopRequest";
 import { parseWindow } from "../../../../maintenance/base/window";
 import type { ClusterPorts } from "../../../../maintenance/ports/clusterPorts";
-import { fencedPorts } from "../../../../maintenance/rolling/guardedPorts";
+import { guardedPorts } from "../../../../maintenance/rolling/guardedPorts";
 import { withHooks } from "../../../../maintenance/rolling/hooks";
 import { HostRunFailed } from "../../../../maintenance/engine/hostRun";
 import type { Journal, JournalEntry } from "../../../../maintenance/engine/journal/journal";
@@ -151,7 +151,7 @@ describe("a run of a reboot plan", () => {
     it("reports what is unfinished if the lock is lost, and rolls nothing back", async () => {
         const world = smallWorld();
         const { run } = runOf(world, { plan: plan("w1") });
-        const ports = fencedPorts(run.ports, (change) =>
+        const ports = guardedPorts(run.ports, (change) =>
             world.hosts.get("w1")!.cordonedBy === undefined
                 ? change()
                 : Promise.reject(new LockLostError("bob has it")),
@@ -259,17 +259,17 @@ describe("a run of a reboot plan", () => {
     });
 });
 
-describe("fenced ports", () => {
+describe("guarded ports", () => {
     it("verify the lock before every change, and before no read", async () => {
         const world = smallWorld();
         const ports = simPorts(world, random(1), () => undefined);
         let calls = 0;
-        const fenced = fencedPorts(ports, (change) => {
+        const guarded = guardedPorts(ports, (change) => {
             calls++;
             return change();
         });
-        await fenced.nodes.list();
-        await fenced.etcd.view();
+        await guarded.nodes.list();
+        await guarded.etcd.view();
         assert.equal(calls, 0);
         const changes: ((ports: ClusterPorts) => Promise<unknown>)[] = [
             ({ nodes }) => nodes.cordon("w1", "r"),
@@ -288,14 +288,14 @@ describe("fenced ports", () => {
             ({ mirror }) => mirror.write("x"),
             ({ mirror }) => mirror.remove(),
         ];
-        for (const change of changes) await change(fenced);
+        for (const change of changes) await change(guarded);
         assert.equal(calls, changes.length);
     });
 
     it("also fence the changes of ports that are opened for a survey", async () => {
         const ports = simPorts(smallWorld(), random(1), () => undefined);
         const refuse = () => Promise.reject(new Error("the lock was lost"));
-        const surveyed = fencedPorts({ ...ports, survey: () => ports }, refuse).survey?.();
+        const surveyed = guardedPorts({ ...ports, survey: () => ports }, refuse).survey?.();
         assert.ok(surveyed !== undefined);
         await assert.rejects(surveyed.nodes.setAvoided(["w1"], true), /the lock was lost/);
         assert.notEqual((await surveyed.nodes.list()).length, 0);
@@ -305,7 +305,7 @@ describe("fenced ports", () => {
         const ports = simPorts(smallWorld(), random(1), () => undefined);
         const balancers = { ...ports.balancers, restart: () => Promise.resolve("restarted") };
         const refuse = () => Promise.reject(new Error("the lock was lost"));
-        const fenced = fencedPorts({ ...ports, balancers }, refuse).balancers as typeof balancers;
-        await assert.rejects(fenced.restart(), /the lock was lost/);
+        const guarded = guardedPorts({ ...ports, balancers }, refuse).balancers as typeof balancers;
+        await assert.rejects(guarded.restart(), /the lock was lost/);
     });
 });

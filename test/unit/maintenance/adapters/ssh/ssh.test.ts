@@ -8,7 +8,7 @@ import {
     RemoteError,
     UnreachableError,
 } from "../../../../../maintenance/adapters/ssh/remote";
-import { fenced } from "../../../../../maintenance/base/lockGuard";
+import { withLockCheck } from "../../../../../maintenance/base/lockGuard";
 import { Duration } from "../../../../../model/duration";
 import {
     finish,
@@ -117,7 +117,7 @@ describe("the SSH port", () => {
         assert.ok(server.mostChannels() <= 8, `${server.mostChannels()} channels at once`);
     });
 
-    it("verifies the lock before each command of a fenced change, and sends none once it is lost", async () => {
+    it("verifies the lock before each command of a guarded change, and sends none once it is lost", async () => {
         const remote = open();
         const host = server.asHost("cp1");
         const verifyLock = () =>
@@ -125,7 +125,7 @@ describe("the SSH port", () => {
         const change = async () => {
             for (const command of ["one", "two", "fail"]) await remote.exec(host, command);
         };
-        await assert.rejects(fenced(verifyLock, change), /^Error: the lock was lost$/);
+        await assert.rejects(withLockCheck(verifyLock, change), /^Error: the lock was lost$/);
         await remote.exec(host, "a question");
         assert.deepEqual(received, ["one", "two", "a question"]);
     });
@@ -138,7 +138,7 @@ describe("the SSH port", () => {
             ++lockChecks > 1 ? Promise.reject(new Error("the lock was lost")) : Promise.resolve();
         await remote.exec(host, "a question");
         await assert.rejects(
-            fenced(verifyLock, () => remote.exec(host, "one")),
+            withLockCheck(verifyLock, () => remote.exec(host, "one")),
             /^Error: the lock was lost$/,
         );
         await remote.exec(host, "another");

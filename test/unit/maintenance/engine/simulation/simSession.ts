@@ -1,4 +1,4 @@
-import { fencedPorts } from "../../../../../maintenance/rolling/guardedPorts";
+import { guardedPorts } from "../../../../../maintenance/rolling/guardedPorts";
 import { gatherDisruptionFacts } from "../../../../../maintenance/checks/facts/disruption/gatherDisruptionFacts";
 import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
 import { checkedReboot } from "../../../../fakes/checkedPlans";
@@ -103,7 +103,7 @@ export async function openSession(
         },
     };
     let changes = 0;
-    const fenced = fencedPorts(ports, (change) =>
+    const guarded = guardedPorts(ports, (change) =>
         lock.guard(() => {
             const result = change();
             if (killedAfterChange === changes++) isDead = true;
@@ -114,8 +114,8 @@ export async function openSession(
         runId: RUN_ID,
         inventory: world.inventory,
         settings: { ...settings, surge: world.surge },
-        ports: fenced,
-        journal: mirroredJournal(journal, fenced.mirror, { runId: RUN_ID }),
+        ports: guarded,
+        journal: mirroredJournal(journal, guarded.mirror, { runId: RUN_ID }),
         reporter: SILENT,
         stop,
         action,
@@ -123,7 +123,7 @@ export async function openSession(
         plan,
         window: undefined,
     });
-    return { ports: fenced, lock, run: (plan) => runPlan(run(plan)), abort: (plan) => abortRun(run(plan)) };
+    return { ports: guarded, lock, run: (plan) => runPlan(run(plan)), abort: (plan) => abortRun(run(plan)) };
 }
 
 /** Plans a run over all hosts. @throws Error if the plan is refused */

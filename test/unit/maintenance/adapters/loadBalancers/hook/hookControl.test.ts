@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { fenced } from "../../../../../../maintenance/base/lockGuard";
+import { withLockCheck } from "../../../../../../maintenance/base/lockGuard";
 import { fakeClock } from "../../../../../fakes/fakeClock";
 import { inventoryWithHook } from "../../../../../fakes/sampleCluster";
 import { FakeHook } from "./fakeHook";
@@ -42,7 +42,7 @@ describe("controlling an external load balancer", () => {
         const verifyLock = () =>
             fake.changes.length > 0 ? Promise.reject(new Error("the lock was lost")) : Promise.resolve();
         await Promise.allSettled(
-            ["cp1", "cp2"].map((host) => fenced(verifyLock, () => control.setIngress(host, "maint"))),
+            ["cp1", "cp2"].map((host) => withLockCheck(verifyLock, () => control.setIngress(host, "maint"))),
         );
         assert.deepEqual(fake.changes, ["drain ingress-http/cp1"]);
     });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Remote } from "../../../../../../maintenance/adapters/ssh/remote";
-import { fenced, verifyLock } from "../../../../../../maintenance/base/lockGuard";
+import { withLockCheck, verifyLock } from "../../../../../../maintenance/base/lockGuard";
 import { DetachedHost } from "../../../../../fakes/detachedHost";
 import { fakeClock } from "../../../../../fakes/fakeClock";
 import { sampleInventory } from "../../../../../fakes/sampleCluster";
@@ -30,7 +30,7 @@ describe("the VIP", () => {
             const address = openVirtualAddress(remote, sampleInventory(), clock, () => undefined);
             let lockChecks = 0;
             const lockCheck = () => (lockChecks++ < checksUntilLoss ? Promise.resolve() : Promise.reject(lost));
-            const outcome = await fenced(lockCheck, () => address.handOver("lb1")).then(
+            const outcome = await withLockCheck(lockCheck, () => address.handOver("lb1")).then(
                 () => "moved",
                 () => "refused",
             );
@@ -98,7 +98,7 @@ describe("the VIP", () => {
                 let left = commands;
                 const lockCheck = () => (left-- > 0 ? Promise.resolve() : Promise.reject(new Error("killed")));
                 const move = () => (what === "way back" ? address.release("lb1", { now }) : address.handOver("lb1"));
-                await fenced(lockCheck, move).catch(() => undefined);
+                await withLockCheck(lockCheck, move).catch(() => undefined);
                 isBroken = left < 0;
                 await open(pair).release("lb1", { now });
                 assertTidy(pair);
