@@ -4,13 +4,15 @@ import { parse } from "yaml";
 import { blockedSourceWarnings } from "../../../maintenance/doctor/blockedSources";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { firewallRules } from "../../../steps/firewall/firewallRules";
-import { BLOCKED_SOURCES, renderFirewall } from "../../../steps/firewall/firewallScript";
+import { renderFirewall } from "../../../steps/firewall/firewallScript";
+import { loadScript } from "../../../steps/hostScript";
 import { configWith, withExternalEtcd } from "../../unit/model/sampleConfig";
 import { bashHost } from "../../unit/steps/bashHost";
 import { fakeSystemd } from "../../unit/steps/fakeServices";
 import { NetworkNamespace } from "./networkNamespace";
 import { skipWithoutRoot } from "./startedForEachTest";
 
+const BLOCKED_SOURCES = loadScript(__dirname, "../../../steps/firewall/blockedSources.sh");
 const SERVED = [22, 80, 6443, 30080];
 const OF_NODE = [2379, 2380, 2381, 10248, 10249, 10250, 10256, 10257, 10259];
 const VXLAN = 8472;
