@@ -110,10 +110,13 @@ function joinSteps({ survivor, lost }: Recovered): string[] {
         const port = apiPort === layoutOf({}).apiPort ? "" : ` --apiserver-bind-port ${apiPort}`;
         return `--node-name ${name} --apiserver-advertise-address ${address}${port}`;
     };
+    const kubectl = "kubectl --kubeconfig /etc/kubernetes/admin.conf";
     const files = `any ${encryptionFile === undefined ? "" : "other "}file that you have added for the API server`;
     return [
         `On ${survivor.name}, as root, print a join command for each new host:${commands(
-            `kubectl --kubeconfig /etc/kubernetes/admin.conf delete node --ignore-not-found ${lost.map(({ name }) => name).join(" ")}`,
+            // A load balancer needs a few health checks before it sends requests to the survivor again.
+            `until ${kubectl} get nodes; do sleep 2; done`,
+            `${kubectl} delete node --ignore-not-found ${lost.map(({ name }) => name).join(" ")}`,
             'join=$(kubeadm token create --print-join-command --certificate-key "$(kubeadm init phase upload-certs --upload-certs | tail -n 1)")',
             ...lost.map((host) => `echo "$join ${options(host)}"`),
         )}`,

@@ -103,16 +103,17 @@ async function erase(operator: Operator, host: string): Promise<void> {
 /** Follows the steps that join the new hosts. The lab's kernel and CNI plugin need a little more than a real host's. */
 async function join(operator: Operator, steps: string): Promise<void> {
     const { lab } = operator;
-    const commands = steps.match(/^ +(kubectl |join=|echo ).*/gm) ?? [];
+    const commands = steps.match(/^ +(until |kubectl |join=|echo ).*/gm) ?? [];
     const joins = (await lab.on("cp1", `set -e\n${commands.join("\n")}`)).match(/^kubeadm join .*/gm) ?? [];
     assert.equal(joins.length, LOST.length, steps);
     for (const host of LOST) await power(operator, host, "on");
-    for (const [index, host] of LOST.entries()) {
+    for (const host of LOST) {
+        const command = joins.find((line) => line.includes(`--node-name ${node(host)} `));
         await untilSucceeds(`${host} to boot`, DEADLINE_MS, () => lab.on(host, "systemctl is-active containerd"));
         const nodeIp = `KUBELET_EXTRA_ARGS=--node-ip=${nodeAddresses(findHost(host)).join()}`;
         await lab.on(
             host,
-            `echo ${nodeIp} >/etc/default/kubelet\n${joins[index]} --ignore-preflight-errors SystemVerification`,
+            `echo ${nodeIp} >/etc/default/kubelet\n${command} --ignore-preflight-errors SystemVerification`,
         );
         const subnets = () => lab.kubectl("get", "node", node(host), POD_SUBNETS);
         await lab.on(host, cniScript((await untilPrinted("a pod subnet", DEADLINE_MS, subnets, /\//)).stdout.trim()));
