@@ -68,7 +68,8 @@ class ClientConnection implements Connection {
             opened,
             exit: exit.finally(() => client.off("close", lost)),
             write: (text) => void channel?.write(text),
-            end: (text) => void channel?.end(text),
+            // After `end`, ssh2 would postpone `close` until the host has read all input.
+            end: (text) => void channel?.write(text, () => channel?.end()),
             abort() {
                 isAborted = true;
                 channel?.close();

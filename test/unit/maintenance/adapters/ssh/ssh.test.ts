@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { buffer } from "node:stream/consumers";
 import type { ServerChannel } from "ssh2";
 import {
     BrokenConnectionError,
@@ -269,6 +270,20 @@ describe("the SSH port", () => {
     it("stops a command at its timeout", async () => {
         const hanging = open().exec(server.asHost("cp1"), "hang", { timeout: Duration.milliseconds(100) });
         await assert.rejects(hanging, /^RemoteError: cp1: timed out after 100ms running: hang$/);
+    });
+
+    it("sends no more input after a command's timeout", async () => {
+        const login = Promise.withResolvers<ServerChannel>();
+        const slow = await startSshServer({ clientKey, onLogin: (_, channel) => login.resolve(channel) });
+        try {
+            // More than SSH's window, which the host does not read in time.
+            const options = { stdin: "x".repeat(8 << 20), timeout: Duration.milliseconds(500) };
+            await assert.rejects(open().exec(slow.asHost("cp1"), "upload", options), /timed out/);
+            const { length } = await buffer(await login.promise);
+            assert.ok(length < options.stdin.length, `${length} bytes`);
+        } finally {
+            await slow.close();
+        }
     });
 
     it("raises a command's timeout to the one that the operator has given", async () => {
