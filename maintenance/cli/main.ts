@@ -115,12 +115,13 @@ export function program(io: Io): Command {
     return quorate.addHelpText("after", `\n${ENVIRONMENT}`);
 }
 
-/** Removes from commander's errors the values that may hold a secret: URLs, and the value of an unknown option. */
+/** Removes from commander's errors the values that may hold a secret: URLs, an unknown option's value, surplus arguments. */
 function withoutSecrets(error: string): string {
     return error
         .replace(/^(error: option '[^']*<url>' argument) '.*'(?= is invalid\.)/s, "$1")
         .replace(/^(error: option '[^']*<url>' value) '.*'(?= from env )/s, "$1")
-        .replace(/^(error: unknown option '[^'=\s]*[=\s]).*'/s, "$1...'");
+        .replace(/^(error: unknown option '[^'=\s]*[=\s]).*'/s, "$1...'")
+        .replace(/^(error: too many arguments.*? but got \d+): .*/s, "$1.\n");
 }
 
 function withSubcommands(command: Command): Command[] {

@@ -146,6 +146,7 @@ describe("a usage error", () => {
 
     it("does not repeat the value of an unknown or misplaced option", async () => {
         await assertHidden(["reboot", `--notfy=${URL}`], /unknown option '--notfy=\.\.\.'/);
+        await assertHidden(["status", `QUORATE_NOTIFY=${URL}`], /too many arguments.* but got 1\.$/m);
         await assertHidden(["status", `--notify=${URL}`], /unknown option '--notify=\.\.\.'/);
         await assertHidden([`--notify=${URL}`, "reboot"], /unknown option '--notify=\.\.\.'/);
         await assertHidden(["reboot", `--hook-before curl '${URL}'`], /unknown option '--hook-before \.\.\.'/);
