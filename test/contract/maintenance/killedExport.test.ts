@@ -14,7 +14,7 @@ describe("an export that is killed while it waits for the API", function () {
 
     function killedBy(signal) {
         const script = `require("./maintenance/cli/processIo").runProcess(() =>
-            require("./maintenance/objects/exportFolder").writeDirectoryAtomically(
+            require("./maintenance/export/exportFolder").writeDirectoryAtomically(
                 { folder: ${JSON.stringify(join(parent, "objects"))}, marker: "all" },
                 async (write) => {
                     await write({ path: "shop/secrets/db.yaml", text: "hunter2" }, true);
