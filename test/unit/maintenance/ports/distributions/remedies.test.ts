@@ -43,7 +43,7 @@ describe("users' text on an existing cluster", () => {
 const MANAGED_ONLY = [
     /^actions\/(accept|drill|leave|reconcile)\//,
     /^actions\/upgrade\/(planUpgrade|upgrade|upgradeRules)\.ts/,
-    /^(adapters\/pulumi|bundle|init|phases\/departure)\//,
+    /^(adapters\/pulumi|setup\/(bundle|init)|phases\/departure)\//,
     /^cli\/(accept|main|commands\/(\w+Command|run(Diff|Leave|Versions)|snapshot\/runSnapshotCreate))\.ts/,
     /\/(quorate|gatherDrift|mergeKubeconfig|snapshotAge|pulumiActivity)\.ts/,
 ];

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Remote } from "../../../../../../maintenance/adapters/ssh/remote";
-import { withLockCheck, verifyLock } from "../../../../../../maintenance/base/lockGuard";
+import { verifyLock, withLockCheck } from "../../../../../../maintenance/base/lockGuard";
 import { DetachedHost } from "../../../../../fakes/detachedHost";
 import { fakeClock } from "../../../../../fakes/fakeClock";
 import { sampleInventory } from "../../../../../fakes/sampleCluster";
@@ -8,7 +8,7 @@ import { FakePair, assertTidy, open } from "./fakePair";
 import { openVirtualAddress } from "../../../../../fakes/endpoint";
 
 /** Verifies the lock before each command, as the SSH port does, and records each command's first line. */
-function withLockCheck(remote: Remote, sent: string[]): Remote {
+function verifyingLock(remote: Remote, sent: string[]): Remote {
     return {
         async exec(host, command, options) {
             await verifyLock();
@@ -26,7 +26,7 @@ describe("the VIP", () => {
         const handOver = async (checksUntilLoss: number) => {
             const sent: string[] = [];
             const clock = fakeClock();
-            const remote = withLockCheck(new DetachedHost(new FakePair(), { clock }), sent);
+            const remote = verifyingLock(new DetachedHost(new FakePair(), { clock }), sent);
             const address = openVirtualAddress(remote, sampleInventory(), clock, () => undefined);
             let lockChecks = 0;
             const lockCheck = () => (lockChecks++ < checksUntilLoss ? Promise.resolve() : Promise.reject(lost));
@@ -93,7 +93,7 @@ describe("the VIP", () => {
                 const pair = new FakePair();
                 if (what === "way back") await open(pair).handOver("lb1");
                 const clock = fakeClock();
-                const remote = withLockCheck(new DetachedHost(pair, { clock }), []);
+                const remote = verifyingLock(new DetachedHost(pair, { clock }), []);
                 const address = openVirtualAddress(remote, sampleInventory(), clock, () => undefined);
                 let left = commands;
                 const lockCheck = () => (left-- > 0 ? Promise.resolve() : Promise.reject(new Error("killed")));
