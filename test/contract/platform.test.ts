@@ -3,14 +3,14 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 
 const node = (...args) => spawnSync(process.execPath, args, { cwd: join(__dirname, "../../dist"), encoding: "utf8" });
-const OLDER = 'data:text/javascript,Object.defineProperty(process.versions, "node", { value: "24.11.0" })';
+const OLDER = 'data:text/javascript,Object.defineProperty(process.versions, "node", { value: "26.9.0" })';
 const AS_WINDOWS = 'data:text/javascript,Object.defineProperty(process, "platform", { value: "win32" })';
 
 describe("an unsupported platform", () => {
     for (const entry of ["maintenance/cli/main.js", "stacks/index.js", "stacks/components.js"]) {
         it(`gets one line with the Node.js versions that work, from ${entry}`, () => {
             const { status, stderr } = node("--import", OLDER, entry);
-            assert.equal(stderr, "quorate: Node.js 24.11.0 is too old; use Node.js 26 or newer\n");
+            assert.equal(stderr, "quorate: Node.js 26.9.0 is too old; use Node.js 26.15 or newer\n");
             assert.equal(status, 1);
         });
     }
