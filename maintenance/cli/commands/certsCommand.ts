@@ -3,9 +3,15 @@ import { Duration } from "../../../model/duration";
 import type { CertsRequest } from "../../actions/certs/certs";
 import type { Io } from "../../base/io";
 import { addClusterOptions, type ClusterOptions, inGroup } from "../options/commonOptions";
-import { acceptDowntimeOption, batchOption, outOfServiceOption, strictOption } from "../options/drainOptions";
+import {
+    acceptDowntimeOption,
+    batchOption,
+    outOfServiceOption,
+    readyTimeoutOption,
+    strictOption,
+} from "../options/drainOptions";
 import { examples } from "../options/examples";
-import { durationOption, limitOption } from "../options/optionValues";
+import { durationOption } from "../options/optionValues";
 import {
     addHostArguments,
     hostOption,
@@ -63,13 +69,7 @@ function renewCommand(io: Io): Command {
         ...NEW_RUN_OPTIONS,
         ...unattendedOptions("--within defaults to 30d", { within: Duration.parse("30d") }),
         ...inGroup("The run:", [takeOverOption(), batchOption(), strictOption(), acceptDowntimeOption()]),
-        ...inGroup("Verification and timeouts:", [
-            limitOption(
-                "--ready-timeout <duration>",
-                "timeout for each readiness check: node, pods, certificates",
-                "5m",
-            ),
-        ]),
+        ...inGroup("Verification and timeouts:", [readyTimeoutOption("node, pods, certificates")]),
         ...RUN_OPTIONS,
     ].forEach((option) => command.addOption(option));
     command.addHelpText(

@@ -1,9 +1,8 @@
 import { Command, Option } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
-import { acceptDowntimeOption, batchOption, strictOption } from "../options/drainOptions";
+import { acceptDowntimeOption, batchOption, readyTimeoutOption, strictOption } from "../options/drainOptions";
 import { examples } from "../options/examples";
-import { limitOption } from "../options/optionValues";
 import { NEW_RUN_OPTIONS, RUN_OPTIONS } from "../options/runOptions";
 import type { RotateOptions } from "./runRotate";
 
@@ -27,13 +26,7 @@ export function rotateCommand(io: Io): Command {
             strictOption(),
             acceptDowntimeOption(),
         ]),
-        ...inGroup("Verification and timeouts:", [
-            limitOption(
-                "--ready-timeout <duration>",
-                "timeout for each readiness check: node, pods, certificates",
-                "5m",
-            ),
-        ]),
+        ...inGroup("Verification and timeouts:", [readyTimeoutOption("node, pods, certificates")]),
         ...RUN_OPTIONS,
     ].forEach((option) => command.addOption(option));
     command.addHelpText(

@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions } from "../options/commonOptions";
+import { readyTimeoutOption } from "../options/drainOptions";
 import { examples } from "../options/examples";
 import { limitOption, listOption } from "../options/optionValues";
 import { addChangeOptions, notifyOption } from "../options/runOptions";
@@ -51,7 +52,7 @@ export function startCommand(io: Io): Command {
             "those on record",
         ),
         limitOption("--boot-timeout <duration>", "timeout for the hosts to boot", "10m"),
-        limitOption("--ready-timeout <duration>", "timeout for each readiness check: nodes, network, workloads", "5m"),
+        readyTimeoutOption("nodes, network, workloads"),
         notifyOption(),
     ]);
     command.addHelpText(

@@ -22,12 +22,17 @@ const PROOFS: readonly Option[] = [
     ),
     limitOption("--volumes-timeout <duration>", "timeout for volumes to detach", "2m"),
     limitOption("--boot-timeout <duration>", "timeout for the host to boot", "10m"),
-    limitOption("--ready-timeout <duration>", "timeout for each readiness check: node, pods, network", "5m"),
+    readyTimeoutOption("node, pods, network"),
     limitOption(
         "--health-timeout <duration>",
         "timeout between hosts for each health check, and for pods that are bound to their node (default: the check's own, or 30m)",
     ),
 ];
+
+/** @param checks what has to become ready */
+export function readyTimeoutOption(checks: string): Option {
+    return limitOption("--ready-timeout <duration>", `timeout for each readiness check: ${checks}`, "5m");
+}
 
 export function outOfServiceOption(): Option {
     return listOption(
