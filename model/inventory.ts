@@ -193,6 +193,8 @@ const schema = z.object({
     kubeconfigEdition: z.number().int().positive().optional(),
     /** Identifies the steps that the last successful `pulumi up` ran on load balancers and control planes. */
     turn: z.string().optional(),
+    /** Identifies the last `pulumi up` that joined a control plane to the existing cluster. */
+    joinAttempt: z.string().optional(),
     /**
      * The quorate version of the last successful `pulumi up`; missing for 0.1.0. Steps store the inventory without it.
      */

@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { type HostConfig, balancerHosts, hostsWithRole } from "../../model/clusterConfig";
 import { isInService, isNode, nodesInService, outOfServiceNames } from "../../model/hosts";
@@ -64,6 +65,9 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
     const turn = canRender(access)
         ? pendingChangeId(servingSteps(config, first, kubeconfigEdition), recorded?.turn)
         : "";
+    // The keys may have been rotated since an attempt that failed, so each attempt reads them again.
+    const isJoining = hostsWithRole(config, "control-plane").some((host) => joining.has(host.name));
+    const joinAttempt = formed && isJoining ? randomUUID() : formed?.joinAttempt;
     const cluster = { name: config.name, foundingId };
     const removals = endedRemovals(`${name}-removals`, config, cluster, access, childOptions);
     const afterRemovals = { ...childOptions, dependsOn: formed ? [removals] : [] };
@@ -113,6 +117,7 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
             joining,
             recordedCaHash: formed?.caHash,
             kubeconfigEdition,
+            joinAttempt,
             runtimes: ready,
             keepEtcd: (identity) => etcdMembers(name, args, hosts, identity, childOptions),
             balance: (joined, certificates) =>
@@ -160,9 +165,13 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
         new Snapshots(`${name}-snapshots`, { config, access, inventory, verified, stored, secrets }, childOptions);
     }
     return {
-        // `turn` and `appliedBy` are added last, so that a change to either does not rerun the steps that store the
-        // inventory.
-        inventory: inventory.apply((created) => ({ ...created, turn, appliedBy: QUORATE_VERSION })),
+        // These fields are added last, so that a change to one does not rerun the steps that store the inventory.
+        inventory: inventory.apply((created) => ({
+            ...created,
+            turn,
+            ...(joinAttempt !== undefined && { joinAttempt }),
+            appliedBy: QUORATE_VERSION,
+        })),
         kubeconfig: controlPlane.kubeconfig,
         // Depends on the cluster's teardown, so that Pulumi deletes a provider that uses this output, and the
         // provider's objects, before it resets the hosts.

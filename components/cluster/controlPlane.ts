@@ -30,6 +30,8 @@ export interface ControlPlaneArgs extends UpGuardArgs {
     readonly recordedCaHash: string | undefined;
     /** A counter. Incrementing it fetches the admin kubeconfig from its host again. */
     readonly kubeconfigEdition: number;
+    /** Changing it reads the cluster's keys from `first` again. */
+    readonly joinAttempt: string | undefined;
     /** Container runtime of each control plane, by host name. */
     readonly runtimes: ReadonlyMap<string, pulumi.Resource>;
     /** Creates the external etcd members from their share of the PKI. Called once; returns nothing for stacked etcd. */
@@ -68,7 +70,7 @@ export class ControlPlane extends pulumi.ComponentResource {
         const hosts = hostsWithRole(config, "control-plane");
         const pki = hostCommand(
             `${name}-pki`,
-            { host: first, access, script: () => renderPki(config, first), secretOutput: true },
+            { host: first, access, script: () => renderPki(config, first, args.joinAttempt), secretOutput: true },
             { parent: this, dependsOn: runtimeOf(first, args), protect: config.protect },
         );
         const verifiedPki = answer(pki).apply((text) => ({ text, caHash: caHashOf(text, recordedCaHash, first.name) }));

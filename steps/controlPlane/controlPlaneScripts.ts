@@ -44,8 +44,11 @@ const peerUrl = (host: HostConfig) => `${host.name}=https://${host.address}:2380
 
 const isExternal = ({ etcd }: ClusterConfig) => etcd.topology === "external";
 
-/** The step that creates or finds the cluster's PKI on its first control plane, and prints it for the other hosts. */
-export function renderPki(config: ClusterConfig, first: HostConfig): HostScript {
+/**
+ * The step that creates or finds the cluster's PKI on its first control plane, and prints it for the other hosts.
+ * @param attempt changing it reruns the step
+ */
+export function renderPki(config: ClusterConfig, first: HostConfig, attempt?: string): HostScript {
     const controlPlanes = hostsWithRole(config, "control-plane");
     const members = etcdHosts(config);
     const external = isExternal(config);
@@ -59,6 +62,7 @@ export function renderPki(config: ClusterConfig, first: HostConfig): HostScript 
             // Reruns the step for a new machine, because what it receives depends on whether the cluster has been
             // bootstrapped.
             machines: machines([...new Set([...controlPlanes, ...members])]),
+            ...(attempt !== undefined && { attempt }),
         },
         files: [...settingsFiles(config, first), ...(external ? [etcdConfigFile(config, first)] : [])],
         body: `${KEY_GENERATION}\n${scripts("identityFiles.sh", "pki.sh", ...(external ? ["etcdIdentity.sh"] : []))}`.replace(

@@ -25,8 +25,8 @@ const STDOUT: Readonly<Record<string, string>> = {
     "sample-control-plane-initialise": Buffer.from("kubeconfig").toString("base64"),
 };
 
-/** The input of the step that prints the kubeconfig. */
-let initialised = "";
+/** The input of each step in the last `up`. */
+const stdinOf = {};
 
 /** Runs the program as `pulumi up` does, for a stack whose last `up` left `recorded`. */
 async function up(
@@ -40,8 +40,7 @@ async function up(
             call: () => ({}),
             newResource: ({ type, name, inputs }) => {
                 if (type === "pulumi:pulumi:StackReference") return { id: name, state: { name, outputs } };
-                if (name === "sample-control-plane-initialise")
-                    initialised = String((inputs as { stdin: string }).stdin);
+                stdinOf[name] = JSON.stringify(inputs.stdin);
                 if (name === "sample-founding")
                     return { id: name, state: { ...(inputs as object), stdout: "0f1e2d3c" } };
                 return { id: name, state: { ...(inputs as object), stdout: framed(STDOUT[name] ?? "") } };
@@ -194,13 +193,30 @@ describe("the cluster stack", () => {
         };
         const next = async (before: ClusterInventory, days: number) => {
             const { inventory } = await up(cluster(sampleInput()), before, kubeconfig(days));
-            return { inventory: parseInventory(await known(inventory!)), script: initialised };
+            return {
+                inventory: parseInventory(await known(inventory!)),
+                script: stdinOf["sample-control-plane-initialise"],
+            };
         };
         const early = await next(recorded, 61);
         const late = await next(early.inventory, 59);
         assert.notEqual(late.script, early.script);
         assert.equal(late.inventory.kubeconfigEdition, 1);
         assert.equal((await next(late.inventory, 365)).script, late.script);
+    });
+
+    it("reads the keys again at each attempt to join a control plane, because they may have been rotated", async () => {
+        const replaced = changedCluster((input) =>
+            Object.assign(input.hosts[4], { name: "cp9", address: input.hosts[4].address.replace(/\d+$/, "99") }),
+        );
+        const next = async (before) => {
+            const { inventory } = await up(replaced, before);
+            return { inventory: parseInventory(await known(inventory!)), script: stdinOf["sample-control-plane-pki"] };
+        };
+        const recorded = clusterInventory(configWith(), "sha256:0a");
+        const [failed, joined] = [await next(recorded), await next(recorded)];
+        assert.notEqual(joined.script, failed.script);
+        assert.equal((await next(joined.inventory)).script, joined.script);
     });
 
     it("fetches the kubeconfig again for a new key generation, and for as long as it trusts two CAs", () => {
