@@ -1,6 +1,9 @@
 import { z } from "zod";
 import { isDomain } from "./fields";
 
+/** The label of a control plane, and the key of its taint unless it runs ordinary pods. */
+export const CONTROL_PLANE_ROLE = "node-role.kubernetes.io/control-plane";
+
 /** The syntax of names and values of labels and taints (Kubernetes: "Labels and selectors"). */
 const WORD = /^[A-Za-z0-9]([A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$/;
 

@@ -1,6 +1,7 @@
 import { type ClusterConfig, type HostConfig, ingressHosts } from "../../model/clusterConfig";
 import { EXCLUSION_LABEL } from "../../model/drainLabel";
 import { nodesInService, outOfServiceNames } from "../../model/hosts";
+import { CONTROL_PLANE_ROLE } from "../../model/labels";
 import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
 import { controlPlaneTaints, taintText } from "../controlPlane/kubeadmConfig";
 import { machines } from "../machines";
@@ -11,7 +12,6 @@ import { yamlDocuments } from "../yaml";
 /** The label of nodes that run the ingress controller. Its DaemonSet selects them by it. */
 const INGRESS_LABEL = "node-role.kubernetes.io/ingress";
 
-const CONTROL_PLANE_LABEL = "node-role.kubernetes.io/control-plane";
 const OUT_OF_SERVICE_TAINT = "quorate.dev/out-of-service=:NoSchedule";
 
 /**
@@ -19,7 +19,7 @@ const OUT_OF_SERVICE_TAINT = "quorate.dev/out-of-service=:NoSchedule";
  * without it would not. Only the empty value is removed: any other is a run's or the operator's.
  */
 const REMOVE_EXCLUSION = `wait_for 60 "the control planes to lose the label ${EXCLUSION_LABEL}" \\
-    kubectl --request-timeout=30s label nodes -l ${CONTROL_PLANE_LABEL},${EXCLUSION_LABEL}= ${EXCLUSION_LABEL}-`;
+    kubectl --request-timeout=30s label nodes -l ${CONTROL_PLANE_ROLE},${EXCLUSION_LABEL}= ${EXCLUSION_LABEL}-`;
 
 /** The step that gives every node in service its labels and taints. */
 export function renderNodes(config: ClusterConfig): HostScript {
@@ -69,7 +69,7 @@ function labelsOf(config: ClusterConfig, host: HostConfig): Record<string, strin
     const pool = poolOf(config, host);
     return {
         ...(host.role === "control-plane"
-            ? { [CONTROL_PLANE_LABEL]: "", ...(!config.schedulePodsOnControlPlanes && { [EXCLUSION_LABEL]: "" }) }
+            ? { [CONTROL_PLANE_ROLE]: "", ...(!config.schedulePodsOnControlPlanes && { [EXCLUSION_LABEL]: "" }) }
             : { "node-role.kubernetes.io/worker": "", "quorate.dev/pool": pool.name, ...pool.labels }),
         ...(host.zone !== undefined && { "topology.kubernetes.io/zone": host.zone }),
         ...(ingressHosts(config).includes(host) && { [INGRESS_LABEL]: "" }),

@@ -7,6 +7,7 @@ import {
     etcdHosts,
 } from "../../model/clusterConfig";
 import { PORTS } from "../../model/ports";
+import { CONTROL_PLANE_ROLE } from "../../model/labels";
 import { etcdImageTag } from "../artifacts/catalogue";
 import { yamlDocuments } from "../yaml";
 import {
@@ -29,7 +30,7 @@ export const KUBE_PROXY_BASE = {
 export const API_VERSION = "kubeadm.k8s.io/v1beta4";
 export const CRI_SOCKET = "unix:///run/containerd/containerd.sock";
 export const ENCRYPTION_ALGORITHM = "ECDSA-P256";
-const CONTROL_PLANE_TAINT: Taint = { key: "node-role.kubernetes.io/control-plane", value: "", effect: "NoSchedule" };
+const CONTROL_PLANE_TAINT: Taint = { key: CONTROL_PLANE_ROLE, value: "", effect: "NoSchedule" };
 
 type Taint = PoolConfig["taints"][number];
 

@@ -2,6 +2,7 @@ import { cloudProviderKeys, UNINITIALIZED_TAINT } from "../../model/cluster/node
 import { type ClusterConfig, hostsWithRole } from "../../model/clusterConfig";
 import { isInService } from "../../model/hosts";
 import { spreadRules } from "../../model/spread";
+import { CONTROL_PLANE_ROLE } from "../../model/labels";
 import { poolOf } from "../workers/pools";
 
 /** On every object of an optional add-on, with its name as the value. quorate deletes no object without it. */
@@ -9,7 +10,6 @@ export const ADDON_LABEL = "quorate.dev/addon";
 
 /** Set by Kubernetes on the pods of a revision. */
 const REVISION_LABEL = "pod-template-hash";
-const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 const RBAC = "rbac.authorization.k8s.io";
 const REPLICAS = 2;
 
@@ -94,11 +94,11 @@ function placement(config: ClusterConfig, labels: Labels) {
     const { affinity, topologySpreadConstraints } = spreadRules({ nodes: "required", zones: false }, labels, [
         REVISION_LABEL,
     ]);
-    const onWorkers = { matchExpressions: [{ key: CONTROL_PLANE, operator: "DoesNotExist" }] };
+    const onWorkers = { matchExpressions: [{ key: CONTROL_PLANE_ROLE, operator: "DoesNotExist" }] };
     return {
         tolerations: [
             { key: "CriticalAddonsOnly", operator: "Exists" },
-            ...(needsControlPlanes ? [{ key: CONTROL_PLANE, operator: "Exists", effect: "NoSchedule" }] : []),
+            ...(needsControlPlanes ? [{ key: CONTROL_PLANE_ROLE, operator: "Exists", effect: "NoSchedule" }] : []),
             // The cloud controller manager is installed after the cluster's verification, and may need DNS itself.
             ...(cloudProviderKeys(config).length > 0 ? [{ key: UNINITIALIZED_TAINT, operator: "Exists" }] : []),
         ],

@@ -1,5 +1,6 @@
 import { layoutOf } from "../../../model/hostLayout";
 import { type ClusterInventory, inventoryMembers } from "../../../model/inventory";
+import { CONTROL_PLANE_ROLE } from "../../../model/labels";
 import { profileOf } from "../../../steps/hostProfile";
 import { ROTATION } from "../../../steps/keys/keyFunctions";
 import type { RotationScope } from "../../../steps/rotation/rotationScripts";
@@ -28,15 +29,24 @@ export function absentProblems(declared: ClusterInventory, serving: ClusterInven
     );
 }
 
-/** No stage reaches a node that the inventory lacks. @param declared with the hosts that are out of service */
-export async function undeclaredProblems(declared: ClusterInventory, { nodes }: ClusterPorts): Promise<string[]> {
+/**
+ * No stage reaches a node that the inventory lacks. Only control planes have the encryption key.
+ * @param declared with the hosts that are out of service
+ */
+export async function undeclaredProblems(
+    declared: ClusterInventory,
+    { nodes }: ClusterPorts,
+    scope: RotationScope,
+): Promise<string[]> {
     const known = new Set([...declared.hosts.map(({ name }) => name), ...(declared.outOfService ?? [])]);
     const add = distributionOf(declared).hasStack
         ? "add it to the configuration"
         : "run `quorate discover --save FILE`";
-    return (await nodes.list())
-        .filter(({ name }) => !known.has(name))
-        .map(({ name }) => `node ${name} is not in the inventory, and would be locked out: ${add}, or delete the node`);
+    const unknown = (await nodes.list()).map(({ name }) => name).filter((name) => !known.has(name));
+    const affected = scope === "all" || unknown.length === 0 ? unknown : await nodes.matching(CONTROL_PLANE_ROLE);
+    return affected
+        .filter((name) => unknown.includes(name))
+        .map((name) => `node ${name} is not in the inventory, and would be locked out: ${add}, or delete the node`);
 }
 
 /** The record of another rotation, as on a machine from a backup, must not count as progress in this one. */

@@ -123,8 +123,7 @@ async function choosePass(
     else if (isComplete && current && request.finish)
         problems.push(...(await finishProblems(context, found, next, current)));
     const isDue = isSecondHalf === (request.finish === true);
-    if (isDue && scope === "all" && next.stage !== "clean")
-        problems.push(...(await undeclaredProblems(declared, ports)));
+    if (isDue && next.stage !== "clean") problems.push(...(await undeclaredProblems(declared, ports, scope)));
     // Refuse before the retirement what its last run would refuse.
     if (request.snapshot && isDue && (current === undefined || isSecondHalf))
         problems.push(...snapshotProblems(inventory));

@@ -1,6 +1,7 @@
 import type { V1Node, V1Taint } from "@kubernetes/client-node";
 import pLimit from "p-limit";
 import { ZONE_LABEL } from "../../../model/spread";
+import { CONTROL_PLANE_ROLE } from "../../../model/labels";
 import {
     EXCLUSION,
     type NodeControl,
@@ -41,12 +42,6 @@ export const CORDONED_BY = "quorate.dev/cordoned-by-run";
 /** Taints nodes that are still to be rebooted, so that the scheduler prefers the others. */
 export const AVOIDED_TAINT = "quorate.dev/reboot-pending";
 const AVOIDED = { key: AVOIDED_TAINT, effect: "PreferNoSchedule" } as const;
-
-/**
- * Control planes have this taint unless they run ordinary pods
- * (kubernetes.io/docs/reference/labels-annotations-taints).
- */
-const CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane";
 
 /**
  * The taints of a node whose kubelet or network is down. The node lifecycle controller removes the NoExecute ones at
@@ -169,7 +164,7 @@ function nodeView(node: Node, { requested, pods }: Load = UNKNOWN): NodeView {
         cordonedByRun: facts.cordoned ? node.metadata?.annotations?.[CORDONED_BY] : undefined,
         notReadyTaints: [...new Set(taints.map(({ key }) => key))].filter((key) => NOT_READY_TAINTS.has(key)),
         avoided: taints.some(({ key }) => key === AVOIDED_TAINT),
-        reserved: taints.some(({ key, effect }) => key === CONTROL_PLANE_TAINT && effect !== "PreferNoSchedule"),
+        reserved: taints.some(({ key, effect }) => key === CONTROL_PLANE_ROLE && effect !== "PreferNoSchedule"),
         bootId: node.status?.nodeInfo?.bootID ?? "",
         allocatable: readResources(node.status?.allocatable),
         requested,
