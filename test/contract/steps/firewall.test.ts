@@ -71,6 +71,12 @@ describe("the firewall, with nft and real connections", function () {
         await assertAll("open", outside, [...served, ...at(PUBLIC, [30081, 30082])]);
     });
 
+    it("leaves SSH open if kube-proxy has its port at another address", async () => {
+        const moved = (input) => (input.kubeProxy = { extraConfig: { metricsBindAddress: "127.0.0.1:22" } });
+        load("cp1", config({}, moved));
+        await assertAll("open", outside, [`${PUBLIC} 22`]);
+    });
+
     it("accepts hosts, pods and itself, and the replies to a pod", async () => {
         load("cp1", config());
         await assertAll("open", peer, [...at(OWN, OF_NODE), ...ROUTES]);
@@ -184,6 +190,12 @@ describe("the firewall, with nft and real connections", function () {
             assert.deepEqual([up({ allowFrom: [CLIENT, CLIENT6] }).code, trials()], [0, 1]);
             assert.match(up({ allowFrom: [CLIENT6] }).stderr, /would cut off 203\.0\.113\.9, /);
             await assertAll("open", outside, [`${PUBLIC} 10250`]);
+        });
+
+        it("removes the rules with which an interrupted run has watched the traffic", () => {
+            host.run("nft -f -", firewallRules(named("cp1", config()), config(), "trial"));
+            assert.equal(up({ firewall: "force" }).code, 0);
+            assert.equal(tables(), "table inet quorate-ports\n");
         });
 
         it("cuts a client off with force, and opens everything with false", async () => {

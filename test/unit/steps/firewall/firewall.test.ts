@@ -65,6 +65,12 @@ describe("the step of the firewall", () => {
         assert.ok(!host().calls().includes("sleep 65"));
     });
 
+    it("writes no rules that nft refuses", () => {
+        host().fake("nft", '[ "$1" != -c ] || { echo "Operation not supported" >&2; exit 1; }');
+        assert.match(host().step(step()).stderr, /Operation not supported; boot a kernel that has nf_tables/);
+        assert.ok(!host().exists("/usr/local/lib/quorate/ports.nft"));
+    });
+
     it("loads a new entry of allowFrom, and a table that was deleted", () => {
         host().changes(step());
         host().changes(step({ allowFrom: ["2001:db8::/64"] }));
