@@ -62,7 +62,8 @@ export function encryptionStages(text: string, added: EncryptionKey): Readonly<R
             return { resources, providers: [{ [kind]: { keys: keysOf(first[kind]?.keys ?? []) } }, ...others] };
         });
         document.set("resources", document.createNode(entries, { aliasDuplicateObjects: false }));
-        return document.toString({ lineWidth: 0 });
+        // An API server reads a file that starts with a brace as JSON, which flow style is not.
+        return document.toString({ lineWidth: 0, collectionStyle: "block" });
     };
     return {
         trust: render((keys) => [...keys.slice(0, 1), added, ...keys.slice(1)], true),

@@ -30,6 +30,14 @@ describe("the encryption configuration of a rotation", () => {
         }
     });
 
+    it("is block YAML also for JSON input, because an API server reads whatever starts with a brace as JSON", () => {
+        const text = fileWith([{ aescbc: { keys: [key("a")] } }, { identity: {} }]);
+        for (const stage of Object.values(encryptionStages(text, key("new")))) {
+            assert.match(stage, /^"kind": /);
+            assert.deepEqual(parse(stage).resources[0].providers.at(-1), { identity: {} });
+        }
+    });
+
     it("leaves out resources that are not encrypted", () => {
         assert.deepEqual(encryptedResources(fileWith([{ identity: {} }], ["events"])), []);
     });
