@@ -1,6 +1,5 @@
 import { layoutOf } from "../../../model/hostLayout";
 import { type ClusterInventory, inventoryMembers } from "../../../model/inventory";
-import { CONTROL_PLANE_ROLE } from "../../../model/labels";
 import { profileOf } from "../../../steps/hostProfile";
 import { ROTATION } from "../../../steps/keys/keyFunctions";
 import type { RotationScope } from "../../../steps/rotation/rotationScripts";
@@ -30,7 +29,7 @@ export function absentProblems(declared: ClusterInventory, serving: ClusterInven
 }
 
 /**
- * No stage reaches a node that the inventory lacks. Only control planes have the encryption key.
+ * No stage reaches a node that the inventory lacks. Only API servers have the encryption key.
  * @param declared with the hosts that are out of service
  */
 export async function undeclaredProblems(
@@ -40,13 +39,20 @@ export async function undeclaredProblems(
 ): Promise<string[]> {
     const known = new Set([...declared.hosts.map(({ name }) => name), ...(declared.outOfService ?? [])]);
     const add = distributionOf(declared).hasStack
-        ? "add it to the configuration"
+        ? "add it to the configuration and run `pulumi up`"
         : "run `quorate discover --save FILE`";
-    const unknown = (await nodes.list()).map(({ name }) => name).filter((name) => !known.has(name));
-    const affected = scope === "all" || unknown.length === 0 ? unknown : await nodes.matching(CONTROL_PLANE_ROLE);
-    return affected
-        .filter((name) => unknown.includes(name))
-        .map((name) => `node ${name} is not in the inventory, and would be locked out: ${add}, or delete the node`);
+    const problems: string[] = [];
+    for (const { name } of (await nodes.list()).filter((node) => !known.has(node.name))) {
+        // A join that was interrupted leaves an API server on a node that has no role yet.
+        const isAffected =
+            scope === "all" ||
+            (await nodes.nodeLocalPods(name)).staticPods.some((pod) => pod.startsWith("kube-system/kube-apiserver-"));
+        if (isAffected)
+            problems.push(
+                `node ${name} is not in the inventory, and would be locked out: ${add}, or reset its host and delete the node`,
+            );
+    }
+    return problems;
 }
 
 /** The record of another rotation, as on a machine from a backup, must not count as progress in this one. */

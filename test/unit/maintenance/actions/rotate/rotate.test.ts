@@ -158,11 +158,11 @@ describe("quorate rotate", () => {
 
     it("refuses to lock out a node that is not in the inventory", async () => {
         open();
-        const controlPlanes = ["cp1", "cp2", "cp3"];
+        const staticPods = ["kube-system/nginx-proxy-w7"];
         const join = () =>
             operator.inject(({ nodes }) => {
                 const { list } = nodes;
-                nodes.matching = async (selector) => (selector.endsWith("/control-plane") ? controlPlanes : []);
+                nodes.nodeLocalPods = async () => ({ daemonSets: [], staticPods, containers: [] });
                 nodes.list = async (...args) =>
                     (await list(...args)).flatMap((node) =>
                         node.name === "w1" ? [node, { ...node, name: "w7" }] : node,
@@ -171,8 +171,8 @@ describe("quorate rotate", () => {
         const leave = join();
         await refuses("rotate --yes", /node w7 is not in the inventory, and would be locked out/);
         await succeeds("rotate --only-encryption --dry-run");
-        controlPlanes.push("w7");
-        await refuses("rotate --only-encryption --yes", /node w7 is not in the inventory/);
+        staticPods.push("kube-system/kube-apiserver-w7");
+        await refuses("rotate --only-encryption --yes", /node w7 is not in the inventory.*reset its host/);
         leave();
         await succeeds("rotate --yes");
         fetchKeys();
