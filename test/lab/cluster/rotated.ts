@@ -3,7 +3,7 @@ import { findHost } from "../../../lab/topology";
 import type { ClusterLab } from "../clusterLab";
 import { API, APPLICATION, whileProbing } from "../probing";
 import { kubectlOk } from "./pods";
-import type { RotationSite } from "./rotationSites";
+import { type RotationSite, withNewHosts } from "./rotationSites";
 import { bootIds } from "./traces";
 
 /** On cp1: a copy of /etc/kubernetes from before the rotation, as a thief would have it. */
@@ -24,8 +24,16 @@ function once<T>(work: () => Promise<T>): () => Promise<T> {
     return () => (result ??= work());
 }
 
-/** Test cases for `quorate rotate`. Each includes the steps of those before it that it needs. */
-export function rotationCases(lab: ClusterLab, hosts: readonly string[], siteOf: () => RotationSite): void {
+/**
+ * Test cases for `quorate rotate`. Each includes the steps of those before it that it needs.
+ * @param canJoin whether the lab has a stack that can add hosts
+ */
+export function rotationCases(
+    lab: ClusterLab,
+    hosts: readonly string[],
+    siteOf: () => RotationSite,
+    canJoin = true,
+): void {
     const controlPlanes = hosts.filter((name) => name.startsWith("cp"));
     const nodes = hosts.filter((name) => /^(cp|w)/.test(name));
     const members = hosts.includes("e1") ? hosts.filter((name) => name.startsWith("e")) : controlPlanes;
@@ -113,7 +121,10 @@ export function rotationCases(lab: ClusterLab, hosts: readonly string[], siteOf:
                 "200",
             );
         for (const host of kubelets)
-            assert.equal(await kubectlOk(lab, "get", "--raw", `/api/v1/nodes/${host}/proxy/healthz`), "ok");
+            assert.equal(
+                await kubectlOk(lab, "get", "--raw", `/api/v1/nodes/${siteOf().nodeOf(host)}/proxy/healthz`),
+                "ok",
+            );
         const published = await kubectlOk(
             lab,
             "-n",
@@ -216,11 +227,10 @@ export function rotationCases(lab: ClusterLab, hosts: readonly string[], siteOf:
         await kubectlOk(lab, "rollout", "status", "deployments", "--timeout=300s");
     });
 
-    it("join: a later worker and control plane reject the old credentials, and serve pods with the old CA", async function () {
-        const site = siteOf();
-        if (site.withNewHosts === undefined) return this.skip();
+    if (!canJoin) return;
+    it("join: a later worker and control plane reject the old credentials, and serve pods with the old CA", async () => {
         await finished();
-        await site.withNewHosts(() =>
+        await withNewHosts(lab, () =>
             assertOldRejected(["cp4"], ["w4", "cp4"], members.includes("cp2") ? ["cp4"] : []),
         );
     });

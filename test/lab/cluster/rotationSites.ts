@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { parse, stringify } from "yaml";
+import { nodeName } from "../../../lab/kubeadm/hostShell";
 import type { Finished } from "../../../lab/process";
 import { ensurePrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
@@ -16,6 +17,7 @@ import { assertNoDrift } from "./traces";
 /** What an operator does around a rotation, which depends on the cluster's installer. */
 export interface RotationSite {
     readonly cli: Pick<ClusterLab, "state" | "startQuorate"> & { quorate(...words: string[]): Promise<Finished> };
+    nodeOf(host: string): string;
     enableSnapshots(): Promise<void>;
     /** Follows the advice that `quorate rotate` has printed. */
     fetchKeys(advice: string): Promise<void>;
@@ -23,14 +25,13 @@ export interface RotationSite {
     afterFinish(): Promise<void>;
     restore(snapshot: string): Promise<void>;
     awaitHealthy(): Promise<void>;
-    /** Runs `work` while w4 is in the cluster, and cp4 in place of cp2. */
-    withNewHosts?(work: () => Promise<void>): Promise<void>;
 }
 
 /** A cluster that `pulumi up` has created. */
 export function stackSite(lab: ClusterLab): RotationSite {
     return {
         cli: lab,
+        nodeOf: (host) => host,
         enableSnapshots: () => enableSnapshots(lab),
         async fetchKeys(advice) {
             const keyGeneration = Number(/`security.keyGeneration: (\d+)`/.exec(advice)![1]);
@@ -55,17 +56,19 @@ export function stackSite(lab: ClusterLab): RotationSite {
         },
         restore: (snapshot) => restore(lab, snapshot),
         awaitHealthy: async () => void (await healthy(lab)),
-        async withNewHosts(work) {
-            for (const name of ["w4", "cp4"]) assert.equal((await lab.lab("power", name, "on")).status, 0);
-            addHosts(lab, ["w4"]);
-            replaceHost(lab, "cp2", "cp4");
-            await applied(lab);
-            await work();
-            removeHosts(lab, ["w4"]);
-            replaceHost(lab, "cp4", "cp2");
-            await applied(lab);
-        },
     };
+}
+
+/** Runs `work` while w4 is in the stack's cluster, and cp4 in place of cp2. */
+export async function withNewHosts(lab: ClusterLab, work: () => Promise<void>): Promise<void> {
+    for (const name of ["w4", "cp4"]) assert.equal((await lab.lab("power", name, "on")).status, 0);
+    addHosts(lab, ["w4"]);
+    replaceHost(lab, "cp2", "cp4");
+    await applied(lab);
+    await work();
+    removeHosts(lab, ["w4"]);
+    replaceHost(lab, "cp4", "cp2");
+    await applied(lab);
 }
 
 const CONTROL_PLANES = ["cp1", "cp2", "cp3"];
@@ -80,6 +83,7 @@ export function kubeadmSite(operator: Operator): RotationSite {
     };
     return {
         cli: operator,
+        nodeOf: (name) => nodeName({ name }),
         async enableSnapshots() {
             await ensurePrograms(["age"], new Progress());
             for (const host of CONTROL_PLANES) await lab.install(host, "age", "zstd");

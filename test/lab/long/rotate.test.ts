@@ -25,7 +25,7 @@ describeProfile("kubeadm", HOUR, () => {
     });
     after(() => operator?.remove());
 
-    rotationCases(lab, profiles.kubeadm.hosts, () => kubeadmSite(operator));
+    rotationCases(lab, profiles.kubeadm.hosts, () => kubeadmSite(operator), false);
 });
 
 describeProfile("pound", HOUR, () => {
