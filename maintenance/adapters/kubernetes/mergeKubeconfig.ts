@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { isMap, isSeq, parseDocument, stringify, type Tags, YAMLSeq } from "yaml";
+import { certificatesIn } from "../../../model/caCertificates";
 import { ConfigError } from "../../../model/configError";
 import { entriesOf, LISTS, parseKubeconfig, type KubeconfigData, type KubeconfigEntry } from "./kubeconfigFile";
 
@@ -26,12 +27,23 @@ export function renamed(source: { readonly subject: string; readonly text: strin
     };
 }
 
-/** The entries that a merge would overwrite although they are not an earlier merge of this cluster, which is known by its CA. */
+/** A cluster is known by its CA. During a rotation it has two, and its address stays the same. */
+function isSameCluster(found: KubeconfigEntry | undefined, own: KubeconfigEntry): boolean {
+    const authority = (entry?: KubeconfigEntry) => entry?.settings["certificate-authority-data"];
+    const trusted = (entry?: KubeconfigEntry) =>
+        certificatesIn(Buffer.from(String(authority(entry)), "base64").toString());
+    return (
+        authority(found) === authority(own) ||
+        (found?.settings["server"] === own.settings["server"] &&
+            trusted(found).some((each) => trusted(own).includes(each)))
+    );
+}
+
+/** The entries that a merge would overwrite although they are not an earlier merge of this cluster. */
 export function conflictsIn(data: KubeconfigData, { clusters, users, contexts }: ClusterEntries): string[] {
     const named = (list: keyof typeof LISTS, name: unknown) =>
         entriesOf(data, list).find((entry) => entry.name === name);
-    const authority = (entry?: KubeconfigEntry) => entry?.settings["certificate-authority-data"];
-    const isOurs = (name: unknown) => authority(named("clusters", name)) === authority(clusters);
+    const isOurs = (name: unknown) => isSameCluster(named("clusters", name), clusters);
     const context = named("contexts", contexts.name)?.settings;
     const usedElsewhere = entriesOf(data, "contexts").some(
         ({ settings }) => settings["user"] === users.name && !isOurs(settings["cluster"]),

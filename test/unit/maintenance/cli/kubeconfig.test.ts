@@ -112,6 +112,18 @@ describe("quorate kubeconfig", () => {
         assert.equal(parse(text()).clusters[0].cluster["certificate-authority-data"], "QQ==");
     });
 
+    it("follows a rotation of the CA, but does not take another server with a shared CA for its own", async () => {
+        const pem = (name) => `-----BEGIN CERTIFICATE-----\n${name}\n-----END CERTIFICATE-----\n`;
+        const trusting = (...names) => admin("sample", btoa(names.map(pem).join("")), names.join());
+        for (const names of [["old"], ["new", "old"], ["new"]]) {
+            const { code, err } = await quorate(["--merge"], { own: trusting(...names) });
+            assert.equal(code, 0, err);
+            assert.equal(parse(text()).users[0].user.token, names.join());
+        }
+        const elsewhere = trusting("other", "new").replace("sample:6443", "elsewhere:6443");
+        assert.equal((await quorate(["--merge"], { own: elsewhere })).code, 4);
+    });
+
     it("refuses to overwrite credentials of the same name that no context uses", async () => {
         const before = "users:\n- name: admin@sample\n  user: {token: other}\n";
         fs.writeFileSync(config, before);
