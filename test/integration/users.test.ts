@@ -218,6 +218,26 @@ describe("personal kubeconfigs, on a real API server with quorate's audit policy
         assert.match((await quorate("users list", saved(stringify(config)))).err, /401.*token .* expired at 20/);
     });
 
+    it("lists a user as rejected once the key that signed the token is retired", async () => {
+        const { token } = await add("bea --role view");
+        assert.equal((await listed("bea")).keyRetired, undefined);
+        const account = "-n quorate-users serviceaccount bea";
+        const { kid } = JSON.parse(Buffer.from(token.split(".")[0], "base64url").toString());
+        assert.equal(
+            JSON.parse(await kubectl(`get ${account} -o json`)).metadata.annotations["quorate.dev/key-id"],
+            kid,
+        );
+        await kubectl(`annotate --overwrite ${account} quorate.dev/key-id=retired`);
+        assert.equal((await listed("bea")).keyRetired, true);
+        assert.match((await quorate("users list")).out, /^ *bea .*rejected since a key rotation/m);
+    });
+
+    it("warns that edit or admin in all namespaces can become an administrator", async () => {
+        assert.match((await add("eve --role edit")).err, /can become an administrator.*--namespace/);
+        for (const role of ["edit -n shop", "view"])
+            assert.doesNotMatch((await add(`eve --role ${role}`)).err, /warning/);
+    });
+
     it("reports the expiry that the API server has shortened", async () => {
         const { token, err } = await add("sam --role view --expires 365d");
         assert.match(err, /warning: that is earlier than --expires/);

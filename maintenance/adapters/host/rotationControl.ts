@@ -11,6 +11,7 @@ import { missingProviders } from "../../ports/encryptionConfiguration";
 import { encryptedResources, encryptionStages } from "../../ports/encryptionStages";
 import type { RotationControl } from "../../ports/rotation";
 import type { KubeconfigUser } from "../kubernetes/kubeconfigUser";
+import { signingKeyOf } from "../kubernetes/serviceAccountToken";
 import { execOk, type Remote } from "../ssh/remote";
 import { certificatesIn } from "./certificateFiles";
 import { openHostScripts } from "./hostScripts";
@@ -124,8 +125,6 @@ async function encryptionProblems(
 async function isSignedBy(old: string, { clientCertificate, credentials }: KubeconfigUser): Promise<boolean> {
     if (clientCertificate !== undefined)
         return certificatesIn(old).some(({ publicKey }) => new X509Certificate(clientCertificate).verify(publicKey));
-    const header = /Bearer ([\w-]+)\./.exec(Object.values((await credentials()).headers).join("\n"))?.[1] ?? "";
-    return Buffer.from(header, "base64url")
-        .toString()
-        .includes(`"${old.trim().split("\n").at(-1)}"`);
+    const token = /Bearer (\S+)/.exec(Object.values((await credentials()).headers).join("\n"))?.[1] ?? "";
+    return signingKeyOf(token) === old.trim().split("\n").at(-1);
 }

@@ -8,7 +8,7 @@ import type { ClusterAccess } from "./kubeconfig";
 import type { Credentials } from "./kubeconfigUser";
 import { expiredCertificateHint } from "./ownCertificates";
 import { type Patience, RetryPauses } from "./retryPauses";
-import { rejectedTokenHint } from "./tokenExpiry";
+import { rejectedTokenHint } from "./serviceAccountToken";
 
 /** One entry of an error's `details.causes`. */
 export interface ApiCause {

@@ -5,7 +5,7 @@ import { readTextFile } from "../../base/textFile";
 import { trusting } from "../../base/trust";
 import { credentialPlugin, type Secrets } from "./credentialPlugin";
 import { invalid, pemOf, refuseRedacted, SAVE_AGAIN, type UserSettings } from "./kubeconfigContext";
-import { serviceAccountTokenExpiry } from "./tokenExpiry";
+import { serviceAccountTokenExpiry } from "./serviceAccountToken";
 
 /** What a request presents to an API server. */
 export interface Credentials {

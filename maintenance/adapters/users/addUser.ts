@@ -3,6 +3,7 @@ import { RefusedError } from "../../base/refusedError";
 import { accountName } from "../../base/userName";
 import { type ApiCaller, ApiError, CONFLICT, orUndefined } from "../kubernetes/apiCaller";
 import { applyBody, createBody, patchBody, readJson, writeJson } from "../kubernetes/apiRead";
+import { signingKeyOf } from "../kubernetes/serviceAccountToken";
 import { listBindings, ownerOf, type UserRole } from "./listUsers";
 import { deleteUser, readAccount, type UserBindings } from "./revokeUser";
 import {
@@ -12,6 +13,7 @@ import {
     bindingsPath,
     EXPIRY_ANNOTATION,
     isUserObject,
+    KEY_ANNOTATION,
     NAMESPACE_OBJECT,
     NAMESPACE_PATH,
     NO_PODS_QUOTA,
@@ -67,10 +69,8 @@ export async function addUser(api: ApiCaller, request: UserRequest): Promise<Iss
     const earlier = await deleteUser(api, account);
     await createBody(api, { path: ACCOUNTS_PATH, object: accountObject(account, user) });
     const { token, expires } = await requestToken(api, account, lifetime);
-    await patchBody(api, "merge", {
-        path: `${ACCOUNTS_PATH}/${account}`,
-        object: { metadata: { annotations: { [EXPIRY_ANNOTATION]: expires.toISOString() } } },
-    });
+    const annotations = { [EXPIRY_ANNOTATION]: expires.toISOString(), [KEY_ANNOTATION]: signingKeyOf(token) };
+    await patchBody(api, "merge", { path: `${ACCOUNTS_PATH}/${account}`, object: { metadata: { annotations } } });
     await createBody(api, binding);
     return { ...earlier, token, expires, isReplacement };
 }

@@ -1,4 +1,5 @@
-import type { ApiCaller } from "../kubernetes/apiCaller";
+import { type ApiCaller, ApiError } from "../kubernetes/apiCaller";
+import { readBody } from "../kubernetes/apiRead";
 import { listPages } from "../kubernetes/listPages";
 import {
     ACCOUNTS_PATH,
@@ -6,6 +7,7 @@ import {
     bindsAccount,
     EXPIRY_ANNOTATION,
     isUserObject,
+    KEY_ANNOTATION,
     NAME_ANNOTATION,
     rbacPath,
     usernameOf,
@@ -28,24 +30,40 @@ export interface User {
     readonly roles: readonly UserRole[];
     /** In ISO 8601. Missing if `quorate users add` was interrupted before it got a token. */
     readonly expires?: string;
+    /** The key that has signed the token is retired, so the token is rejected. */
+    readonly keyRetired?: true;
 }
 
 /** Every user, by name, including those whose token has expired. */
 export async function listUsers(api: ApiCaller): Promise<User[]> {
-    const [accounts, bindings] = await Promise.all([
+    const [accounts, bindings, keys] = await Promise.all([
         listPages<UserObject>(api, { path: ACCOUNTS_PATH }),
         listBindings(api),
+        trustedKeys(api),
     ]);
     return accounts.filter(isUserObject).map((account) => {
         const { name, annotations } = account.metadata;
         const expires = annotations?.[EXPIRY_ANNOTATION];
+        const key = annotations?.[KEY_ANNOTATION];
         return {
             name: ownerOf(account),
             username: usernameOf(name),
             roles: bindings.filter((binding) => bindsAccount(binding, name)).map(roleOf),
             ...(expires !== undefined && { expires }),
+            ...(key !== undefined && keys?.includes(key) === false && { keyRetired: true }),
         };
     });
+}
+
+/** The IDs of the keys whose tokens the API accepts; undefined if it does not publish them to this user. */
+async function trustedKeys(api: ApiCaller): Promise<string[] | undefined> {
+    try {
+        const body = await readBody(api, { path: "/openid/v1/jwks", accept: "application/jwk-set+json" });
+        return (JSON.parse(body.toString()) as { keys: { kid: string }[] }).keys.map(({ kid }) => kid);
+    } catch (error) {
+        if (error instanceof ApiError) return undefined;
+        throw error;
+    }
 }
 
 /** Every ClusterRoleBinding and RoleBinding. */

@@ -9,6 +9,8 @@ export const USERS_LABEL = "quorate.dev/users";
 export const NAME_ANNOTATION = "quorate.dev/user";
 /** On a ServiceAccount: when its token expires. Missing if no token was issued. */
 export const EXPIRY_ANNOTATION = "quorate.dev/expires";
+/** On a ServiceAccount: the ID of the key that has signed its token. */
+export const KEY_ANNOTATION = "quorate.dev/key-id";
 
 /** The path of the users' namespace. */
 export const NAMESPACE_PATH = `/api/v1/namespaces/${USERS_NAMESPACE}`;

@@ -53,6 +53,10 @@ export function runAddUser(user: string, options: AddUserOptions, io: Io): Promi
             io.stderr.write(
                 "quorate: warning: that is earlier than --expires, because the API server has a shorter --service-account-max-token-expiration\n",
             );
+        if (namespace === undefined && (role === "edit" || role === "admin"))
+            io.stderr.write(
+                `quorate: warning: ${user} can become an administrator, through the ServiceAccounts of kube-system; to prevent that, add the user again with --namespace\n`,
+            );
         warnOfExternal(issued, `also gives ${user}`, io);
     });
 }
@@ -101,10 +105,10 @@ function userTable({ users }: UserList, paint: Paint): string {
     if (users.length === 0) return "There are no users. Add one with `quorate users add NAME --role view`.";
     const expiry = (expires: string) =>
         Date.parse(expires) > Date.now() ? timeText(expires) : paint.warn(`${timeText(expires)} (expired)`);
-    const rows = users.map(({ name, roles, expires }) => [
+    const rows = users.map(({ name, roles, expires, keyRetired }) => [
         name,
         roles.map(roleText).join(", ") || "none",
-        expires === undefined ? "no token" : expiry(expires),
+        keyRetired ? paint.warn("rejected since a key rotation") : expires === undefined ? "no token" : expiry(expires),
     ]);
     return plainTable(["user", "role", "expires"], rows, paint);
 }

@@ -16,3 +16,9 @@ export function rejectedTokenHint(expiry: Date | undefined, now: Date): string {
     const why = expiry > now ? "may have been revoked" : `expired at ${expiry.toISOString().slice(0, 19)}Z`;
     return `; the token in your kubeconfig ${why}: an administrator can issue a new kubeconfig with quorate users add`;
 }
+
+/** The ID of the key that has signed a token, by its unverified header; undefined if it is no JWT. */
+export function signingKeyOf(token: string): string | undefined {
+    const [header = ""] = token.split(".");
+    return /"kid":\s*"([^"]+)"/.exec(Buffer.from(header, "base64url").toString())?.[1];
+}
