@@ -64,10 +64,10 @@ export const QUORATE_REMEDIES = {
     updateAddons: "run `quorate upgrade`",
     avoidAddonVersion: "declare another version",
     getKubeconfig: "`quorate kubeconfig` prints the cluster's",
-    renewKubeconfig: "run `pulumi up` to issue a new one",
+    renewKubeconfig: "run `pulumi up` to issue a new one, and `quorate kubeconfig --merge` for kubectl",
     /** What the operator does between the two commands of a rotation of the CAs. */
     fetchRotatedKeys: (generation: number | undefined) =>
-        `set \`security.keyGeneration: ${generation}\`, and run \`pulumi up\` in the cluster's stack and then in those that use its kubeconfig`,
+        `set \`security.keyGeneration: ${generation}\`, run \`pulumi up\` in the cluster's stack and then in those that use its kubeconfig, and run \`quorate kubeconfig --merge\` for kubectl`,
     keepShutdownDelay: "`quorate reconcile` restores it",
     renewEtcdCertificates: "run `quorate certs renew`",
     installSnapshots: "run pulumi up",

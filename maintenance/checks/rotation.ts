@@ -1,5 +1,5 @@
 import { inventoryHosts } from "../../model/inventory";
-import { hasReached } from "../ports/rotation";
+import { hasReached, REPLACE_KUBECONFIGS } from "../ports/rotation";
 import { remediesFor } from "../ports/distributions/distribution";
 import type { Observation } from "./facts/clusterFacts";
 import { valueOf } from "./facts/queryResult";
@@ -27,8 +27,9 @@ export const rotation: Check<Observation> = {
         const again = `run \`quorate rotate${progress.scope === "all" ? "" : " --only-encryption"}\``;
         if (!hosts.every((each) => hasReached(each, "switched")))
             return finding("not every host uses the new keys yet", again);
-        const isFetched = progress.scope !== "all" || progress.newCaHash === inventory.caHash;
-        const fetch = isFetched ? "" : `${remediesFor(inventory).fetchRotatedKeys(progress.generation)}; then `;
-        return finding("the old keys still work", fetch + finish);
+        if (progress.scope !== "all") return finding("the old keys still work", finish);
+        const isFetched = progress.newCaHash === inventory.caHash;
+        const fetch = isFetched ? "" : `${remediesFor(inventory).fetchRotatedKeys(progress.generation)}; `;
+        return finding("the old keys still work", `${fetch}${REPLACE_KUBECONFIGS}; then ${finish}`);
     },
 };

@@ -82,3 +82,6 @@ export function hasReached(progress: RotationProgress | undefined, milestone: Mi
 
 /** The advice for a command that an unfinished rotation prevents. */
 export const FINISH_ROTATION = "finish it first; `quorate status` names the next step";
+
+/** What the operator does for everybody else before the old keys are retired. */
+export const REPLACE_KUBECONFIGS = "replace every other kubeconfig, the personal ones with `quorate users add`";

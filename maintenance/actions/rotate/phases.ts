@@ -65,7 +65,7 @@ const distributeKeys: Phase<Scope> = {
     name: "distribute-keys",
     purpose: "change",
     keepsServing: true,
-    title: () => "create the new keys once, and give each host what its role needs; nothing uses them yet",
+    title: () => "create the new keys once, and give each host what its role needs",
     async run(scope) {
         const { rotation } = scope.ports;
         const { id, scope: keys } = scope.settings.rotation;

@@ -1,5 +1,5 @@
 import type { ClusterInventory } from "../../../model/inventory";
-import type { RotationProgress } from "../../ports/rotation";
+import { REPLACE_KUBECONFIGS, type RotationProgress } from "../../ports/rotation";
 import { remediesFor } from "../../ports/distributions/distribution";
 import type { Step } from "../../engine/plan";
 import { hostLines, hostsText, roundLines, stepLines } from "../../engine/planLines";
@@ -79,9 +79,10 @@ export function switchedText(progress: RotationProgress, inventory: ClusterInven
         return "new Secrets get the new key; retire the old one with `quorate rotate --finish`";
     return [
         "every host uses the new keys, and the old ones still work. Next:",
+        "  - give each Pulumi Kubernetes provider in your own programs a `clusterIdentifier`, or the new CA replaces all of its objects",
         `  - ${remediesFor(inventory).fetchRotatedKeys(progress.generation)}`,
-        "  - give each Pulumi Kubernetes provider a `clusterIdentifier` first, or the new CA replaces all of its objects",
-        "  - replace every other kubeconfig, and restart scrapers that verify kubelets, such as Prometheus",
+        `  - ${REPLACE_KUBECONFIGS}`,
+        "  - restart scrapers that verify kubelets, such as Prometheus",
         "  - retire the old keys with `quorate rotate --finish`",
     ].join("\n");
 }
@@ -89,5 +90,5 @@ export function switchedText(progress: RotationProgress, inventory: ClusterInven
 /** What is left to the operator after a rotation. */
 export function finishedText(scope: Pass["scope"], inventory: ClusterInventory): string {
     if (scope !== "all") return "the old encryption key is retired";
-    return `the old keys are retired; for a kubeconfig without the old CA, ${remediesFor(inventory).renewKubeconfig}. Pods trust that CA until they restart: after a compromise, run \`quorate reboot\``;
+    return `the old keys are retired; for a kubeconfig without the old CA, ${remediesFor(inventory).renewKubeconfig}. Other kubeconfigs trust that CA until you replace them, and pods until they restart: after a compromise, add each user again, and run \`quorate reboot\``;
 }

@@ -8,7 +8,7 @@ import type { Pass } from "../../actions/rotate/settings";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { run } from "../../engine/run";
-import type { MaintenanceCluster } from "../../engine/session";
+import type { MaintenanceCluster, Session } from "../../engine/session";
 import type { RunOptions } from "../options/runOptions";
 import { newRunSession, sessionOf, withCluster } from "../session";
 
@@ -25,11 +25,11 @@ export function rotateKeys(cluster: MaintenanceCluster, options: RotateOptions, 
     return (options.finish ? retire : switchKeys)(cluster, options, io);
 }
 
-async function runStage(cluster: MaintenanceCluster, options: RotateOptions, io: Io) {
+async function runStage(cluster: MaintenanceCluster, options: RotateOptions, io: Io, session: Partial<Session> = {}) {
     const planned: { pass?: Pass | undefined } = {};
     const renewal = renewalForRotation(cluster.inventory, { ...options, host: [] });
     const job = rotateJob(cluster, options, io, renewal, (pass) => void (planned.pass = pass));
-    const code = await run(job, await newRunSession(cluster, options, io));
+    const code = await run(job, { ...(await newRunSession(cluster, options, io)), ...session });
     return { code, stage: planned.pass?.stage, continues: code === EXIT.ok && options.dryRun !== true };
 }
 
@@ -58,7 +58,9 @@ async function retire(cluster: MaintenanceCluster, options: RotateOptions, io: I
         const code = await run(defragJob(cluster, { force: true }), sessionOf(confirmed, io));
         if (code !== EXIT.ok) return code;
     }
-    const { code, continues, stage } = await runStage(cluster, confirmed, io);
+    const { code, continues, stage } = await runStage(cluster, confirmed, io, {
+        whyUnmeasured: "this stage restarts nothing",
+    });
     if (!continues) return code;
     // A host that has joined meanwhile took this run's place.
     if (stage === "retire") return retire(cluster, { ...options, yes: true }, io);

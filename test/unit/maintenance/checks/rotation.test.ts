@@ -31,11 +31,11 @@ describe("the status of a key rotation", () => {
         );
         assert.match(
             findings(switched, kubeadmInventory()),
-            /still work: copy .*admin.conf.*`quorate discover`; then run/,
+            /still work: copy .*admin.conf.*`quorate discover`; .*`quorate users add`; then run/,
         );
         assert.match(
             findings(switched, { ...sampleInventory(), caHash: "sha256:bb" }),
-            /still work: run `quorate rotate --finish`$/,
+            /still work: replace every other kubeconfig.*; then run `quorate rotate --finish`$/,
         );
         assert.match(
             findings([SWITCHED, `${ABOUT}applied retire\n`, ""]),

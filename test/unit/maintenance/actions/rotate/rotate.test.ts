@@ -35,7 +35,10 @@ describe("quorate rotate", () => {
         assert.match(await succeeds("rotate --finish --yes"), /No rotation is in progress/);
         assert.match(await succeeds("rotate --dry-run"), /1\. take a snapshot, and give the new keys[^]*Stage trust/);
         await refuses("rotate", /needs confirmation/);
-        assert.match(await succeeds("rotate --yes"), /set `security.keyGeneration: 1`[^]*quorate rotate --finish/);
+        assert.match(
+            await succeeds("rotate --yes"),
+            /clusterIdentifier[^]*set `security.keyGeneration: 1`[^]*kubeconfig --merge[^]*users add[^]*quorate rotate --finish/,
+        );
         assert.deepEqual([stages(), operator.world.releases.snapshots], [["switch"], 1]);
         assert.match(await succeeds("rotate --yes"), /Every host uses the new keys[^]*keyGeneration: 1/);
 
@@ -54,7 +57,9 @@ describe("quorate rotate", () => {
         operator.world.hosts.get("w1").upAt = 0;
         await refuses("rotate --finish", /needs confirmation/);
 
-        assert.match(await succeeds("rotate --finish --yes"), /the old keys are retired.*quorate reboot/);
+        const finished = await succeeds("rotate --finish --yes");
+        assert.match(finished, /the old keys are retired[^]*kubeconfig --merge[^]*quorate reboot/);
+        assert.match(finished, /not measured \(this stage restarts nothing\)/);
         assert.deepEqual([stages(), keys().created, operator.world.releases.snapshots], [["retire"], 1, 2]);
         assert.deepEqual(
             [...operator.etcd.hosts.values()].map(({ defragmentations }) => defragmentations),
