@@ -103,7 +103,7 @@ for (const [profile, member] of Object.entries({ default: "cp1", "external-etcd"
                     const command = `systemctl ${verb} nftables && while systemctl list-jobs | grep -q quorate-; do sleep 0.1; done`;
                     for (const host of others) await lab.on(host, command);
                     await assertClosed(others);
-                    assert.match(await lab.on("lb1", "nft list table inet quorate"), /ttl 255 accept/);
+                    assert.match(await lab.on("lb1", "nft list table inet quorate"), /ip ttl 255 .* accept/);
                 }
             } finally {
                 const restore =
