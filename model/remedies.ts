@@ -68,6 +68,7 @@ export const QUORATE_REMEDIES = {
     /** What the operator does between the two commands of a rotation of the CAs. */
     fetchRotatedKeys: (generation: number | undefined) =>
         `set \`security.keyGeneration: ${generation}\`, run \`pulumi up\` in the cluster's stack and then in those that use its kubeconfig, and run \`quorate kubeconfig --merge\` for kubectl`,
+    declareNode: "add it to the configuration and run `pulumi up`",
     keepShutdownDelay: "`quorate reconcile` restores it",
     renewEtcdCertificates: "run `quorate certs renew`",
     installSnapshots: "run pulumi up",
@@ -161,6 +162,7 @@ export const KUBEADM_REMEDIES: Remedies = {
     renewKubeconfig: "copy /etc/kubernetes/admin.conf from a control plane",
     fetchRotatedKeys: () =>
         "copy /etc/kubernetes/admin.conf from a control plane, and update the cluster file with `quorate discover`",
+    declareNode: "run `quorate discover --save FILE`",
     keepShutdownDelay:
         "`kubeadm upgrade` rewrites the file, so also add the flags to apiServer.extraArgs in the ConfigMap kubeadm-config, and the grace period to a kubeadm patch",
     renewEtcdCertificates:

@@ -6,7 +6,7 @@ import type { RotationScope } from "../../../steps/rotation/rotationScripts";
 import { shortList } from "../../base/shortList";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import { hasReached, type HostKeys, type RotationProgress } from "../../ports/rotation";
-import { distributionOf, remediesFor } from "../../ports/distributions/distribution";
+import { remediesFor } from "../../ports/distributions/distribution";
 import { certifiedHosts } from "../../checks/facts/topology";
 import type { RollingContext } from "../../phases/hostScope";
 import type { NextStage, RotatedHost } from "./nextStage";
@@ -38,9 +38,7 @@ export async function undeclaredProblems(
     scope: RotationScope,
 ): Promise<string[]> {
     const known = new Set([...declared.hosts.map(({ name }) => name), ...(declared.outOfService ?? [])]);
-    const add = distributionOf(declared).hasStack
-        ? "add it to the configuration and run `pulumi up`"
-        : "run `quorate discover --save FILE`";
+    const { declareNode } = remediesFor(declared);
     const problems: string[] = [];
     for (const { name } of (await nodes.list()).filter((node) => !known.has(node.name))) {
         // A join that was interrupted leaves an API server on a node that has no role yet.
@@ -49,7 +47,7 @@ export async function undeclaredProblems(
             (await nodes.nodeLocalPods(name)).staticPods.some((pod) => pod.startsWith("kube-system/kube-apiserver-"));
         if (isAffected)
             problems.push(
-                `node ${name} is not in the inventory, and would be locked out: ${add}, or reset its host and delete the node`,
+                `node ${name} is not in the inventory, and would be locked out: ${declareNode}, or reset its host and delete the node`,
             );
     }
     return problems;
