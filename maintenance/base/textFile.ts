@@ -1,5 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { ConfigError } from "../../model/configError";
+import { encodingOf } from "../../model/textEncoding";
 
 /** How to read one kind of file that a user supplies. */
 export interface TextFileKind {
@@ -14,7 +15,6 @@ export interface TextFileKind {
 }
 
 const CHUNK_BYTES = 64 * 1024;
-const UTF16_BY_MARK: Readonly<Record<string, string>> = { fffe: "utf-16le", feff: "utf-16be" };
 
 /** A supposed path that may be a secret: several lines, JSON, a PEM or age key, or a long run of Base64. */
 const CONTENT = /\n|^\s*\{|PRIVATE KEY|(SECRET-KEY|secret-key)-|[A-Z0-9]{50}|[A-Za-z0-9+=]{65}/;
@@ -67,7 +67,8 @@ export function decodeText(bytes: Buffer, path: string, kind: TextFileKind): str
     }
     if ((kind.lenient ? text.slice(0, 2) : text).includes("\0"))
         throw refuse("contains NUL bytes, so it is binary data, UTF-32, or UTF-16 without a byte order mark");
-    return text.replace(/\r\r\n|\r\n?/g, "\n");
+    // Files that were joined have a byte order mark at the start of each part.
+    return text.replace(/\r\r\n|\r\n?/g, "\n").replaceAll("\n\uFEFF", "\n");
 }
 
 /** The reverse of `decodeText`: the text in the encoding, and with the byte order mark and line ending, of the original bytes. */
@@ -78,10 +79,6 @@ export function encodeLike(original: Buffer, text: string): Buffer {
         (before.startsWith("\uFEFF") ? "\uFEFF" : "") + text.replaceAll("\n", /\r?\n/.exec(before)?.[0] ?? "\n");
     if (encoding === "utf-8") return Buffer.from(saved);
     return encoding === "utf-16le" ? Buffer.from(saved, "utf16le") : Buffer.from(saved, "utf16le").swap16();
-}
-
-function encodingOf(bytes: Buffer): string {
-    return UTF16_BY_MARK[bytes.toString("hex", 0, 2)] ?? "utf-8";
 }
 
 function readOnce(path: string, limit: number): Buffer | undefined {

@@ -11,7 +11,9 @@ export interface KnownHost {
 }
 
 /** Looks a host up in the content of known_hosts, with OpenSSH. Ignores CAs. @throws Error if ssh-keygen fails */
-export function knownHost(knownHosts: string, address: string, port: number): KnownHost {
+export function knownHost(content: string, address: string, port: number): KnownHost {
+    // PowerShell's `>>` appends UTF-16, whatever the file's encoding is.
+    const knownHosts = content.replaceAll("\0", "");
     const host = (port === 22 ? address : `[${address}]:${port}`).toLowerCase();
     const entries = knownHosts === "" ? [] : [...linesFor(host, knownHosts).matchAll(ENTRY)];
     return {

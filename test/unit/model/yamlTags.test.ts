@@ -24,6 +24,12 @@ describe("a YAML value that starts with an exclamation mark", () => {
             writeFileSync(join(directory, "stacks/Pulumi.prod.yml"), text);
             refuseDroppedTags(directory, "prod");
         },
+        "stack file in UTF-16"(value) {
+            writeFileSync(join(directory, "Pulumi.yaml"), "name: shop\n");
+            const text = `\uFEFFconfig:\n  quorate:cluster:\n    ${checks(value)}`.replaceAll("\n", "\r\n");
+            writeFileSync(join(directory, "Pulumi.prod.yaml"), text, "utf16le");
+            refuseDroppedTags(directory, "prod");
+        },
     };
     for (const [name, read] of Object.entries(readers))
         it(`is refused in a ${name} until it is quoted`, () => {

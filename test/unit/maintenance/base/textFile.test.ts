@@ -49,6 +49,10 @@ describe("reading a user's text file", () => {
         });
     }
 
+    it("reads files that were joined with their byte order marks", () => {
+        assert.equal(readTextFile(saveFile(`\uFEFF${TEXT}---\r\n\uFEFF${TEXT}`), KIND), `${TEXT}---\n${TEXT}`);
+    });
+
     it("reads an empty file", () => assert.equal(readTextFile(saveFile(""), KIND), ""));
 
     for (const [name, content, message] of [

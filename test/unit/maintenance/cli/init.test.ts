@@ -229,6 +229,12 @@ describe("quorate init", () => {
             assert.equal(printed().out, "");
         });
 
+        it("finds a line that PowerShell has appended to known_hosts in UTF-16", async () => {
+            const knownHosts = `# hosts\n${Buffer.from(`10.0.0.21 ${OTHER_HOST_KEY}\n`, "utf16le")}`;
+            const run = runInit(options({ ...FIVE, yes: true }), fakeIo().io, { ...keys, knownHosts });
+            await assert.rejects(run, /cp1 \(10\.0\.0\.21\) shows an SSH key that differs/);
+        });
+
         it("advises removing a changed key by the name that it has with another SSH port", async () => {
             const knownHosts = `[10.0.0.21]:2222 ${OTHER_HOST_KEY}\n`;
             const initOptions = options({ ...FIVE, sshPort: "2222", yes: true });
