@@ -21,7 +21,8 @@ export function proxyFor(target: URL, environment: NodeJS.ProcessEnv): URL | und
     const url = value.includes("://") ? value : `http://${value}`;
     if (!/^(https?|socks\w*):/i.test(url) || !URL.canParse(url))
         throw new Error(`${variable} is not an HTTP, HTTPS or SOCKS URL`);
-    return new URL(url);
+    // As in curl, a percent sign that starts no escape stands for itself.
+    return new URL(url.replace(/%(?![\da-f]{2})/gi, "%25"));
 }
 
 /** As in curl and Go: `*`, a network, or an address or domain with an optional port. */

@@ -16,3 +16,10 @@ describe("no_proxy", () => {
             assert.deepEqual(`${bypassing} ${others}`.split(" ").filter(isDirect), bypassing.split(" "));
         });
 });
+
+describe("a proxy's password", () => {
+    it("may have a percent sign that is not an escape, as for curl", () => {
+        const proxy = proxyFor(new URL("https://hooks.example.org"), { https_proxy: "http://ann:50%off%40@p:1" });
+        assert.equal(decodeURIComponent(proxy!.password), "50%off@");
+    });
+});
