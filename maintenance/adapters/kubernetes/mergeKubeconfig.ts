@@ -27,15 +27,19 @@ export function renamed(source: { readonly subject: string; readonly text: strin
     };
 }
 
-/** A cluster is known by its CA. During a rotation it has two, and its address stays the same. */
-function isSameCluster(found: KubeconfigEntry | undefined, own: KubeconfigEntry): boolean {
-    const authority = (entry?: KubeconfigEntry) => entry?.settings["certificate-authority-data"];
+const authority = (entry?: KubeconfigEntry): unknown => entry?.settings["certificate-authority-data"];
+
+function haveCommonCa(one: KubeconfigEntry | undefined, other: KubeconfigEntry | undefined): boolean {
     const trusted = (entry?: KubeconfigEntry) =>
         certificatesIn(Buffer.from(String(authority(entry)), "base64").toString());
+    return trusted(one).some((each) => trusted(other).includes(each));
+}
+
+/** A cluster is known by its CA. During a rotation it has two, and its address stays the same. */
+function isSameCluster(found: KubeconfigEntry | undefined, own: KubeconfigEntry): boolean {
     return (
         authority(found) === authority(own) ||
-        (found?.settings["server"] === own.settings["server"] &&
-            trusted(found).some((each) => trusted(own).includes(each)))
+        (found?.settings["server"] === own.settings["server"] && haveCommonCa(found, own))
     );
 }
 
@@ -45,8 +49,11 @@ export function conflictsIn(data: KubeconfigData, { clusters, users, contexts }:
         entriesOf(data, list).find((entry) => entry.name === name);
     const isOurs = (name: unknown) => isSameCluster(named("clusters", name), clusters);
     const context = named("contexts", contexts.name)?.settings;
+    // Another address of this cluster, such as one control plane's, keeps the CA from before a rotation.
+    const isOurAlias = (name: unknown) =>
+        isOurs(clusters.name) && haveCommonCa(named("clusters", name), named("clusters", clusters.name));
     const usedElsewhere = entriesOf(data, "contexts").some(
-        ({ settings }) => settings["user"] === users.name && !isOurs(settings["cluster"]),
+        ({ settings: { user, cluster } }) => user === users.name && !isOurs(cluster) && !isOurAlias(cluster),
     );
     const user = named("users", users.name);
     const isOthersUser = !named("clusters", clusters.name) && !isDeepStrictEqual(user?.settings, users.settings);

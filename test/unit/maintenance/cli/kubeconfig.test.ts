@@ -124,6 +124,20 @@ describe("quorate kubeconfig", () => {
         assert.equal((await quorate(["--merge"], { own: elsewhere })).code, 4);
     });
 
+    it("follows a rotation while another context reaches one control plane as the same user", async () => {
+        const pem = (name) => `-----BEGIN CERTIFICATE-----\n${name}\n-----END CERTIFICATE-----\n`;
+        const trusting = (...names) => admin("sample", btoa(names.map(pem).join("")), names.join());
+        await quorate(["--merge"], { own: trusting("old") });
+        const edited = parse(text());
+        edited.clusters.push({ name: "cp1", cluster: { ...edited.clusters[0].cluster, server: "https://cp1:6443" } });
+        edited.contexts.push({ name: "cp1", context: { cluster: "cp1", user: "admin@sample" } });
+        fs.writeFileSync(config, stringify(edited));
+        for (const names of [["new", "old"], ["new"]]) {
+            const { code, err } = await quorate(["--merge"], { own: trusting(...names) });
+            assert.equal(code, 0, err);
+        }
+    });
+
     it("refuses to overwrite credentials of the same name that no context uses", async () => {
         const before = "users:\n- name: admin@sample\n  user: {token: other}\n";
         fs.writeFileSync(config, before);
