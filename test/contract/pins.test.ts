@@ -16,7 +16,9 @@ const SDK = "@pulumi/pulumi";
 const declaredVersions = () => {
     const { dependencies, devDependencies } = json("package.json");
     // The lock file pins the SDK to the lowest version of its range.
-    return Object.entries({ ...dependencies, ...devDependencies, [SDK]: String(dependencies[SDK]).replace("^", "") });
+    const declared = { ...dependencies, ...devDependencies, [SDK]: String(dependencies[SDK]).replace("^", "") };
+    // An alias is `npm:PACKAGE@VERSION`.
+    return Object.entries(declared).map(([name, version]) => [name, String(version).replace(/^npm:.+@/, "")]);
 };
 
 describe("npm packages", () => {
