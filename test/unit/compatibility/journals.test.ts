@@ -27,8 +27,8 @@ describe("a journal of the released version", () => {
             const [{ action, plan, settings }] = stored;
             const { journal } = ROLLING_ACTIONS.find((each) => each.name === action)!;
             assert.deepEqual(lostFields(plan.steps, readPlan(plan).steps), []);
-            // The rest of an upgrade's plan is only printed.
-            if (action !== "upgrade") assert.deepEqual(lostFields(plan, planSchema.parse(plan)), []);
+            // The rest of an upgrade's plan is only printed, and a rotation's has only steps.
+            if (!["upgrade", "rotate"].includes(action)) assert.deepEqual(lostFields(plan, planSchema.parse(plan)), []);
             assert.deepEqual(lostFields(settings, journal.write(journal.read(settings))), []);
         });
     }

@@ -43,12 +43,14 @@ export function worldAt({ inventory, worlds }, entry: number): World {
         ...world,
         ...stored,
         ...(stored.releases && { releases: { canaries: {}, ...stored.releases } }),
+        ...(stored.keys && { keys: { ...stored.keys, hosts: new Map(Object.entries(stored.keys.hosts)) } }),
+        ...(stored.spread && { spread: new Map(Object.entries(stored.spread)) }),
         hosts: world.hosts,
         pods: new Map(Object.entries(stored.pods)),
         singles: new Set(stored.singles),
         ingress: new Map(Object.entries(stored.ingress)),
         apiDrained: new Set(stored.apiDrained),
-        lease: {
+        lease: stored.lease && {
             ...stored.lease,
             holder: heldHere(stored.lease.holder),
             acquiredAt: new Date(stored.lease.acquiredAt),

@@ -24,6 +24,7 @@ import { parseEvents } from "../../../maintenance/probe/maintenanceEvents";
 import { parseProbeReport } from "../../../maintenance/probe/reportShape";
 import { sampleSchema } from "../../../maintenance/probe/sample";
 import { availabilityPage } from "../../../maintenance/report/availabilityPage";
+import { parseClusterConfig } from "../../../model/clusterConfig";
 import { clusterFileInventory, parseClusterFile } from "../../../model/clusterFile";
 import { Duration } from "../../../model/duration";
 import { parseInventory } from "../../../model/inventory";
@@ -77,6 +78,13 @@ describe("what the released version stored", () => {
                 assert.deepEqual(lostFields(stored, parseInventory(stored)), []);
             });
         }
+    });
+
+    it("is accepted as a stack's configuration, with the keys that version 0.5.0 added", () => {
+        const stored = releasedJson("config-0.5.0.json");
+        const config = parseClusterConfig(stored);
+        assert.deepEqual(lostFields({ security: stored.security, disposable: stored.disposable }, config), []);
+        assert.ok(config.snapshots.areDeclined);
     });
 
     describe("as a cluster file", () => {
@@ -261,6 +269,15 @@ describe("what the released version stored", () => {
             const report = parseProbeReport(releasedText(file), file);
             assert.deepEqual(lostFields(releasedJson(file), report), ["/schemaVersion", "/verdict"]);
             assert.equal(report.verdict, "inconclusive");
+            assert.match(availabilityPage(report), /class="verdict warn"><strong>inconclusive</);
+        });
+
+        it("is read with every field, and shown: an inconclusive report with an announced outage in version 3", () => {
+            const file = "probe/0.5.0-report.json";
+            const { schemaVersion, ...stored } = releasedJson(file);
+            const report = parseProbeReport(releasedText(file), file);
+            assert.deepEqual([schemaVersion, lostFields(stored, report)], [3, []]);
+            assert.equal(report.announcedOutages?.[0]?.workload, "StatefulSet shop/db");
             assert.match(availabilityPage(report), /class="verdict warn"><strong>inconclusive</);
         });
 
