@@ -81,9 +81,12 @@ describe("a second pulumi up", () => {
         );
     });
 
-    it("creates no token when only control planes join, because they create their own", async () => {
+    it("reads the keys again, but creates no token, when only control planes join: they create their own", async () => {
         const { program } = await recordLaterUp(["cp2"]);
-        assert.deepEqual(rerunSteps((await defaultCluster()).program, program), ["cp2-identity"]);
+        assert.deepEqual(rerunSteps((await defaultCluster()).program, program), [
+            "cp2-identity",
+            "sample-control-plane-pki",
+        ]);
     });
 });
 
