@@ -15,11 +15,11 @@ const HOME = "/var/lib/quorate-admin";
 const PROVIDE = {
     deb: `mkdir -p /tmp/base/DEBIAN
 printf '%s\\n' 'Package: base' 'Version: 1' 'Architecture: all' 'Maintainer: test' 'Description: test' \\
-    'Provides: libc6, libstdc++6, openssh-client, passwd' >/tmp/base/DEBIAN/control
+    'Provides: libatomic1, libc6, libstdc++6, openssh-client, passwd' >/tmp/base/DEBIAN/control
 dpkg-deb --build /tmp/base /tmp/base.deb
 dpkg --install /tmp/base.deb`,
     rpm: `printf '%s\\n' 'Name: base' 'Version: 1' 'Release: 1' 'Summary: test' 'License: MIT' 'BuildArch: noarch' \\
-    'Provides: glibc libstdc++ openssh-clients shadow-utils' %description %files >/tmp/base.spec
+    'Provides: glibc libatomic libstdc++ openssh-clients shadow-utils' %description %files >/tmp/base.spec
 rpmbuild --quiet -bb --define '_rpmdir /tmp' /tmp/base.spec
 rpm --install /tmp/noarch/base-*.rpm`,
 };

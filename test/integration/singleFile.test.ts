@@ -25,7 +25,6 @@ const WITH_TEST_COMMANDS = `
 import { run } from "./maintenance/cli/main";
 import { runProcess } from "./maintenance/cli/processIo";
 import { startProber } from "./maintenance/cli/proberProcess";
-import { loadScript } from "../../steps/hostScript";
 import { sharedScriptsDigest } from "./steps/shared/sharedScripts";
 const [command, directory, outputs] = process.argv.slice(2);
 if (command === "scripts") console.log(sharedScriptsDigest());
