@@ -5,7 +5,7 @@ import path from "node:path";
 import { GETS_AND_POSTS } from "../../lab/cluster/quorate";
 import { applicationHost, probeOptions, type Scheme } from "../../lab/cluster/workloadsConfig";
 import { labNetwork } from "../../lab/topology";
-import { type ProbeReport, probeReportSchema } from "../../maintenance/probe/reportShape";
+import { parseProbeReport, type ProbeReport } from "../../maintenance/probe/reportShape";
 import { newestRun } from "./cluster/runFolders";
 import type { ClusterLab } from "./clusterLab";
 
@@ -47,8 +47,13 @@ export const API: readonly string[] = ["--api-rate", "20"];
 
 /** The request counts from the newest run's prober. */
 export function countedInRun(lab: Pick<ClusterLab, "runs">): Counted {
-    const text = readFileSync(path.join(newestRun(lab), "availability/report.json"), "utf8");
-    return countRequests(probeReportSchema.parse(JSON.parse(text)));
+    return countRequests(reportIn(path.join(newestRun(lab), "availability")));
+}
+
+/** The prober of a released version writes an earlier format. */
+function reportIn(directory: string): ProbeReport {
+    const file = path.join(directory, "report.json");
+    return parseProbeReport(readFileSync(file, "utf8"), file);
 }
 
 /** The counts as text. */
@@ -109,7 +114,7 @@ export async function probeDuring(
         prober.kill("SIGTERM");
         await exited;
     }
-    return { report: probeReportSchema.parse(JSON.parse(readFileSync(path.join(out, "report.json"), "utf8"))), output };
+    return { report: reportIn(out), output };
 }
 
 /**

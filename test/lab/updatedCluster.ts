@@ -7,6 +7,7 @@ import { until } from "../../lab/wait";
 import { QUORATE_VERSION } from "../../model/quorateVersion";
 import { BackgroundProcess } from "./cluster/backgroundProcess";
 import { healthy } from "./cluster/healthy";
+import { kubectlOk } from "./cluster/pods";
 import { assertRestored, enableSnapshots, type MarkedSnapshot, markedSnapshot, restore } from "./cluster/restored";
 import { journal, runs } from "./cluster/runFolders";
 import { bootIds, HOSTS, lockHolder, assertNoLeftovers } from "./cluster/traces";
@@ -59,7 +60,7 @@ function updatesFrom(suite: Suite, commit: string, version: string): void {
 
     it("restarts no container and fails no request in the first pulumi up, after which nothing is left to change", async () => {
         const processes = () => Promise.all(HOSTS.map(async (host) => `${host}\n${await lab.on(host, PROCESSES)}`));
-        const before = await processes();
+        const [before, podsBefore] = [await processes(), await podsExceptIngress(lab)];
         assert.match(before[HOSTS.indexOf("cp1")]!, /^[0-9a-f]{64} \d+$/m);
         // The HAProxy of 957e9c5a is reloaded under traffic, and closes idle connections. Clients retry only a GET then.
         const methods = commit === "957e9c5a" ? [] : ["--method", "GET,POST", "--body-file", PROBE_BODY_FILE];
@@ -79,8 +80,8 @@ function updatesFrom(suite: Suite, commit: string, version: string): void {
         assert.equal(await appliedBy(), version);
         await whileProbing(lab, "pulumi up", upBothStacks, [...APPLICATION, ...methods]);
         assert.equal(await appliedBy(), QUORATE_VERSION);
-        // The workloads stack of 957e9c5a gets a new Skipper flag, in a rolling update.
-        if (commit !== "957e9c5a") assert.deepEqual(await processes(), before);
+        // The workloads stack changes Skipper's flags, in a rolling update.
+        assert.deepEqual(await podsExceptIngress(lab), podsBefore);
         const preview = await lab.pulumi("preview", "--expect-no-changes");
         assert.equal(preview.status, 0, preview.stderr + preview.stdout);
         await healthy(lab);
@@ -92,6 +93,16 @@ function updatesFrom(suite: Suite, commit: string, version: string): void {
         await restore(lab, snapshot.name);
         await assertRestored(lab, snapshot);
     });
+}
+
+/** The name and the containers of each running pod that is not Skipper's. */
+async function podsExceptIngress(lab: ClusterLab): Promise<string[]> {
+    const columns = "--output=custom-columns=NAME:.metadata.name,CONTAINERS:.status.containerStatuses[*].containerID";
+    const table = await kubectlOk(lab, "get", "pods", "-A", "--field-selector=status.phase=Running", columns);
+    return table
+        .split("\n")
+        .filter((line) => !line.includes("skipper"))
+        .map((line) => line.replace(/\s+/g, " "));
 }
 
 /** Kills `quorate reboot` when the first control plane is drained, out of the load balancers, and told to reboot. */
