@@ -59,7 +59,10 @@ function updatesFrom(suite: Suite, commit: string, version: string): void {
     });
 
     it("restarts no container and fails no request in the first pulumi up, after which nothing is left to change", async () => {
-        const processes = () => Promise.all(HOSTS.map(async (host) => `${host}\n${await lab.on(host, PROCESSES)}`));
+        // The changelog announces the restart of containerd, which its containers survive.
+        const processesOn = async (host: string) =>
+            (await lab.on(host, PROCESSES)).replace(/^MainPID=\d+\nId=containerd\.service$/m, "");
+        const processes = () => Promise.all(HOSTS.map(async (host) => `${host}\n${await processesOn(host)}`));
         const [before, podsBefore] = [await processes(), await podsExceptIngress(lab)];
         assert.match(before[HOSTS.indexOf("cp1")]!, /^[0-9a-f]{64} \d+$/m);
         // The HAProxy of 957e9c5a is reloaded under traffic, and closes idle connections. Clients retry only a GET then.
