@@ -16,7 +16,7 @@ import { assertNothingBroken, assertNothingLeft } from "../maintenance/engine/si
 import { Operator } from "../maintenance/rolling/preflight/operator";
 import { apiWith } from "./objectStore";
 import { lostFields, releasedJson } from "./released";
-import { afterEachKill, linesOf, storedRuns, vocabulary, worldAt } from "./releasedRuns";
+import { afterEachKill, assertNothingRenamed, linesOf, storedRuns, worldAt } from "./releasedRuns";
 
 describe("what version 0.4.0 stored about dead and stuck hosts", () => {
     const { home, continueRun, finish } = storedRuns();
@@ -110,11 +110,7 @@ describe("what version 0.4.0 stored about dead and stuck hosts", () => {
 
         it("uses no phase, state or note that has been renamed since", async () => {
             const world = worldAt(releasedJson(`journals/${name}/cluster.json.br`), 0);
-            const today = vocabulary(await finish(world, lines.slice(0, 1), executePlan));
-            assert.deepEqual(
-                vocabulary(lines).filter((word) => !today.includes(word)),
-                [],
-            );
+            assertNothingRenamed(lines, await finish(world, lines.slice(0, 1), executePlan));
         });
     });
 

@@ -12,7 +12,7 @@ import { plannedHosts, planSchema, readPlan } from "../../../maintenance/engine/
 import { readSettings } from "../../../maintenance/phases/runSettings";
 import { fakeClock } from "../../fakes/fakeClock";
 import { lostFields, releasedJson, releasedNames } from "./released";
-import { afterEachKill, linesOf, storedRuns, vocabulary, worldAt } from "./releasedRuns";
+import { afterEachKill, assertNothingRenamed, linesOf, storedRuns, worldAt } from "./releasedRuns";
 
 const SIMULATED = releasedNames("journals").filter((name) => /^(reboot|certs)-/.test(name));
 
@@ -82,11 +82,7 @@ describe("a journal of the released version", () => {
         });
 
         it(`uses no phase, state or note that has been renamed since: ${name}`, async () => {
-            const today = vocabulary(await finish(worldAt(cluster, 0), lines.slice(0, 1), executePlan));
-            assert.deepEqual(
-                vocabulary(lines).filter((word) => !today.includes(word)),
-                [],
-            );
+            assertNothingRenamed(lines, await finish(worldAt(cluster, 0), lines.slice(0, 1), executePlan));
         });
     }
 

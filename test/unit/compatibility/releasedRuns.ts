@@ -132,3 +132,12 @@ export function storedRuns(changePorts = (_world: World, _ports): unknown => und
 
     return { home: () => home, lastOutput: () => output, store, continueRun, finish };
 }
+
+/** Asserts that a journal of the current code has every phase, state and note of a stored one. */
+export function assertNothingRenamed(stored: readonly string[], current: readonly string[]): void {
+    const today = vocabulary(current);
+    assert.deepEqual(
+        vocabulary(stored).filter((word) => !today.includes(word)),
+        [],
+    );
+}

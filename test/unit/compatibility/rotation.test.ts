@@ -11,7 +11,7 @@ import type { World } from "../maintenance/engine/simulation/world";
 import { bashHost } from "../steps/bashHost";
 import { releasedJson } from "./released";
 import { loadHostFiles } from "./releasedHost";
-import { afterEachKill, linesOf, storedRuns, vocabulary, worldAt } from "./releasedRuns";
+import { afterEachKill, assertNothingRenamed, linesOf, storedRuns, worldAt } from "./releasedRuns";
 
 const ROTATION = "/var/lib/quorate/rotation";
 const PKI = "/etc/kubernetes/pki";
@@ -72,11 +72,7 @@ describe("a key rotation that version 0.5.0 started", () => {
             const cluster = releasedJson(`journals/${name}/cluster.json.br`);
 
             it(`uses no phase, state or note that has been renamed since: ${stage}`, async () => {
-                const today = vocabulary(await finish(worldAt(cluster, 0), lines.slice(0, 1), executePlan));
-                assert.deepEqual(
-                    vocabulary(lines).filter((word) => !today.includes(word)),
-                    [],
-                );
+                assertNothingRenamed(lines, await finish(worldAt(cluster, 0), lines.slice(0, 1), executePlan));
             });
 
             it(`is resumed after a kill in any phase, with the same result: ${stage} @simulation`, async () => {

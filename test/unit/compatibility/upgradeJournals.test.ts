@@ -7,7 +7,7 @@ import { assertConsistent, hostsWith } from "../maintenance/engine/simulation/si
 import { idleWorld, type World } from "../maintenance/engine/simulation/world";
 import { apiWith } from "./objectStore";
 import { releasedJson, releasedNames } from "./released";
-import { afterEachKill, heldHere, linesOf, storedRuns, vocabulary, worldAt } from "./releasedRuns";
+import { afterEachKill, assertNothingRenamed, heldHere, linesOf, storedRuns, worldAt } from "./releasedRuns";
 
 function assertUpgraded(world: World, { settings }): void {
     const { staged, hosts, recorded, images, kubeadm } = world.releases!;
@@ -74,11 +74,7 @@ describe("an upgrade that the released version started", function () {
 
         it(`uses no phase, state or note that has been renamed since: ${name}`, async () => {
             const world = worldAt(releasedJson(`journals/${name}/cluster.json.br`), 0);
-            const today = vocabulary(await finish(world, lines.slice(0, 1), executePlan));
-            assert.deepEqual(
-                vocabulary(lines).filter((word) => !today.includes(word)),
-                [],
-            );
+            assertNothingRenamed(lines, await finish(world, lines.slice(0, 1), executePlan));
         });
 
         it(`is resumed after a kill in any phase: ${name} @simulation`, async () => {

@@ -18,6 +18,9 @@ const admin = (name: string, ca: string, token = "hunter2") =>
         users: [{ name: "kubernetes-admin", user: { token } }],
     });
 
+const pem = (name) => `-----BEGIN CERTIFICATE-----\n${name}\n-----END CERTIFICATE-----\n`;
+const trusting = (...names) => admin("sample", btoa(names.map(pem).join("")), names.join());
+
 describe("quorate kubeconfig", () => {
     let home: string;
     let config: string;
@@ -113,8 +116,6 @@ describe("quorate kubeconfig", () => {
     });
 
     it("follows a rotation of the CA, but does not take another server with a shared CA for its own", async () => {
-        const pem = (name) => `-----BEGIN CERTIFICATE-----\n${name}\n-----END CERTIFICATE-----\n`;
-        const trusting = (...names) => admin("sample", btoa(names.map(pem).join("")), names.join());
         for (const names of [["old"], ["new", "old"], ["new"]]) {
             const { code, err } = await quorate(["--merge"], { own: trusting(...names) });
             assert.equal(code, 0, err);
@@ -125,8 +126,6 @@ describe("quorate kubeconfig", () => {
     });
 
     it("follows a rotation while another context reaches one control plane as the same user", async () => {
-        const pem = (name) => `-----BEGIN CERTIFICATE-----\n${name}\n-----END CERTIFICATE-----\n`;
-        const trusting = (...names) => admin("sample", btoa(names.map(pem).join("")), names.join());
         await quorate(["--merge"], { own: trusting("old") });
         const edited = parse(text());
         edited.clusters.push({ name: "cp1", cluster: { ...edited.clusters[0].cluster, server: "https://cp1:6443" } });
