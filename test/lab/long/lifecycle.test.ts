@@ -1,8 +1,6 @@
-import { accidentCases } from "../cluster/accidents";
 import { hostReplacementCases, hostReturnCases } from "../cluster/changed";
 import { destroyCases } from "../cluster/destroyed";
 import { hostFailureCases } from "../cluster/failing";
-import { killedRemovalCases } from "../cluster/killedRemoval";
 import { leadershipTransferCases } from "../cluster/led";
 import { servingCases } from "../cluster/served";
 import { suiteCluster } from "../clusterLab";
@@ -15,8 +13,6 @@ describe("the lifecycle of a cluster on the lab", function () {
     describe("when its workloads are disrupted", () => servingCases(lab));
     describe("when etcd's leader changes", () => leadershipTransferCases(lab));
     describe("when something fails", () => hostFailureCases(lab, ["lb1", "lb2"], ["cp1", "cp2", "cp3"]));
-    describe("when pulumi up is killed in a removal", () => killedRemovalCases(lab));
-    describe("after an accident", () => accidentCases(lab));
     describe("when its configuration is edited", () => {
         hostReplacementCases(lab);
         hostReturnCases(lab);

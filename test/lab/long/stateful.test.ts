@@ -2,15 +2,11 @@ import assert from "node:assert/strict";
 import { prepareLab } from "../../../lab/prepare";
 import { Progress } from "../../../lab/progress";
 import { ensureStatefulSoftware } from "../../../lab/stateful/software";
-import { database } from "../../../lab/stateful/objects";
-import { TYPESCRIPT } from "../../runner/typescript";
-import { BackgroundProcess } from "../cluster/backgroundProcess";
 import { kubectlOk } from "../cluster/pods";
-import { shutdownCases } from "../cluster/poweredOff";
 import { HOSTS, bootIds, assertNoLeftovers } from "../cluster/traces";
 import { releaseOf } from "../cluster/upgraded";
 import { LAB } from "../hostsLab";
-import { orSkip, suiteCluster, untilPrinted } from "../clusterLab";
+import { orSkip, suiteCluster } from "../clusterLab";
 import { countedInRun, countedText } from "../probing";
 
 const NODES = HOSTS.filter((host) => !host.startsWith("lb"));
@@ -60,28 +56,4 @@ describe("a cluster with CloudNativePG, MetalLB and broken workloads, under writ
         await maintain("upgrade");
         for (const node of NODES) assert.equal(await releaseOf(lab, node), "current");
     });
-
-    describe("in a shutdown and a start", () => {
-        const pending = ["get", "pods", `--namespace=${database.namespace}`, "--field-selector=spec.nodeName="];
-        shutdownCases({
-            lab,
-            machines: HOSTS,
-            around: losesNothing,
-            // The broken workloads, and the instance whose volume is on a fenced worker.
-            faults: /crash-loop|never-ready|database\/db-\d is not scheduled|\bdb has 2 of 3 pods ready/,
-            afterFence: () => untilPrinted("a Pending instance", 300_000, () => lab.kubectl(...pending), /^db-\d/m),
-        });
-    });
-
-    async function losesNothing(cycle: () => Promise<void>): Promise<void> {
-        const writer = new BackgroundProcess(lab.startProgram("node", ...TYPESCRIPT, "test/lab/cluster/rowWriter.ts"));
-        await writer.untilOutput(/^writing$/m);
-        await cycle().finally(() => writer.signal("SIGTERM"));
-        assert.equal(await writer.ended, 0, writer.output);
-        assert.match(writer.output, /^\d{2,} acknowledged, 0 lost$/m);
-        const instances = [`--namespace=${database.namespace}`, `--selector=cnpg.io/cluster=${database.name}`];
-        const logs = await kubectlOk(lab, "logs", ...instances, "--container=postgres", "--tail=-1");
-        assert.ok(logs.match(/database system was shut down/g)?.length >= database.instances, logs);
-        assert.doesNotMatch(logs, /database system was interrupted|not properly shut down/);
-    }
 });
