@@ -179,10 +179,13 @@ const notStarted: Rule = (podCase) => {
     return { rule: "pod-sandbox", cause: `${node} cannot create its sandbox or network`, evidence: [first], next };
 };
 
-/** A container that was running when its host rebooted has the reason Unknown. */
+/** The reasons of a container that was running when its host rebooted, or that kubelet no longer finds. */
+const NO_CRASH = ["Unknown", "ContainerStatusUnknown"];
+
 function lastCrash({ ready, restartCount, state, lastState }: V1ContainerStatus, now: number) {
     const last = state?.terminated ?? lastState?.terminated;
-    if (last === undefined || last.reason === "Unknown" || state?.terminated?.exitCode === 0) return undefined;
+    if (last === undefined || NO_CRASH.includes(last.reason ?? "") || state?.terminated?.exitCode === 0)
+        return undefined;
     return !ready || (restartCount >= 2 && secondsSince(last.finishedAt, now) < GRACE_SECONDS.unready)
         ? last
         : undefined;

@@ -15,6 +15,11 @@ describe("quorate doctor", () => {
         assert.deepEqual(await rules(cluster({ pods: [crashedPod({ reason: "Unknown", exitCode: 255 })] })), []);
     });
 
+    it("takes no container for crashed that was lost with its host's disk", async () => {
+        const lost = crashedPod({ reason: "ContainerStatusUnknown", exitCode: 137 });
+        assert.deepEqual(await rules(cluster({ pods: [lost] })), []);
+    });
+
     it("names a Ready node that waits for a cloud controller manager", async () => {
         const taints = [{ key: "node.cloudprovider.kubernetes.io/uninitialized", effect: "NoSchedule" }];
         const nodes = [{ metadata: { name: "w1" }, spec: { taints }, status: { conditions: READY } }];
