@@ -166,6 +166,8 @@ export interface RestoreChanges extends AdoptionChanges {
      * @param unknown nodes that are not in the snapshot, and must register again first; any that does not is reported
      */
     restoreNodes(host: string, id: string, unknown: readonly string[], report: Report): Promise<void>;
+    /** Waits for the scheduler and the controller manager to have a leader. @returns those that still have none */
+    waitForLeaders(host: string): Promise<readonly string[]>;
 }
 
 export interface RestoreSource {

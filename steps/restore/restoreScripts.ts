@@ -47,6 +47,8 @@ const END_SECONDS = 60;
 const UNIT_END_SECONDS = 120;
 /** The timeout for the restored API to allow deletions. */
 const SETTLE_SECONDS = 300;
+/** The timeout for the scheduler and the controller manager to restart, and to take over their restored Leases. */
+const LEADER_SECONDS = 120;
 /** The timeout for a restarted kubelet to register its node. */
 const REGISTER_SECONDS = 120;
 
@@ -177,6 +179,12 @@ export function settleScript(
         ...(profileOf(host).hasManagedEncryption ? [] : ["readSecrets.sh"]),
     ].map(load);
     return maintenanceScript("settle-restore", settings, RETRY, clientsOf(host), PUBLISH, METRICS_SERVER, ...texts);
+}
+
+/** Prints those of the scheduler and the controller manager that have not renewed their Lease in time. */
+export function waitForLeadersScript(host: ApiServerHost | undefined): string {
+    const settings = { seconds: LEADER_SECONDS };
+    return maintenanceScript("wait-for-leaders", settings, clientsOf(host), load("waitForLeaders.sh"));
 }
 
 /** Points the `kubernetes` Service at only the API servers with these addresses. */

@@ -141,6 +141,7 @@ describe("Kubespray's units, with etcd 3.5", function () {
         const ports = sshCluster(cluster.remote, inventory, {
             settle: () => Promise.resolve({ nodes: NAMES, uids: {}, watch: '{"code":410}' }),
             restoreNodes: () => Promise.resolve(),
+            waitForLeaders: () => Promise.resolve([]),
         });
         await cluster.etcdctl("cp1", "put", "key", "then");
         const name = await ports.recovery.snapshots.create("cp1", () => undefined);

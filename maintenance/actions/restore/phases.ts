@@ -166,13 +166,15 @@ const reconcile: Phase<RestoreScope> = {
     },
 };
 
-async function reconcileAndVerify({ inventory, settings, ports, progress }: RestoreScope): Promise<string[]> {
+async function reconcileAndVerify(scope: RestoreScope): Promise<string[]> {
+    const { inventory, settings, ports, progress } = scope;
     const { id, seen, servers, members, absent } = settings;
     const [host = ""] = [...seen.serving, ...servers, ...members];
     const { nodes, uids, watch, undecryptable } = await ports.restore.settle(host, id, revisionBefore(id), absent);
     const unknown = inventoryNodes(inventory).flatMap(({ name }) => (nodes.includes(name) ? [] : [name]));
     if (unknown.length > 0) progress.report(`${unknown.join(", ")} joined after the snapshot, and must register again`);
     await ports.restore.restoreNodes(host, id, unknown, (line) => progress.warn(line));
+    await waitOrWarn(scope, "leader", ports.restore.waitForLeaders(host), (names) => `for ${names}; check their logs`);
     const others = Object.entries(settings.uids).flatMap(([name, uid]) => ((uids[name] ?? uid) === uid ? [] : [name]));
     return [
         ...(undecryptable === undefined
@@ -201,19 +203,27 @@ const dropOtherKeys: Phase<RestoreScope> = {
             await restore.removeKeys(host);
             await restore.start(host, reportFor(scope, host));
         }
-        await waitForTokens(scope, adoptOn);
+        const details = (names: string) => `in the Secrets ${names}; check kube-controller-manager's logs`;
+        await waitOrWarn(scope, "new token", restore.waitForTokens(adoptOn), details);
     },
 };
 
-/** Only warns: the restore is complete, and a second attempt would restart every API server again. */
-async function waitForTokens({ ports, progress }: RestoreScope, host: string): Promise<void> {
+/**
+ * Only warns: the data is restored, and a second attempt would restart every API server again.
+ * @param wait resolves to the objects that still lack `what`
+ */
+async function waitOrWarn(
+    { progress }: RestoreScope,
+    what: string,
+    wait: Promise<readonly string[]>,
+    details: (names: string) => string,
+): Promise<void> {
     try {
-        const empty = await ports.restore.waitForTokens(host);
-        if (empty.length > 0)
-            progress.warn(`no new token yet in the Secrets ${shortList(empty)}; check kube-controller-manager's logs`);
+        const names = await wait;
+        if (names.length > 0) progress.warn(`no ${what} yet ${details(shortList(names))}`);
     } catch (error) {
         if (!(error instanceof RemoteError)) throw error;
-        progress.warn(`Secrets may have no new token yet: ${errorLine(error)}`);
+        progress.warn(`the wait for each ${what} failed: ${errorLine(error)}`);
     }
 }
 

@@ -18,6 +18,7 @@ import {
     restoreNodesScript,
     settleScript,
     showRestoresScript,
+    waitForLeadersScript,
 } from "../../../steps/restore/restoreScripts";
 import { revisionBump } from "../../ports/restoreRevision";
 import type { RestoreChanges, RestoreReadings, RestoreSource } from "../../ports/restore";
@@ -118,6 +119,10 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
             return parseRestored(stdout);
         },
         restoreNodes: (host, id, unknown, report) => restoreNodes({ run, inventory, report }, host, id, unknown),
+        async waitForLeaders(host) {
+            const what = "waiting for the scheduler and the controller manager";
+            return (await run(host, waitForLeadersScript(on(host)), what, LONG)).match(/\S+/g) ?? [];
+        },
         ...adoptionControl({ run, change }, inventory),
     };
 }

@@ -351,6 +351,8 @@ export const SENT: readonly string[] = [
     fromOther.writeOwnObjectsScript(sampleInventory(), "0a", 7),
     fromOther.renewSecretsScript(sampleInventory(), 7),
     fromOther.WAIT_FOR_TOKENS,
+    restore.waitForLeadersScript(undefined),
+    restore.waitForLeadersScript(kubeadm.hosts[0]),
     fromOther.FORGET_KEYS,
     restore.recreateNodesScript("0a"),
     restore.podNetworkScript("10.244.3.0/24"),

@@ -128,6 +128,17 @@ describe("a restore", () => {
             assert.match(err, warning);
         });
 
+    for (const [when, componentsWithoutLeader, warning] of [
+        ["the scheduler gets no leader", () => Promise.resolve(["kube-scheduler"]), /no leader yet for kube-scheduler/],
+        ["the leaders cannot be checked", () => Promise.reject(new RemoteError("cp1", "no SSH")), /leader.*no SSH/],
+    ] as const)
+        it(`succeeds with a warning when ${when}`, async () => {
+            Object.assign(world, { componentsWithoutLeader });
+            const { code, err } = await world.run((cluster) => restoreJob(cluster, SNAPSHOT, { identities: "key" }));
+            assert.deepEqual([code, world.locks], [0, []]);
+            assert.match(err, warning);
+        });
+
     describe("with v1.36.3 declared", () => {
         const onAllControlPlanes = (version: string) => ({ cp1: version, cp2: version, cp3: version });
         for (const [snapshot, running, expected] of [

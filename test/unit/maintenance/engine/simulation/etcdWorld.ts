@@ -102,6 +102,7 @@ export class EtcdWorld {
     kubernetes: Record<string, string> = {};
     watchResponse = '{"code":410}';
     secretsWithoutToken = (): Promise<readonly string[]> => Promise.resolve([]);
+    componentsWithoutLeader = (): Promise<readonly string[]> => Promise.resolve([]);
     isReconciled = false;
     /** Whether a rotation has retired the encryption key of the snapshot. */
     hasRetiredKeys = false;
@@ -586,6 +587,7 @@ export class EtcdWorld {
                     watch: this.watchResponse,
                 })),
                 restoreNodes: change("restoreNodes", () => (this.isReconciled = true)),
+                waitForLeaders: () => this.componentsWithoutLeader(),
             },
         } as unknown as RecoveryPorts;
     }
