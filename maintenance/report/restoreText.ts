@@ -107,3 +107,15 @@ function otherText({ cluster, sameNodes, lostNodes }: OtherCluster): readonly st
         "Tokens in Secrets are reissued: clients outside the cluster need the new ones, and users need new personal kubeconfigs.",
     ];
 }
+
+/**
+ * The restored objects belong to stacks whose Kubernetes providers still have the lost cluster's `clusterIdentifier`.
+ * @param foundingId this cluster's identifier, in hex digits
+ */
+export function workloadStacksText(foundingId: string): string {
+    const filter = `(.. | select(.clusterIdentifier?)).clusterIdentifier = "${foundingId}"`;
+    return [
+        "Pulumi would create the restored objects again; before you update a stack with workloads, run this in its directory:",
+        `  pulumi stack export --stack STACK | jq '${filter}' | pulumi stack import --stack STACK`,
+    ].join("\n");
+}

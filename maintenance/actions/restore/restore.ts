@@ -16,7 +16,7 @@ import type { SshCluster } from "../../engine/session";
 import { refuseExpired } from "../../phases/etcd/preflight";
 import { hasNewData, type SwapSettings } from "../../phases/etcd/swapData";
 import type { RecoveryContext } from "../../phases/hostScope";
-import { restorePlanText } from "../../report/restoreText";
+import { restorePlanText, workloadStacksText } from "../../report/restoreText";
 import { absentPlanLines, findAbsentHosts } from "./absentHosts";
 import { inspectSnapshot, type SnapshotInspection } from "./inspectSnapshot";
 import { controlPlanes, RESTORE, type RestoreSettings } from "./phases";
@@ -131,7 +131,7 @@ function restorePlanner(cluster: SshCluster, name: string, { fromCluster, ...key
             hostLock: { hosts: [...members, ...servers], id, command: withAbsentHosts(command, absent) },
             text: [text, ...absentPlanLines(inventory, absent)].join("\n"),
             ...(plan && { data: plan }),
-            result: () => resultOf(inventory, name, settings, inspected?.hasOtherVersion),
+            result: () => resultOf(inventory, name, settings, inspected),
         };
     };
 }
@@ -139,8 +139,8 @@ function restorePlanner(cluster: SshCluster, name: string, { fromCluster, ...key
 function resultOf(
     inventory: ClusterInventory,
     snapshot: string,
-    { id, seen }: RestoreSettings,
-    hasOtherVersion = false,
+    { id, seen, adoptOn }: RestoreSettings,
+    inspected: SnapshotInspection | undefined,
 ) {
     if (seen.problems.length > 0)
         throw new Error(
@@ -151,11 +151,17 @@ function resultOf(
         inventoryMembers(inventory).map((host) => `${layoutOf(host).etcdDataDirectory}/before-${id}`),
     );
     const kept = `etcd's previous data is kept as ${[...directories].join(" or ")} on each member's host; delete it when you no longer need it`;
-    const upgrade = `\nthe snapshot is of another Kubernetes version; ${remediesFor(inventory).updateAddons} to update kubeadm's configuration and the add-ons`;
-    return {
-        text: `${inventory.clusterName} is restored from ${snapshot}; its API was down for ${data.awaySeconds} s\n${kept}${hasOtherVersion ? upgrade : ""}${seen.advice.map((line) => `\n${line}`).join("")}`,
-        data,
-    };
+    const upgrade = `the snapshot is of another Kubernetes version; ${remediesFor(inventory).updateAddons} to update kubeadm's configuration and the add-ons`;
+    // A resumed restore may not have inspected the snapshot.
+    const isFromOther = (inspected ? inspected.other : adoptOn) !== undefined;
+    const lines = [
+        `${inventory.clusterName} is restored from ${snapshot}; its API was down for ${data.awaySeconds} s`,
+        kept,
+        ...(inspected?.hasOtherVersion ? [upgrade] : []),
+        ...seen.advice,
+        ...(isFromOther && inventory.foundingId ? [workloadStacksText(inventory.foundingId)] : []),
+    ];
+    return { text: lines.join("\n"), data };
 }
 
 /**

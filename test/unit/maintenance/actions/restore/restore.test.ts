@@ -115,6 +115,16 @@ describe("a restore", () => {
         assert.deepEqual(world.changes.slice(-10), ["renewSecrets cp1", ...restarts]);
     });
 
+    it("gives the workloads' stacks this cluster's identifier only after another cluster's snapshot", async () => {
+        world = new EtcdWorld({ ...world.inventory, foundingId: "0b" });
+        assert.doesNotMatch((await world.run(restore)).out, /clusterIdentifier/);
+        world.founding = "0a";
+        const { out } = await world.run((cluster) =>
+            restoreJob(cluster, SNAPSHOT, { identities: "key", fromCluster: "sample" }),
+        );
+        assert.match(out, /^ {2}pulumi stack export .*clusterIdentifier = "0b".* pulumi stack import /m);
+    });
+
     for (const [when, secretsWithoutToken, warning] of [
         ["a Secret gets no new token", () => Promise.resolve(["team/robot"]), /team\/robot.*kube-controller-manager/],
         ["the tokens cannot be checked", () => Promise.reject(new RemoteError("cp1", "no SSH")), /token.*no SSH/],
