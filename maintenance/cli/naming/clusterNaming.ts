@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { delimiter } from "node:path";
 import type { Command } from "commander";
 import { shellQuote } from "../../../steps/shellQuote";
@@ -20,17 +21,20 @@ const SOURCES = ["cluster", "outputs", "stack"] as const;
 /** Where a command's own arguments end. */
 const END = / (?:\|\|?|&&|--|[<>]\S*)(?= |$)|;|$/;
 
-/** The options that select a cluster and an output format. */
+/** The options that select a cluster, the way to its hosts, and an output format. */
 interface SelectingOptions extends Readonly<
     Partial<Record<(typeof SOURCES)[number] | "cwd" | "kubeconfig" | "context" | "format", string>>
 > {
+    readonly ssh?: string;
+    readonly sshConfig?: string;
+    readonly identity?: string;
     readonly clusterFile?: { readonly context?: string };
     readonly json?: boolean;
 }
 
 type Selection = Readonly<Record<string, string | undefined>>;
 
-/** Adds the options that select this invocation's cluster to each command in a message, so that it can be pasted anywhere. */
+/** Adds the options that select this invocation's cluster and reach its hosts to each command in a message, so that it can be pasted anywhere. */
 export class ClusterNaming {
     private command: Command | undefined;
     /** "stack" if only the stack has it. Until one is read, the options stand for it. */
@@ -92,7 +96,10 @@ export class ClusterNaming {
                 : kubeconfigSelection(used);
         // The --kubeconfig of `quorate kubeconfig` is the file that it changes.
         const isAccessOpen = takes("context") && !names(words, ["kubeconfig", "context"]);
-        const added = Object.entries({ ...source, ...(isAccessOpen && access) }).filter(([name]) => takes(name));
+        const login = Object.entries(this.login()).filter(([name]) => !names(words, [name]));
+        const added = [...Object.entries({ ...source, ...(isAccessOpen && access) }), ...login].filter(([name]) =>
+            takes(name),
+        );
         const at = words.search(END);
         const options = optionsText(Object.fromEntries(added));
         return `${isAccessOpen ? variable : ""}quorate ${this.withFile(words.slice(0, at))}${options}${words.slice(at)}`;
@@ -108,6 +115,13 @@ export class ClusterNaming {
         const { cluster, outputs, stack, cwd } = this.options;
         const isElsewhere = stack !== undefined && cwd !== process.cwd();
         return { cluster: pathOf(cluster), outputs: pathOf(outputs), stack, cwd: isElsewhere ? cwd : undefined };
+    }
+
+    /** An identity that names no file may be the key itself, so a placeholder stands for it. */
+    private login(): Selection {
+        const { ssh, sshConfig, identity } = this.options;
+        const key = identity === undefined || existsSync(identity) ? pathOf(identity) : "FILE";
+        return { ssh, "ssh-config": pathOf(sshConfig), identity: key };
     }
 
     private used(): UsedKubeconfig | "stack" {

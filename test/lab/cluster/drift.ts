@@ -138,7 +138,7 @@ export function driftCases(lab: ClusterLab): void {
         await untilPrinted("w2 to register", 60_000, () => lab.kubectl("get", "node", "w2"), / Ready /);
         assert.match((await lab.quorate("status")).stdout, /w2: its pod network is broken[^]*quorate\s+reconcile/);
         const [{ subject, next }] = JSON.parse((await lab.quorate("doctor", "-o", "json")).stdout).findings;
-        assert.match(`${subject}: ${next}`, /^node w2: run `quorate reconcile --outputs \S+`$/);
+        assert.match(`${subject}: ${next}`, /^node w2: run `quorate reconcile --outputs \S+ --identity \S+`$/);
         await succeeds(lab.quorate("reconcile", "--no-probe"));
         await healthy(lab);
         await untilPrinted("doctor to find nothing", 120_000, () => lab.quorate("doctor"), /./);
