@@ -73,8 +73,16 @@ export function routeTarget(route: ChosenRoute, index: number): HttpTarget {
 /** What is measured and what is not, a line each. */
 export function choiceLines({ routes, unmeasured }: RouteChoice): string[] {
     return [
-        ...routes.map((route) => `measures ${route.workload} at ${routeUrl(route)} (HTTP ${route.status})`),
+        ...routes.map(measuredLine),
         ...(routes.length === 0 ? ["measures no application; name one with --probe-ingress URL"] : []),
         ...unmeasured.map((text) => `does not measure ${text}`),
     ];
+}
+
+function measuredLine(route: ChosenRoute): string {
+    const line = `measures ${route.workload} at ${routeUrl(route)} (HTTP ${route.status})`;
+    const isAtNodes = route.addresses.length > 1;
+    return isAtNodes
+        ? `${line} directly at the nodes, so load balancers in front of them are not measured; --probe-ingress URL measures those`
+        : line;
 }
