@@ -43,7 +43,7 @@ export interface IngressCheckOptions {
  * their pods, are skipped.
  */
 export async function ingressCheck(remote: Remote, options: IngressCheckOptions, host: string): Promise<CheckResult> {
-    const targets = await targetsOf(options, host, await readMovable(options));
+    const { targets, hasRoutes } = await targetsOf(options, host, await readMovable(options));
     const output = await runOnFirstHost(
         probingHosts(options.inventory, host),
         remote,
@@ -70,7 +70,7 @@ export async function ingressCheck(remote: Remote, options: IngressCheckOptions,
     if (proven.length > 0 || targets.length === 0) return { passed: true, seen: summary };
     const optional = await optionalCheck(remote, options, host);
     if (optional?.passed) return optional;
-    const whyInconclusive = inconclusiveReason(targets);
+    const whyInconclusive = inconclusiveReason(targets, hasRoutes);
     return { passed: true, seen: `${summary}, but no route was verified: ${whyInconclusive}`, whyInconclusive };
 }
 
@@ -94,7 +94,8 @@ export async function whyIngressInconclusive(remote: Remote, options: IngressChe
     const servers = ingressBackends(options.inventory, movable).flatMap((backend) => backend.servers);
     const host = servers.at(-1)?.name;
     if (host === undefined) return "";
-    const targets = (await targetsOf(options, host, movable)).filter(({ reference }) => reference !== undefined);
+    const { targets: all, hasRoutes } = await targetsOf(options, host, movable);
+    const targets = all.filter(({ reference }) => reference !== undefined);
     if (targets.length === 0) return "";
     const script = ingressChoiceScript(targets);
     const output = await runOnFirstHost(
@@ -105,7 +106,7 @@ export async function whyIngressInconclusive(remote: Remote, options: IngressChe
     );
     return output.trim() === "told" || (await optionalCheck(remote, options, host))?.passed
         ? ""
-        : inconclusiveReason(targets);
+        : inconclusiveReason(targets, hasRoutes);
 }
 
 /** The servers of verified backends that accept no connection from a load balancer. */
@@ -158,13 +159,16 @@ async function targetsOf(
     { inventory, route, api, down }: IngressCheckOptions,
     host: string,
     movable: readonly MovableIngress[],
-): Promise<IngressTarget[]> {
-    if (route !== undefined && !route.isOptional) return ingressTargets(inventory, host, [route], true, movable, down);
-    const [[first = ROOT, ...others], ofGateways] = await Promise.all([ingressRoutes(api), httpRoutes(api)]);
+): Promise<{ readonly targets: IngressTarget[]; readonly hasRoutes: boolean }> {
+    if (route !== undefined && !route.isOptional)
+        return { targets: ingressTargets(inventory, host, [route], true, movable, down), hasRoutes: true };
+    const [ofIngresses, ofGateways] = await Promise.all([ingressRoutes(api), httpRoutes(api)]);
+    const [first = ROOT, ...others] = ofIngresses;
     // The first route must succeed if no other host responds, so it is never an HTTPRoute, whose Gateway may be
     // elsewhere.
     const routes = [first, ...(route ? [route] : []), ...others, ...ofGateways];
-    return ingressTargets(inventory, host, routes, false, movable, down);
+    const hasRoutes = ofIngresses.length + ofGateways.length > 0;
+    return { targets: ingressTargets(inventory, host, routes, false, movable, down), hasRoutes };
 }
 
 function ingressBackends(
@@ -182,12 +186,14 @@ function ingressBackends(
     }));
 }
 
-function inconclusiveReason(targets: readonly IngressTarget[]): string {
+function inconclusiveReason(targets: readonly IngressTarget[], hasRoutes: boolean): string {
     const references = targets.flatMap(({ reference }) => reference ?? []).join(" and ");
+    const cause = hasRoutes
+        ? `through ${references}, every Ingress and HTTPRoute returns 400, 404 or the same response as an unknown host name`
+        : "found no Ingress or HTTPRoute to request";
     return (
-        `cannot verify that the ingress controller has loaded its routes: through ${references}, every Ingress and HTTPRoute ` +
-        "returns 400, 404 or the same response as an unknown host name; set --ingress-path and --ingress-host to " +
-        "an application that returns a status below 400"
+        `cannot verify that the ingress controller has loaded its routes: ${cause}; ` +
+        "set --ingress-path and --ingress-host to an application that returns a status below 400"
     );
 }
 

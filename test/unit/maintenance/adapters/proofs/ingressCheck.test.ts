@@ -186,6 +186,17 @@ describe("the ingress check of a host, without a given route @slow", () => {
         assert.equal(broken.passed, false);
     });
 
+    it("says what the routes return only if there are any", async () => {
+        const pair = startProxies({ cp1: EMPTY, cp2: EMPTY });
+        for (const [ingresses, reason] of [
+            [[], /its routes: found no Ingress or HTTPRoute to request; set --ingress-path/],
+            [WEB, /its routes: through \S+, every Ingress and HTTPRoute returns 400, 404 or /],
+        ] as const) {
+            assert.match(await pair.whyInconclusive(ingresses), reason);
+            assert.match((await pair.verify(ingresses)).whyInconclusive ?? "", reason);
+        }
+    });
+
     it("requires a status below 400 for a given route, whatever other hosts return", async () => {
         const route = { hostHeader: "web.test", path: "/health" };
         const { passed, seen } = await startProxies({ cp1: EMPTY, cp2: EMPTY }).verify(WEB, route);
