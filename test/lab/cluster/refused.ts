@@ -70,7 +70,7 @@ export function refusedRunCases(lab: ClusterLab): void {
             const ready = ["get", "node", "w3", "-o", 'jsonpath={.status.conditions[?(@.type=="Ready")].status}'];
             await untilPrinted("w3 not to be Ready", 90_000, () => lab.kubectl(...ready), /^(False|Unknown)$/);
             const output = await refusal(lab, ["--host", "w1", "--strict"], others);
-            assert.match(output, /w3: the node is not Ready \(.*\): run `quorate doctor node w3`/);
+            assert.match(output, /w3: the node is not Ready \(.*\): run `quorate doctor node w3 --/);
             assert.match(
                 output,
                 /lb2: .*: check its power, console and network; if it is dead, turn it off by hand, then run `quorate fence lb2 --is-off --/,
