@@ -113,7 +113,7 @@ function otherText({ cluster, sameNodes, lostNodes }: OtherCluster): readonly st
  * @param foundingId this cluster's identifier, in hex digits
  */
 export function workloadStacksText(foundingId: string): string {
-    const filter = `(.. | select(.clusterIdentifier?)).clusterIdentifier = "${foundingId}"`;
+    const filter = `(.deployment.resources[] | .inputs, .outputs | select(.clusterIdentifier)).clusterIdentifier = "${foundingId}"`;
     return [
         "Pulumi would create the restored objects again; before you update a stack with workloads, run this in its directory:",
         `  pulumi stack export --stack STACK | jq '${filter}' | pulumi stack import --stack STACK`,
