@@ -14,6 +14,7 @@ export const RELEASED_COMMITS = [
     { commit: "d3fe14fe", version: "0.3.1-dev" },
     { commit: "49989513", version: "0.4.0" },
     { commit: "4e8aa270", version: "0.4.1-dev" },
+    { commit: "5510f1c9", version: "0.5.0" },
 ];
 
 const PREPARE = 'require("./lab/prepare").prepareLab(new (require("./lab/progress").Progress)())';
