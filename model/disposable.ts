@@ -1,19 +1,27 @@
 import { z } from "zod";
 import { matchesWildcard } from "./matchesWildcard";
 
-const ENTRY = /^[a-z0-9*-]+\/[\w.:*-]+$/;
+const ENTRY = /^(pvc:)?[a-z0-9*-]+\/[\w.:*-]+$|^[a-z0-9*-]+\/[\w.:*-]+\/[a-z0-9:*-]+$/;
+
+/** The forms of an entry, for a message about a wrong one. */
+export const DISPOSABLE_FORMS = "namespace/name, namespace/name/volume or pvc:namespace/name, such as shop/cache";
 
 /** An entry of the key `disposable`, or an argument of `--disposable`. */
-export const disposableEntry = z.string().regex(ENTRY, "must be namespace/name, such as shop/cache or ci/*");
+export const disposableEntry = z.string().regex(ENTRY, `must be ${DISPOSABLE_FORMS}`);
 
 /** What the key `disposable` means, in a stack and in a cluster file. */
 export const DISPOSABLE_DESCRIPTION =
-    "Workloads, pods and PersistentVolumeClaims whose local state a drain or a host's removal may destroy, each as " +
-    "`namespace/name`. `*` matches any characters.";
+    "What a drain, a shutdown or a host's removal may destroy: `namespace/name` for the local state of a workload or " +
+    "pod, `namespace/name/volume` for one of its local volumes, and `pvc:namespace/name` for a " +
+    "PersistentVolumeClaim. `*` matches any part of a name.";
 
-/** Whether one of these entries matches a `namespace/name`. */
-export function isDisposable(entries: readonly string[], name: string): boolean {
-    return entries.some((entry) => matchesWildcard(name, entry));
+/** Whether one of these entries covers a subject, which has the form of an entry. A prefix is never matched by `*`. */
+export function isDisposable(entries: readonly string[], subject: string): boolean {
+    const prefixOf = (text: string) => /^\w+:/.exec(text)?.[0];
+    const names = subject.split("/");
+    const covers = (patterns: readonly string[]): boolean =>
+        patterns.length <= names.length && patterns.every((each, index) => matchesWildcard(names[index] ?? "", each));
+    return entries.some((entry) => prefixOf(entry) === prefixOf(subject) && covers(entry.split("/")));
 }
 
 /** The key with these entries, as lines of YAML. */

@@ -5,6 +5,7 @@ import { at, text } from "./graph/value";
 import { isOperated } from "./graph/workloads";
 import type { RuleConfiguration, RuleEntry } from "./rules/configuration";
 import { EFFECTS, type Effect, type Finding } from "./rules/finding";
+import { volumesOf } from "./rules/localData";
 import { type Check, type WorkloadText, evaluate } from "./rules/rule";
 import { LIVE_RULES, PLAN_RULES, WORKLOAD_RULES } from "./rules/workloadRules";
 
@@ -24,6 +25,8 @@ export interface WorkloadFinding extends ObjectName {
     readonly isGuess?: true;
     /** Empty without live facts. */
     readonly pods: readonly { readonly name: string; readonly node: string }[];
+    /** The local volume that it concerns, as in an entry of `disposable`. */
+    readonly volume?: string;
     readonly detail: string;
     readonly fix: string;
     /** What a quorate run does about it by itself; missing if a run has the same effect as `kubectl drain`. */
@@ -36,12 +39,20 @@ export interface SkippedCheck extends ObjectName {
     readonly why: string;
 }
 
+/** A local volume that holds no data. */
+export interface ScratchVolume extends ObjectName {
+    /** For example `emptyDir tmp at /tmp`. */
+    readonly volume: string;
+    readonly why: string;
+}
+
 /** The result of all workload rules. */
 export interface WorkloadResult {
     /** Worst first. */
     readonly findings: readonly WorkloadFinding[];
     readonly exempted: readonly WorkloadFinding[];
     readonly notChecked: readonly SkippedCheck[];
+    readonly scratch: readonly ScratchVolume[];
 }
 
 /** What a source knows besides the objects. */
@@ -81,7 +92,13 @@ export function checkWorkloads(objects: readonly object[], options: WorkloadOpti
         findings: worstFirst(results.flatMap(({ findings }) => findings)),
         exempted: worstFirst(results.flatMap(({ exempted }) => exempted)),
         notChecked: results.flatMap(({ notChecked }) => notChecked),
+        scratch: resources.flatMap(scratchOf),
     };
+}
+
+function scratchOf(resource: GraphResource): ScratchVolume[] {
+    const reasons = volumesOf(resource).flatMap(({ text, scratch }) => (scratch ? [[text, scratch] as const] : []));
+    return [...new Map(reasons)].map(([volume, why]) => ({ ...objectNameOf(resource), volume, why }));
 }
 
 /**
@@ -108,14 +125,14 @@ function explain(explained: Map<string, Set<GraphResource>>, check: string, find
     explained.set(check, known);
 }
 
-/** One finding for each object and fix. */
+/** One finding for each object, volume and fix. */
 function merged(rule: WorkloadRule, findings: readonly Finding[]): WorkloadFinding[] {
     const isAboutSpec = !LIVE_RULES.includes(rule);
     const alike = [...Map.groupBy(findings, ({ resource }) => resource).values()].flatMap((own) => [
-        ...Map.groupBy(own, ({ fix }) => fix).values(),
+        ...Map.groupBy(own, ({ fix, volume }) => `${volume} ${fix}`).values(),
     ]);
     return alike.flatMap((same) =>
-        same.slice(0, 1).map(({ resource, consequence = rule.consequence, fix = "", handled }) => {
+        same.slice(0, 1).map(({ resource, consequence = rule.consequence, fix = "", handled, volume }) => {
             const pods = new Set(same.flatMap((each) => each.pods ?? resource.live?.pods ?? []));
             const { namespace, workload } = objectNameOf(resource);
             return {
@@ -127,6 +144,7 @@ function merged(rule: WorkloadRule, findings: readonly Finding[]): WorkloadFindi
                 namespace,
                 workload,
                 pods: [...pods].map(({ name, node }) => ({ name, node })),
+                ...(volume !== undefined && { volume }),
                 detail: [...new Set(same.map(({ detail }) => detail))].join("; "),
                 fix: isAboutSpec ? throughOwner(resource, fix) : fix,
                 ...(consequence.isGuess && { isGuess: true }),

@@ -6,13 +6,13 @@ import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { oneLine } from "../base/printable";
 import { ownerLabel } from "../ports/awaitedOwners";
 import type { Diagnosis } from "./diagnosis";
-import { gatherWorkloadFacts } from "./workloadFacts";
+import { gatherWorkloadFacts, type WorkloadScope } from "./workloadFacts";
 import { liveVerdict } from "./workloadReport";
 import { reportLines, type TextStyle } from "./workloadText";
 import type { DoctorFinding, WorkloadVerdict } from "./workloadVerdict";
 
 /** Fields of `quorate doctor -o json`: the findings of the workload rules, or why they are unknown. */
-export interface RebootImpact extends Partial<Pick<WorkloadVerdict, "exempted" | "notChecked">> {
+export interface RebootImpact extends Partial<Pick<WorkloadVerdict, "exempted" | "notChecked" | "scratch">> {
     readonly impact?: readonly WorkloadFinding[];
     /** Findings that `kubectl drain` would cause, and a run prevents. */
     readonly handled?: readonly WorkloadFinding[];
@@ -24,22 +24,23 @@ export interface RebootImpact extends Partial<Pick<WorkloadVerdict, "exempted" |
 export async function rebootImpact(
     inventory: ClusterInventory,
     api: ApiCaller,
+    hosts: WorkloadScope["hosts"],
     configuration?: RuleConfiguration,
 ): Promise<RebootImpact> {
     const nodes = inService(inventory)
         .hosts.filter(isNode)
         .map(({ name }) => name);
-    const facts = await gatherWorkloadFacts(api, { nodes, dryRun: true });
+    const facts = await gatherWorkloadFacts(api, { nodes, hosts, dryRun: true });
     const impactError = facts.failures.get("v1/pods");
     if (impactError !== undefined) return { impactError };
     const verdict = liveVerdict({ ...facts, disposable: inventory.disposable }, configuration);
     // Here only the diagnosis decides the exit code.
     const plain = (findings: readonly DoctorFinding[]) => findings.map(({ gating: _, ...finding }) => finding);
-    const { impact, risks, exempted, notChecked } = verdict;
+    const { impact, risks, exempted, notChecked, scratch } = verdict;
     return {
         impact: plain(impact.filter(({ handled }) => handled === undefined)),
         handled: plain(impact.filter(({ handled }) => handled !== undefined)),
-        ...{ risks: plain(risks), exempted, notChecked },
+        ...{ risks: plain(risks), exempted, notChecked, scratch },
     };
 }
 
@@ -61,11 +62,11 @@ export function cpuRequestWarnings({ risks = [] }: RebootImpact): Diagnosis[] {
 
 /** The reboot impact as terminal text, without a final newline; empty if there is none. */
 export function rebootImpactText(found: RebootImpact, style: TextStyle): string {
-    const { impact = [], handled = [], risks = [], exempted = [], notChecked = [], impactError } = found;
+    const { impact = [], handled = [], risks = [], exempted = [], notChecked = [], scratch = [], impactError } = found;
     const title = "What users would notice in a reboot:";
     if (impactError) return `${title} not checked (${oneLine(impactError)})`;
     const lines = reportLines(
-        { main: impact, advice: style.all ? [...handled, ...risks] : [], exempted, notChecked },
+        { main: impact, advice: style.all ? [...handled, ...risks] : [], exempted, notChecked, scratch },
         style,
     );
     return lines.length === 0 ? "" : [impact.length === 0 ? `${title} nothing was found.` : title, ...lines].join("\n");

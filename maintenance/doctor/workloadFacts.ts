@@ -14,7 +14,7 @@ import { checkReferences } from "../adapters/kubernetes/tryReplacements";
 import { systemClock } from "../base/clock";
 import type { DrainFacts } from "../checks/disruption/liveFacts";
 import { baselineOf } from "../ports/runBaseline";
-import { withHostPathClaims } from "../checks/facts/disruption/localVolumes";
+import { type LocalDataPorts, withLocalData } from "../checks/facts/disruption/localVolumes";
 import { liveObjects } from "./liveObjects";
 
 /** What the API reveals about a drain of each node. */
@@ -48,6 +48,8 @@ export interface WorkloadScope {
     readonly nodes?: readonly string[];
     /** Try each workload's new pod. That needs the permission to write, and is a write in the audit log. */
     readonly dryRun?: boolean;
+    /** Shows the files in local volumes. */
+    readonly hosts?: LocalDataPorts["hosts"];
 }
 
 /** Sends only GET requests, except with `dryRun`. Never throws. */
@@ -59,7 +61,7 @@ export async function gatherWorkloadFacts(api: ApiCaller, scope: WorkloadScope):
     const control = openPodControl(api, reads);
     const [allPods, allNodes] = await Promise.all([reads.list("v1/pods"), reads.list("v1/nodes")]);
     const names = scope.nodes ?? [...new Set(allPods.flatMap(({ spec }) => spec?.nodeName ?? []))];
-    const pods = await withHostPathClaims(await control.evictable(names), { pods: control });
+    const pods = await withLocalData({ pods: control, hosts: scope.hosts }, await control.evictable(names));
     const [nodes, obstacles, budgets, risks, singles, serving] = await Promise.all([
         openNodeControl(api, reads).list(),
         control.obstacles(names),

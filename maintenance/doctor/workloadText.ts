@@ -20,7 +20,7 @@ export interface TextStyle {
 }
 
 /** The lists of a report. */
-export interface ReportParts extends Pick<WorkloadVerdict, "exempted" | "notChecked"> {
+export interface ReportParts extends Pick<WorkloadVerdict, "exempted" | "notChecked" | "scratch"> {
     /** These are always listed in full. */
     readonly main: readonly WorkloadFinding[];
     readonly advice: readonly WorkloadFinding[];
@@ -63,7 +63,8 @@ function verdictLines(title: string, verdict: WorkloadVerdict, style: TextStyle)
 }
 
 /** The lines below a report's title. */
-export function reportLines({ main, advice, exempted, notChecked }: ReportParts, { paint, all }: TextStyle): string[] {
+export function reportLines(parts: ReportParts, { paint, all }: TextStyle): string[] {
+    const { main, advice, exempted, notChecked, scratch } = parts;
     const limit = all ? Infinity : EXAMPLES;
     const part = (heading: string, lines: readonly string[]) =>
         lines.length > 0 ? [paint.title(heading), ...lines] : [];
@@ -74,6 +75,12 @@ export function reportLines({ main, advice, exempted, notChecked }: ReportParts,
         ...(!all && exempted.length > 0
             ? [`${paint.title("Exempted:")} ${plural(exempted.length, "finding")}; see --all`]
             : []),
+        ...part("Local volumes without data:", [
+            ...scratch
+                .slice(0, limit)
+                .map((each) => `  ${verbatim(oneLine(`${label(each)}: ${each.volume} (${each.why})`))}`),
+            ...(scratch.length > limit ? [`  and ${scratch.length - limit} more; see --all`] : []),
+        ]),
         ...part(
             "Not checked:",
             notChecked.map((each) => notCheckedLine(each, limit)),

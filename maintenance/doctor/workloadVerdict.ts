@@ -1,11 +1,13 @@
+import { isDisposable } from "../../model/disposable";
 import {
     checkWorkloads,
     type ObjectName,
+    type ScratchVolume,
     type WorkloadFinding,
     type WorkloadOptions,
 } from "../../policies/checkWorkloads";
 import type { RuleConfiguration } from "../../policies/rules/configuration";
-import { isDisposableOwner } from "../checks/disruption/losses";
+import { entriesFor } from "../checks/disruption/losses";
 
 /** A finding of the workload rules, as `-o json` prints it. */
 export interface DoctorFinding extends WorkloadFinding {
@@ -31,6 +33,8 @@ export interface WorkloadVerdict {
     readonly risks: readonly DoctorFinding[];
     readonly exempted: readonly WorkloadFinding[];
     readonly notChecked: readonly NotChecked[];
+    /** The local volumes that hold no data. Every other one has a finding. */
+    readonly scratch: readonly ScratchVolume[];
 }
 
 /** The operator's exemptions. */
@@ -43,9 +47,10 @@ export interface Exemptions {
 /** Evaluates the workload rules, for manifests and for a cluster alike. Pure. */
 export function workloadVerdict(objects: readonly object[], options: WorkloadOptions & Exemptions): WorkloadVerdict {
     const { disposable = [] } = options;
-    const { findings, exempted, notChecked } = checkWorkloads(objects, options);
-    const isGivenUp = ({ effect, namespace, workload }: WorkloadFinding) =>
-        (effect === "loses-data" || effect === "loses-work") && isDisposableOwner(disposable, namespace, workload);
+    const { findings, exempted, notChecked, scratch } = checkWorkloads(objects, options);
+    const isGivenUp = ({ effect, namespace, workload, volume }: WorkloadFinding) =>
+        (effect === "loses-data" || effect === "loses-work") &&
+        entriesFor(namespace, workload, volume).some((entry) => isDisposable(disposable, entry));
     const reported = findings
         .filter((finding) => finding.effect !== "unknown" && !isGivenUp(finding))
         .map((finding) => ({ ...finding, gating: isGating(finding, options) }));
@@ -61,6 +66,7 @@ export function workloadVerdict(objects: readonly object[], options: WorkloadOpt
             why,
             objects: distinct(same),
         })),
+        scratch,
     };
 }
 

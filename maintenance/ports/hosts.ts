@@ -5,6 +5,8 @@ import type { HostReleases } from "./releases";
 import type { Report } from "./report";
 import type { RestoreLock } from "./restore";
 import type { SnapshotCheck } from "./snapshots";
+import type { VolumePlace } from "../../steps/reboot/rebootScripts";
+import type { VolumeUsage } from "./impact";
 
 /** The result of a verification that sends several consecutive real requests through a host. */
 export interface CheckResult {
@@ -74,8 +76,8 @@ export interface HostReadings {
     hasEtcdData(host: string): Promise<boolean>;
     /** Undefined before a control plane's first scheduled snapshot. */
     snapshotStatus(host: string): Promise<SnapshotCheck | undefined>;
-    /** Those of these directories that exist and have no file. */
-    emptyDirectories(host: string, directories: readonly string[]): Promise<readonly string[]>;
+    /** What is in each of these volumes; undefined for one that is missing or cannot be read. */
+    volumeUsage(host: string, places: readonly VolumePlace[]): Promise<readonly (VolumeUsage | undefined)[]>;
     /** IPv4 addresses of the bridge cni0; empty until the node's first pod has started. */
     podBridge(host: string): Promise<readonly string[]>;
     /** Why the cluster's DNS Service resolves no name for this node; empty if it does. */

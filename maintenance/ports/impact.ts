@@ -1,16 +1,31 @@
-/** A volume that may hold data, which the pod's replacement does not get. */
-export interface LocalVolume {
-    /** For example `emptyDir data at /data`. */
-    readonly text: string;
-    readonly staysOnNode: boolean;
-    /** Its path on the host, if that is known. */
-    readonly directory?: string;
+import type { LocalVolume } from "../../policies/graph/localState";
+import type { VolumePlace } from "../../steps/reboot/rebootScripts";
+
+/** What a pod's running containers have written to a volume. */
+export interface VolumeUsage {
+    /** Without a container's temporary files. Counting stops at a limit. */
+    readonly files: number;
+    readonly bytes: number;
+    /** Since the last change. */
+    readonly ageSeconds: number;
+}
+
+/** A local volume of a running pod. A claim on a `hostPath` has the name `pvc:namespace/name`. */
+export interface PodVolume extends LocalVolume {
+    /** Undefined if that is not known. */
+    readonly place?: VolumePlace | undefined;
+    /** Its host was asked for its files. */
+    readonly isSeen?: boolean;
+    /** Undefined if its host did not show it. */
+    readonly usage?: VolumeUsage | undefined;
 }
 
 /** What a pod's object says about the state that its eviction destroys. */
 export interface LocalState {
-    /** Without scratch volumes; missing if there is none. */
-    readonly localVolumes?: readonly LocalVolume[];
+    /** Missing if there is none. Only `withLocalData` has looked beyond the pod's object. */
+    readonly localVolumes?: readonly PodVolume[];
+    /** Nothing starts it again, so its work ends with it. The controller of a Job does, as often as the Job allows. */
+    readonly runsOnce?: true;
     /** An annotation that asks not to evict it, with its value. */
     readonly doNotEvict?: string;
     /** An annotation gives up its state, or it is one of quorate's probes. */

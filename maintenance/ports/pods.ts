@@ -1,6 +1,6 @@
 import type { Duration } from "../../model/duration";
 import { shortList } from "../base/shortList";
-import type { LocalState, PodRisks, ReplacementResult } from "./impact";
+import type { LocalState, PodRisks, PodVolume, ReplacementResult } from "./impact";
 import type { Resources } from "./nodes";
 import type { SpreadWorkload } from "./spread";
 
@@ -197,8 +197,8 @@ export interface PodReadings {
     obstacles(nodes: readonly string[]): Promise<readonly PodObstacle[]>;
     /** The PVCs, as `namespace/name`, whose bound volume is on this node's disks. */
     localClaims(node: string): Promise<readonly string[]>;
-    /** By PVC, the path of a `hostPath` volume without node affinity, which has other files on every node. */
-    hostPathClaims(): Promise<Readonly<Record<string, string>>>;
+    /** By UID, the local volumes of these pods, as far as the API shows them. @param forGood no pod returns to its node */
+    localVolumes(pods: readonly EvictablePod[], forGood: boolean): Promise<ReadonlyMap<string, readonly PodVolume[]>>;
     /** What evicting these pods puts at risk, by UID. Lists all pods of the cluster. */
     risks(pods: readonly EvictablePod[]): Promise<Readonly<Record<string, PodRisks>>>;
     /** The workloads of these pods whose new pod did not pass a server-side dry run. */

@@ -58,9 +58,10 @@ export interface Machines extends Pick<PowerControl, "status" | "on"> {
     /**
      * Asks the host to shut itself down.
      * @param isForced also if a program inhibits that, or packages are half installed
+     * @param stopsKubelet first, so that graceful node shutdown does not tear down the pods' volumes
      */
-    powerOff(host: string, isForced: boolean): Promise<void>;
-    /** Undoes `stopApiServer` without waiting, on a control plane. @throws RemoteError unless the host is up and stays up */
+    powerOff(host: string, isForced: boolean, stopsKubelet?: boolean): Promise<void>;
+    /** Starts a kubelet that a shutdown has stopped, without waiting. @throws RemoteError unless the host is up and stays up */
     resume(host: string): Promise<void>;
 }
 

@@ -53,7 +53,7 @@ export function isRefusal(deferral: Deferral): boolean {
 export function timeoutOf({ settings }: PlanRun, deferral: Deferral, all: readonly Deferral[]): Duration {
     const own = all.filter(({ host }) => host === deferral.host).filter(isRefusal);
     // A webhook that is restarting rejects pods for a moment.
-    if (own.length > 0) return own.some((each) => "entry" in each) ? Duration.seconds(0) : SETTLE;
+    if (own.length > 0) return own.some((each) => "entries" in each) ? Duration.seconds(0) : SETTLE;
     return "gate" in deferral ? deferral.gate.timeout : (settings.deadlines.health ?? HEALTH_TIMEOUT);
 }
 

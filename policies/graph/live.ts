@@ -1,3 +1,5 @@
+import type { LocalVolume } from "./localState";
+
 /** An observation, with what to do about it. */
 export interface Cause {
     readonly detail: string;
@@ -21,15 +23,12 @@ export interface LivePod {
     /** Only if its owner wants one pod: why its replacement cannot start first, as a clause; empty if it can. */
     readonly surgeObstacle?: string | undefined;
     readonly hasClaims: boolean;
-    /** The volumes whose data its replacement does not get. */
-    readonly lostVolumes: readonly string[];
-    /** The annotation that asks not to evict it. */
-    readonly doNotEvict?: string | undefined;
-    readonly isSafeToEvict: boolean;
+    /** Its local volumes. `isSeen`: the host was asked for the files. */
+    readonly volumes: readonly (LocalVolume & { readonly isSeen?: boolean | undefined })[];
+    /** What else its eviction destroys, each as a clause. */
+    readonly lostWork: readonly string[];
     /** It has started, and exits when its work is done. */
     readonly isWorking: boolean;
-    /** Why its Job fails with it. */
-    readonly jobFailures: readonly string[];
     /** Its containers that the rule `readiness-probe` finds, for a source that has no pod templates. */
     readonly unprobed: readonly string[];
     /** The pods on its node whose liveness probe rules out quorate's SIGTERM delay. */

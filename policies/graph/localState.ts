@@ -1,6 +1,11 @@
+import { posix } from "node:path";
+import { matchesWildcard } from "../../model/matchesWildcard";
 import { UNKNOWN, type Value, at, isAbsent, items, text } from "./value";
-import { isSystemPath, purposeOf } from "./volumePurpose";
+import WELL_KNOWN from "./wellKnownVolumes.json";
 import { type Container, allContainersOf, containersOf } from "./workloads";
+
+// What a pod's manifest tells about the state that its eviction destroys. A writable local volume holds data, unless
+// there is a reason here, or the host shows no file in it (docs/guide/local-data.md). A name is never a reason.
 
 const SAFE_TO_EVICT = "cluster-autoscaler.kubernetes.io/safe-to-evict";
 const DO_NOT_EVICT = [
@@ -9,15 +14,27 @@ const DO_NOT_EVICT = [
     ["karpenter.sh/do-not-evict", "true"],
 ] as const;
 
-/** A volume that may hold data, and is not replaced with its pod. */
-export interface DataVolume {
+/** Directories that no program may expect to outlive it, as a POSIX extended regular expression. */
+export const TEMPORARY_DIRECTORIES = "(/var)?/(tmp|run)|/var/cache|/dev/shm|.*/[.]cache";
+const TEMPORARY = new RegExp(`^(${TEMPORARY_DIRECTORIES})(/|$)`);
+/** A volume that is mounted below /tmp was put there for a purpose, as /tmp/kafka-logs is. */
+const BELOW_TMP = /^(\/var)?\/tmp\/(?!(.*\/)?\.cache(\/|$))./;
+const OF_HOST = /^\/(dev|proc|run|sys|var\/(run|log))(\/|$)/;
+
+/** Files of a pod that its replacement on another node does not get. */
+export interface LocalVolume {
+    /** `container:NAME` for a container's own file system. */
     readonly name: string;
+    readonly kind: "emptyDir" | "ephemeral" | "hostPath" | "container";
     /** For example `emptyDir data at /data`. */
     readonly text: string;
-    /** Nothing but the lack of a sign of scratch suggests that it holds data. */
-    readonly isGuess: boolean;
-    readonly isEmptyDir: boolean;
-    readonly hostPath: string | undefined;
+    /** Why it holds no data; undefined if only its files can tell. */
+    readonly scratch?: string | undefined;
+    /** It is a temporary volume of a StatefulSet without a claim, so it holds data only if it is large. */
+    readonly isTemporary?: boolean;
+    /** The running containers that may write to it. */
+    readonly writers: readonly string[];
+    readonly hostPath?: string | undefined;
 }
 
 /** The annotation of a pod that asks not to evict it, with its value. */
@@ -40,95 +57,95 @@ export function evictionAnnotations(annotations: Value): Value {
 export interface PodShape {
     readonly annotations: Value;
     readonly podSpec: Value;
-    /** Its controller adds PVCs that the template does not list. */
-    readonly claimTemplates?: readonly Value[];
-    /**
-     * Whether its controller puts a replacement on any node. An operator that gives its own pods a host path also
-     * decides on which node they run.
-     */
-    readonly movesFreely: boolean;
+    /** It belongs to a StatefulSet, and has no PVC: its state must be somewhere else. */
+    readonly lacksClaim?: boolean;
 }
 
-/** A pod's volumes that may hold data which its replacement does not get. Scratch volumes are left out. */
-export function dataVolumes(pod: PodShape): DataVolume[] {
-    if (isSafeToEvict(pod.annotations)) return [];
+/** Whether a pod of this kind of controller has state, and no PVC to keep it in. */
+export function lacksClaim(kind: string, podSpec: Value, claimTemplates: Value = []): boolean {
+    const claims = items(at(podSpec, "volumes")).filter((volume) => !isAbsent(at(volume, "persistentVolumeClaim")));
+    return /^StatefulSet($|[./])/.test(kind) && claims.length + items(claimTemplates).length === 0;
+}
+
+/** A pod's local volumes, each with the reason if it holds no data. */
+export function localVolumes(pod: PodShape): LocalVolume[] {
     const listed = (text(at(pod.annotations, `${SAFE_TO_EVICT}-local-volumes`)) ?? "").split(",").map((l) => l.trim());
-    return items(at(pod.podSpec, "volumes"))
-        .filter((volume) => isLocal(volume, pod) && !listed.includes(nameOf(volume)) && mayHoldData(pod, volume))
-        .map((volume) => describe(pod, volume));
+    const all = [
+        ...items(at(pod.podSpec, "volumes")).flatMap((volume) => describe(pod, volume) ?? []),
+        ...(pod.lacksClaim ? containersOf(pod.podSpec).flatMap(ownFileSystem) : []),
+    ];
+    return all.map((volume) =>
+        isSafeToEvict(pod.annotations) || listed.includes(volume.name)
+            ? { ...volume, scratch: "the pod's annotation calls it safe to evict" }
+            : volume,
+    );
 }
 
-function nameOf(named: Value): string {
-    return text(at(named, "name")) ?? "";
+function ownFileSystem({ name, value }: Container): LocalVolume[] {
+    if (at(value, "securityContext", "readOnlyRootFilesystem") === true) return [];
+    return [
+        { name: `container:${name}`, kind: "container", text: `the file system of container ${name}`, writers: [] },
+    ];
+}
+
+/** A container's use of a volume. A block device has the path `/`. */
+interface Mount {
+    readonly container: Container;
+    readonly path: string;
+    readonly isWritable: boolean;
+}
+
+/** How these containers use a volume. */
+export function mountsOf(containers: readonly Container[], volume: string): Mount[] {
+    return containers.flatMap((container) =>
+        [...items(at(container.value, "volumeMounts")), ...items(at(container.value, "volumeDevices"))]
+            .filter((mount) => at(mount, "name") === volume)
+            .map((mount) => ({
+                container,
+                path: posix.resolve("/", text(at(mount, "mountPath")) ?? ""),
+                isWritable: at(mount, "readOnly") !== true,
+            })),
+    );
+}
+
+function describe(pod: PodShape, volume: Value): LocalVolume | undefined {
+    const [name, kind] = [text(at(volume, "name")) ?? "", kindOf(volume)];
+    if (kind === undefined) return undefined;
+    const hostPath = text(at(volume, "hostPath", "path"));
+    const all = mountsOf(allContainersOf(pod.podSpec), name);
+    // A replacement's init containers fill its own volumes again. On the host, they may add to what is there.
+    const written = (kind === "hostPath" ? all : mountsOf(containersOf(pod.podSpec), name)).filter((m) => m.isWritable);
+    const rows = WELL_KNOWN.filter(({ images }) => all.some(({ container }) => hasImage(container, images)));
+    const rowOf = ({ path }: Mount) => rows.find(({ paths }) => paths.some((each) => matchesWildcard(path, each)));
+    const unlisted = written.filter((mount) => rowOf(mount) === undefined);
+    const [lasting] = unlisted.filter(({ path }) => !TEMPORARY.test(path) || BELOW_TMP.test(path));
+    const where = (lasting ?? unlisted[0] ?? written[0] ?? all[0])?.path ?? "/";
+    const label = `${kind === "emptyDir" ? kind : "ephemeral volume"} ${name}${where === "/" ? "" : ` at ${where}`}`;
+    const writers = [...new Set(written.map(({ container }) => container.name))];
+    const found = { name, kind, text: kind === "hostPath" ? `hostPath ${hostPath}` : label, writers, hostPath };
+
+    if (written.length === 0) return { ...found, scratch: "no running container may write to it" };
+    const [row] = written.flatMap((mount) => rowOf(mount) ?? []);
+    const listed = row && `${row.application}: ${row.why}`;
+    if (unlisted.length === 0) return { ...found, scratch: listed };
+    if (hostPath !== undefined)
+        return OF_HOST.test(posix.normalize(hostPath)) ? { ...found, scratch: "it belongs to the host" } : found;
+    const isInMemory = /^(Memory|HugePages)/.test(text(at(volume, "emptyDir", "medium")) ?? "");
+    if (lasting !== undefined && !isInMemory) return found;
+    if (pod.lacksClaim) return { ...found, isTemporary: true };
+    return { ...found, scratch: isInMemory ? "it is in memory" : (listed ?? "it is a temporary directory") };
 }
 
 /** A volume without a source is an emptyDir, and so is Helm's `emptyDir:` without a value. */
-function isEmptyDir(volume: Value): boolean {
-    if (volume === UNKNOWN || typeof volume !== "object" || volume === null) return false;
+function kindOf(volume: Value): LocalVolume["kind"] | undefined {
+    if (volume === UNKNOWN || typeof volume !== "object" || volume === null) return undefined;
     const sources = Object.keys(volume).filter((key) => key !== "name" && !isAbsent(at(volume, key)));
-    return sources.length === 0 || sources.includes("emptyDir");
+    if (sources.length === 0) return "emptyDir";
+    return (["emptyDir", "ephemeral", "hostPath"] as const).find((kind) => sources.includes(kind));
 }
 
-function isLocal(volume: Value, { movesFreely }: PodShape): boolean {
-    const path = text(at(volume, "hostPath", "path"));
-    if (path === undefined) return isEmptyDir(volume) || !isAbsent(at(volume, "ephemeral"));
-    return movesFreely && !isSystemPath(path) && at(volume, "hostPath", "type") !== "Socket";
-}
-
-/** A mount of unknown purpose counts as data, unless the pod has a PVC to keep its data in, or the files stay on the host. */
-function mayHoldData(pod: PodShape, volume: Value): boolean {
-    const [name, isOnHost] = [nameOf(volume), !isAbsent(at(volume, "hostPath"))];
-    const mounts = mountsOf(pod, name);
-    if (mounts.length === 0) return !isOnHost;
-    // Charts for a read-only root file system cut one volume into the directories that their entry point writes.
-    const isGenerated =
-        mountsIn(initContainersOf(pod), name).length > 0 ||
-        mounts.some((mount) => !isWritable(mount) || Boolean(at(mount, "subPath")));
-    const purposes = mounts.filter(isWritable).map((mount) => purposeOf(name, pathOf(mount), isGenerated && !isOnHost));
-    return purposes.includes("data") || (purposes.includes("unknown") && !isOnHost && !writesToClaim(pod));
-}
-
-function writesToClaim({ podSpec, claimTemplates = [] }: PodShape): boolean {
-    const claims = items(at(podSpec, "volumes")).filter((volume) => {
-        const claim = at(volume, "persistentVolumeClaim");
-        return !isAbsent(claim) && isWritable(claim);
-    });
-    return [...claims, ...claimTemplates.map((template) => at(template, "metadata"))].some((claim) =>
-        mountsIn(containersOf(podSpec), nameOf(claim)).some(isWritable),
-    );
-}
-
-function isWritable(mount: Value): boolean {
-    return at(mount, "readOnly") !== true;
-}
-
-function pathOf(mount: Value): string {
-    return text(at(mount, "mountPath")) ?? "";
-}
-
-function initContainersOf({ podSpec }: PodShape): readonly Container[] {
-    return allContainersOf({ initContainers: at(podSpec, "initContainers") });
-}
-
-/** The mounts of the running containers, or else those of the init containers. */
-function mountsOf(pod: PodShape, volume: string): Value[] {
-    const running = mountsIn(containersOf(pod.podSpec), volume);
-    return running.length > 0 ? running : mountsIn(initContainersOf(pod), volume);
-}
-
-function mountsIn(containers: readonly Container[], volume: string): Value[] {
-    return containers.flatMap(({ value }) =>
-        items(at(value, "volumeMounts")).filter((each) => nameOf(each) === volume),
-    );
-}
-
-function describe(pod: PodShape, volume: Value): DataVolume {
-    const [name, hostPath] = [nameOf(volume), text(at(volume, "hostPath", "path"))];
-    const paths = mountsOf(pod, name).map(pathOf);
-    const isGuess = !paths.some((each) => purposeOf(name, each, hostPath === undefined) === "data");
-    if (hostPath !== undefined) return { name, text: `hostPath ${hostPath}`, isGuess, isEmptyDir: false, hostPath };
-    const path = paths.find((each) => purposeOf(name, each, true) !== "scratch") ?? paths[0];
-    const kind = isEmptyDir(volume) ? "emptyDir" : "ephemeral volume";
-    const where = path === undefined ? "" : ` at ${path}`;
-    return { name, text: `${kind} ${name}${where}`, isGuess, isEmptyDir: isEmptyDir(volume), hostPath };
+/** Compares the end of the repository, so that a mirror's copy matches too. */
+function hasImage({ value }: Container, images: readonly string[]): boolean {
+    const repository = `/${text(at(value, "image")) ?? ""}`.replace(/(:[^/@]*)?(@.*)?$/, "");
+    return images.some((image) => matchesWildcard(repository, `*/${image}`));
 }

@@ -1,7 +1,7 @@
-import { dataVolumes } from "./localState";
+import { localVolumes, mountsOf } from "./localState";
 import { kindOf } from "./resource";
-import { UNKNOWN, type Value, at, isAbsent, items, text } from "./value";
-import type { Workload } from "./workloads";
+import { UNKNOWN, type Value, at, fields, isAbsent, items, text } from "./value";
+import { type Workload, allContainersOf } from "./workloads";
 
 type Obstacle = readonly [why: string, applies: (spec: Value, podSpec: Value) => boolean];
 
@@ -48,12 +48,31 @@ export function hasClaims({ podSpec }: Workload): boolean {
     return volumes === UNKNOWN || claims.some((claim) => !isAbsent(claim) && at(claim, "readOnly") !== true);
 }
 
+/** Volume types that belong to one pod, or that it cannot change. */
+const PRIVATE = ["name", "configMap", "secret", "projected", "downwardAPI", "emptyDir", "ephemeral", "image"];
+/** Any other path of a host may be a network file system that all nodes mount. */
+const OF_ONE_HOST = /^\/($|(dev|etc|lib|proc|run|sys|tmp|usr|var\/(run|log|lib\/kubelet))(\/|$))/;
+
+/** The volumes that a pod writes to, and that a second pod on another node may see too. */
+export function writableSharedVolumes(podSpec: Value): string[] {
+    const isShared = ([type, source]: readonly [string, Value]): boolean =>
+        type === "hostPath" && !isAbsent(source)
+            ? !OF_ONE_HOST.test(text(at(source, "path")) ?? "")
+            : !PRIVATE.includes(type) && !isAbsent(source) && at(source, "readOnly") !== true;
+    return items(at(podSpec, "volumes"))
+        .filter((volume) => fields(volume).some(isShared))
+        .map((volume) => text(at(volume, "name")) ?? "")
+        .filter((name) => mountsOf(allContainersOf(podSpec), name).some(({ isWritable }) => isWritable));
+}
+
 /** Whether a second pod would be an instance of its own, or could corrupt the data of the first. */
 export function keepsState(workload: Workload): boolean {
     const { resource } = workload;
     if (!["Deployment", "ReplicaSet", "ReplicationController"].includes(kindOf(resource))) return true;
-    if (resource.live?.pods.some((pod) => pod.hasClaims || pod.lostVolumes.length > 0)) return true;
-    const hasData = dataVolumes({ ...workload, movesFreely: true }).length > 0;
+    const pods = resource.live?.pods ?? [];
+    if (pods.some((pod) => pod.hasClaims)) return true;
+    const volumes = pods.length > 0 ? pods.flatMap((pod) => pod.volumes) : localVolumes(workload);
+    const hasData = volumes.some(({ scratch }) => scratch === undefined);
     return hasData || hasClaims(workload) || usesRecreate(at(resource.properties, "spec"));
 }
 

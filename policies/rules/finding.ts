@@ -41,6 +41,8 @@ export interface Finding {
     readonly handled?: string | undefined;
     /** The running pods that it concerns; by default all of the resource. */
     readonly pods?: readonly Pick<LivePod, "name" | "node">[] | undefined;
+    /** The name of the local volume that it concerns. */
+    readonly volume?: string;
     /** The workloads for which it explains what a live rule with the same `check` observes; by default the resource. */
     readonly explains?: readonly GraphResource[] | undefined;
 }
@@ -54,7 +56,9 @@ export interface Skip {
 /** What a rule says about a resource that did not pass. */
 export type Verdict = Finding | Skip;
 
-type Extras = Pick<Finding, "consequence" | "handled" | "pods" | "explains"> & { readonly container?: Container };
+type Extras = Pick<Finding, "consequence" | "handled" | "pods" | "volume" | "explains"> & {
+    readonly container?: Container;
+};
 
 /** A finding of a workload rule. */
 export function violation(resource: GraphResource, detail: string, fix: string, extras: Extras = {}): Finding {

@@ -1,26 +1,17 @@
-import type { LivePod } from "../graph/live";
-import { dataVolumes, evictionAnnotations } from "../graph/localState";
-import { at, hasUnknown, isAbsent, items, possibleItems } from "../graph/value";
-import {
-    type Workload,
-    containerFields,
-    isOperated,
-    keepsPods,
-    makesPods,
-    replacesPods,
-    workloadOf,
-} from "../graph/workloads";
-import { type Consequence, type Finding, UNKNOWN_VALUES, skipIf, violation } from "./finding";
+import { evictionAnnotations, lacksClaim, type LocalVolume, localVolumes } from "../graph/localState";
+import { type GraphResource, kindOf } from "../graph/resource";
+import { at, hasUnknown, isAbsent, possibleItems } from "../graph/value";
+import { containerFields, keepsPods, makesPods, workloadOf } from "../graph/workloads";
+import { type Consequence, UNKNOWN_VALUES, skipIf, violation } from "./finding";
 import { resourceRule } from "./rule";
 
-const FIX = "keep data that matters in a PersistentVolumeClaim, or copy it first";
-const GUESS: Consequence = { effect: "loses-data", heading: "May lose local data", isGuess: true };
-const GUESS_FIX =
-    "if that is data, keep it in a PersistentVolumeClaim; if it is scratch, list the volume in the pod's annotation " +
-    "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
+const FIX = "keep data that matters in a PVC, or list the volume in `disposable`";
+const UNSEEN: Consequence = { effect: "loses-data", heading: "Loses local data, if it has any" };
+const UNSEEN_FIX = `a run looks at the files, and needs consent for any that no init container wrote; ${FIX}`;
+const UNSEEN_STATE = "it has no PVC, so a run looks at the files of its containers";
 const SOURCES = ["emptyDir", "ephemeral", "hostPath"];
 
-/** Advisory, because the purpose of a volume is guessed from its name and its mount path. */
+/** Advisory, because only a host shows whether a volume has files. */
 export const localData = resourceRule({
     name: "local-data",
     wants: "A pod keeps no data in an emptyDir, an ephemeral volume or a hostPath.",
@@ -33,32 +24,52 @@ export const localData = resourceRule({
     consequence: { effect: "loses-data", heading: "Loses local data" },
     concerns: makesPods,
     check: (resource) => {
-        const workload = workloadOf(resource);
-        if (workload === undefined) return [];
-        const claimTemplates = items(at(resource.properties, "spec", "volumeClaimTemplates"));
-        const data = dataVolumes({
-            ...workload,
-            claimTemplates,
-            movesFreely: replacesPods(resource) && !isOperated(resource) && !isPinned(workload),
-        });
-        const report = (volume: string, pods?: readonly LivePod[]): Finding =>
-            data.some(({ text, isGuess }) => isGuess && text === volume)
-                ? violation(resource, volume, GUESS_FIX, { pods, consequence: GUESS })
-                : violation(resource, volume, FIX, { pods });
-        if (resource.live !== undefined)
-            return resource.live.pods.flatMap((pod) => pod.lostVolumes.map((volume) => report(volume, [pod])));
-        // A Job's files matter only while it runs, which only a cluster can tell.
-        if (!keepsPods(resource)) return [];
-        const volumes = at(workload.podSpec, "volumes");
-        const claims = at(resource.properties, "spec", "volumeClaimTemplates");
-        const inputs = [containerFields(resource, "volumeMounts"), evictionAnnotations(workload.annotations), claims];
-        const local = possibleItems(volumes).filter((each) => SOURCES.some((source) => !isAbsent(at(each, source))));
-        if (local.length > 0 && hasUnknown([local, inputs])) return skipIf(resource, UNKNOWN_VALUES);
-        return data.map(({ text }) => report(text));
+        const volumes = volumesOf(resource).filter(({ scratch }) => scratch === undefined);
+        const isUnlikely = ({ isSeen, kind, isTemporary }: JudgedVolume) =>
+            !isSeen && (isTemporary === true || kind === "container");
+        if (resource.live === undefined && hasUnknownVolumes(resource)) return skipIf(resource, UNKNOWN_VALUES);
+        return [
+            ...volumes
+                .filter((volume) => !isUnlikely(volume))
+                .map(({ name: volume, text, isSeen, pods }) =>
+                    violation(resource, text, isSeen ? FIX : UNSEEN_FIX, {
+                        volume,
+                        pods,
+                        consequence: isSeen ? undefined : UNSEEN,
+                    }),
+                ),
+            ...skipIf(resource, volumes.some(isUnlikely) && UNSEEN_STATE),
+        ];
     },
 });
 
-/** A pod that names its node finds its host path again. */
-function isPinned({ podSpec }: Workload): boolean {
-    return !isAbsent(at(podSpec, "nodeName") ?? at(podSpec, "nodeSelector", "kubernetes.io/hostname"));
+/** A local volume of a workload, or of one of its running pods. */
+interface JudgedVolume extends LocalVolume {
+    /** Its host was asked for its files. */
+    readonly isSeen?: boolean | undefined;
+    readonly pods?: readonly { readonly name: string; readonly node: string }[];
+}
+
+/** The local volumes that a drain takes from a workload: as a cluster shows them, or else as its manifest does. */
+export function volumesOf(resource: GraphResource): JudgedVolume[] {
+    if (resource.live !== undefined)
+        return resource.live.pods.flatMap((pod) => pod.volumes.map((volume) => ({ ...volume, pods: [pod] })));
+    const workload = workloadOf(resource);
+    // A Job's files matter only while it runs, which only a cluster can tell.
+    if (workload === undefined || !keepsPods(resource)) return [];
+    const { podSpec } = workload;
+    const claims = at(resource.properties, "spec", "volumeClaimTemplates");
+    const isPinned = !isAbsent(at(podSpec, "nodeName") ?? at(podSpec, "nodeSelector", "kubernetes.io/hostname"));
+    return localVolumes({ ...workload, lacksClaim: lacksClaim(kindOf(resource), podSpec, claims) }).map((volume) =>
+        isPinned && volume.kind === "hostPath" ? { ...volume, scratch: "the pod returns to this node" } : volume,
+    );
+}
+
+function hasUnknownVolumes(resource: GraphResource): boolean {
+    const { podSpec, annotations } = workloadOf(resource) ?? {};
+    const claims = at(resource.properties, "spec", "volumeClaimTemplates");
+    const inputs = [containerFields(resource, "volumeMounts"), evictionAnnotations(annotations), claims];
+    const volumes = possibleItems(at(podSpec, "volumes"));
+    const local = volumes.filter((each) => SOURCES.some((source) => !isAbsent(at(each, source))));
+    return keepsPods(resource) && local.length > 0 && hasUnknown([local, inputs]);
 }

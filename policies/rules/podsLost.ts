@@ -1,6 +1,5 @@
-import type { LivePod } from "../graph/live";
 import { doNotEvictMark, evictionAnnotations, isSafeToEvict } from "../graph/localState";
-import { type GraphResource, kindOf } from "../graph/resource";
+import { kindOf } from "../graph/resource";
 import { hasUnknown } from "../graph/value";
 import { keepsPods, makesPods, workloadOf } from "../graph/workloads";
 import { UNKNOWN_VALUES, skipIf, violation } from "./finding";
@@ -8,8 +7,6 @@ import { resourceRule } from "./rule";
 
 const FIX = "wait for it to finish, leave its node out, or start it again afterwards";
 const MANIFEST_FIX = "run it from a Deployment or a Job that tolerates an eviction";
-
-type Work = Pick<LivePod, "name" | "doNotEvict" | "isSafeToEvict" | "isWorking" | "jobFailures">;
 
 /** Whether a Job is running only a cluster can tell. */
 export const podsLost = resourceRule({
@@ -29,26 +26,19 @@ export const podsLost = resourceRule({
     check: (resource) => {
         if (resource.live !== undefined) {
             return resource.live.pods.flatMap((pod) =>
-                lossesOf(resource, pod).map((detail) => violation(resource, detail, FIX, { pods: [pod] })),
+                (pod.lostWork.length === 0 && pod.isWorking ? ["is interrupted"] : pod.lostWork).map((detail) =>
+                    violation(resource, detail, FIX, { pods: [pod] }),
+                ),
             );
         }
         const annotations = workloadOf(resource)?.annotations;
         if (!keepsPods(resource)) return [];
         if (hasUnknown(evictionAnnotations(annotations))) return skipIf(resource, UNKNOWN_VALUES);
-        const marks = { doNotEvict: doNotEvictMark(annotations), isSafeToEvict: isSafeToEvict(annotations) };
-        return lossesOf(resource, { ...marks, name: resource.name, isWorking: false, jobFailures: [] }).map((detail) =>
-            violation(resource, detail, MANIFEST_FIX),
-        );
+        const mark = doNotEvictMark(annotations);
+        const isBare = kindOf(resource) === "Pod" && !isSafeToEvict(annotations);
+        return [
+            ...(mark ? [`is marked ${mark}`] : []),
+            ...(isBare ? ["has no controller, so it will not be recreated"] : []),
+        ].map((detail) => violation(resource, detail, MANIFEST_FIX));
     },
 });
-
-function lossesOf(resource: GraphResource, pod: Work): readonly string[] {
-    // A pod can control other pods, as Spark's driver does.
-    const isBare = kindOf(resource) === "Pod" && pod.name === resource.name && !pod.isSafeToEvict;
-    const details = [
-        ...(pod.doNotEvict ? [`is marked ${pod.doNotEvict}`] : []),
-        ...pod.jobFailures,
-        ...(isBare ? ["has no controller, so it will not be recreated"] : []),
-    ];
-    return details.length === 0 && pod.isWorking ? ["is interrupted"] : details;
-}

@@ -1,7 +1,7 @@
 import { backendsOf } from "../graph/ingress";
 import { type Counted, countedOf, replicaTotals } from "../graph/replicas";
 import { type GraphResource, kindOf, unknownIn } from "../graph/resource";
-import { hasClaims, keepsState, specSurgeObstacle, usesRecreate } from "../graph/rollouts";
+import { hasClaims, keepsState, specSurgeObstacle, usesRecreate, writableSharedVolumes } from "../graph/rollouts";
 import { isService, selectionsOf } from "../graph/selectors";
 import { at, hasUnknown } from "../graph/value";
 import { type Workload, isOperated } from "../graph/workloads";
@@ -77,6 +77,7 @@ export function tooFew(workload: Counted, detail: string, minimum: number): Find
         pods?.some(({ surgeObstacle }) => surgeObstacle === "") ??
         (kindOf(resource) === "Deployment" &&
             !hasClaims(workload) &&
+            writableSharedVolumes(workload.podSpec).length === 0 &&
             !specSurgeObstacle(at(resource.properties, "spec")));
     return violation(resource, detail, singleReplicaFix(workload, minimum), {
         consequence: isDown ? undefined : { effect: "risk", heading: "Has too few replicas" },

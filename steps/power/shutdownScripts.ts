@@ -1,3 +1,4 @@
+import { isNode } from "../../model/hosts";
 import type { InventoryHost } from "../../model/inventory";
 import { KUBELET_RETURN, STOP_API_SERVER_UNIT } from "../apiServer/apiServerScripts";
 import { loadScript } from "../hostScript";
@@ -10,10 +11,10 @@ export const FORCE_POWER_OFF = maintenanceScript(
     "systemd-run --quiet --collect --no-block systemctl poweroff --ignore-inhibitors",
 );
 
-/** Fails on a host that is shutting down. On a control plane, starts a kubelet that was stopped with its API server. */
+/** Fails on a host that is shutting down. On a node, starts a kubelet that a shutdown has stopped. */
 export function resumeScript({ role }: Pick<InventoryHost, "role">): string {
     const settings = {
-        starts_kubelet: role === "control-plane",
+        starts_kubelet: isNode({ role }),
         stop_unit: STOP_API_SERVER_UNIT,
         kubelet_return: KUBELET_RETURN,
     };

@@ -39,9 +39,24 @@ export function rebootScript(
     );
 }
 
-/** Prints the index of each of these directories that has no file. */
-export function emptyDirectoriesScript(directories: readonly string[]): string {
-    return maintenanceScript("empty-directories", { directories }, loadScript(__dirname, "emptyDirectories.sh"));
+/** Where the files of a pod's volume are on its host. */
+export interface VolumePlace {
+    readonly directory?: string;
+    /** In place of a directory, the ID of a running container, for its own file system. */
+    readonly container?: string;
+    /** kubelet's directories for the containers that write to it. Files from before all of them do not count. */
+    readonly writers?: readonly string[];
+}
+
+/** Prints what is in each of these volumes. @param temporary matches the temporary directories of a container */
+export function volumeUsageScript(places: readonly VolumePlace[], temporary: string): string {
+    const settings = {
+        directories: places.map(({ directory = "" }) => directory),
+        containers: places.map(({ container = "" }) => container),
+        writers: places.map(({ writers = [] }) => writers.join(" ")),
+        temporary,
+    };
+    return maintenanceScript("volume-usage", settings, loadScript(__dirname, "volumeUsage.sh"));
 }
 
 /**

@@ -120,7 +120,7 @@ function away({ role, onHost, node, nodeReady, member, balances, inRotation = fa
     if (role === "load-balancer") return [[handOverAddress]];
     return [
         ...(member ? [[gateMembership("gate")]] : []),
-        ...(onHost && node ? [[gateLosses(nodeReady)]] : []),
+        ...(node ? [[gateLosses(onHost && nodeReady, onHost)]] : []),
         ...(onHost && nodeReady ? [[gatePods]] : []),
         ...(onHost && balances ? [[handOverAddress]] : []),
         ...(onHost && inRotation ? [[withdrawIngress]] : []),

@@ -3,7 +3,7 @@ import { Duration } from "../../../model/duration";
 import { unlessLockLost } from "../../base/lockErrors";
 import { type EvictablePod, podNames } from "../../ports/pods";
 import type { RunningCluster } from "../../ports/wholeCluster";
-import { type PodOrder, readPodOrder, type Wave } from "./podOrder";
+import { readPodOrder, type Wave } from "./podOrder";
 import { missingAfter, PARALLEL } from "./shared";
 import { preparation, RETRY, type ShutdownScope, type ShutdownSettings } from "./shutdownContext";
 import type { Part } from "./timeLimit";
@@ -21,16 +21,14 @@ export const deletePods = preparation(
         shouldRun: ({ settings }) => settings.state.isCordoned,
     },
     async (scope, api) => {
-        let order: PodOrder | undefined;
-        const unread = await missingAfter(scope, scope.settings.limit.cap("first", RETRY), async () => {
-            order = await readPodOrder(
-                api,
-                runningNodes(scope.settings.hosts, await api.nodes.list({ withRequests: false })),
-            );
+        const { limit, hosts, consent, state } = scope.settings;
+        const unread = await missingAfter(scope, limit.cap("first", RETRY), async () => {
+            const nodes = runningNodes(hosts, await api.nodes.list({ withRequests: false }));
+            state.order = await readPodOrder(api, nodes, consent);
             return [];
         });
-        if (order === undefined) return unread;
-        const { first, primaries, replicas, storage } = order.waves;
+        if (unread.length > 0 || state.order === undefined) return unread;
+        const { first, primaries, replicas, storage } = state.order.waves;
         const ofFirst = await deleteWave(scope, api, "first", first);
         const ofPrimaries = await deleteWave(scope, api, "primaries", primaries);
         // A primary that still runs needs its replicas, and its storage.

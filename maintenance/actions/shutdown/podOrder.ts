@@ -1,3 +1,5 @@
+import { type Consent, isAccepted, type LossFinding } from "../../checks/disruption/losses";
+import { allLosses } from "../../phases/pods/losses";
 import { ownerKey } from "../../ports/evictionQueues";
 import type { BudgetView, EvictablePod } from "../../ports/pods";
 import { primaryBudgets } from "../../ports/primaries";
@@ -18,6 +20,8 @@ export type Wave = (typeof WAVES)[number];
 /** How a shutdown stops the pods that have volumes. */
 export interface PodOrder {
     readonly waves: Readonly<Record<Wave, readonly EvictablePod[]>>;
+    /** What the shutdown may destroy, as a drain would, with or without consent. */
+    readonly losses: readonly LossFinding[];
     /** The pods that stop with their hosts, like the pods without volumes, each with the reason. */
     readonly kept: readonly { readonly pod: EvictablePod; readonly why: string }[];
 }
@@ -26,21 +30,34 @@ export interface PodOrder {
 const CORE_GROUPS = ["", "*", "apps"];
 
 /** Reads the pods of these nodes, and orders them. */
-export async function readPodOrder(api: RunningCluster, nodes: readonly string[]): Promise<PodOrder> {
+export async function readPodOrder(api: RunningCluster, nodes: readonly string[], consent: Consent): Promise<PodOrder> {
     const [pods, budgets, infrastructure] = await Promise.all([
         api.pods.evictable(nodes),
         api.pods.budgets(),
         api.infrastructurePods(),
     ]);
-    return podOrder(pods, budgets, infrastructure);
+    const losses = await allLosses(api, pods);
+    const spared = new Set(losses.flatMap((loss) => (isAccepted(loss, consent) ? [] : (loss.uid ?? []))));
+    return { ...podOrder(pods, budgets, infrastructure, spared), losses };
 }
 
-/** A PDB marks a primary. Without one, ordinal 0 of a StatefulSet goes last, as when it is scaled down. Pure. */
+/**
+ * A PDB marks a primary. Without one, ordinal 0 of a StatefulSet goes last, as when it is scaled down. Pure.
+ * @param spared the UIDs of the pods whose deletion would destroy something without consent
+ */
 export function podOrder(
     pods: readonly EvictablePod[],
     budgets: readonly BudgetView[],
     { storage, webhooks }: InfrastructurePods,
-): PodOrder {
+    spared: ReadonlySet<string>,
+): Omit<PodOrder, "losses"> {
+    const whyKept = (pod: EvictablePod): string => {
+        if (pod.owner === "") return "it has no controller";
+        if (spared.has(pod.uid)) return "its deletion would destroy its state";
+        if (pod.toleratesCordon) return "its replacement would start at once";
+        const isNeeded = webhooks.get(pod.uid)?.some((group) => CORE_GROUPS.includes(group));
+        return isNeeded ? "it serves an admission webhook, which could reject its replacement" : "";
+    };
     const marked = primaryBudgets({ pods, budgets });
     const primaries = pods.filter(({ uid }) => uid in marked);
     const withPrimary = new Set(primaries.map(ownerKey));
@@ -52,24 +69,15 @@ export function podOrder(
         if (withPrimary.has(ownerKey(pod))) return pod.uid in marked ? "primaries" : "replicas";
         return /-0$/.test(pod.name) ? "primaries" : "first";
     };
-    const isStorageNeeded = pods.some((pod) => pod.storage && !storage.has(pod.uid) && whyKept(pod, webhooks) !== "");
+    const isStorageNeeded = pods.some((pod) => pod.storage && !storage.has(pod.uid) && whyKept(pod) !== "");
     const forClients = (pod: EvictablePod) =>
         isStorageNeeded && waveOf(pod) === "storage" ? "it may serve the volume of a pod that keeps running" : "";
     const all = pods
         .filter((pod) => pod.storage || isOperator(pod))
-        .map((pod) => ({ pod, why: whyKept(pod, webhooks) || forClients(pod) }));
+        .map((pod) => ({ pod, why: whyKept(pod) || forClients(pod) }));
     const of = (wave: Wave) => all.filter(({ pod, why }) => why === "" && waveOf(pod) === wave).map(({ pod }) => pod);
     return {
         waves: { first: of("first"), primaries: of("primaries"), replicas: of("replicas"), storage: of("storage") },
         kept: all.filter(({ why }) => why !== ""),
     };
-}
-
-function whyKept(pod: EvictablePod, webhooks: InfrastructurePods["webhooks"]): string {
-    const lost = pod.localVolumes?.find(({ staysOnNode }) => !staysOnNode);
-    if (pod.owner === "") return "it has no controller";
-    if (lost !== undefined) return `it would lose its data in ${lost.text}`;
-    if (pod.toleratesCordon) return "its replacement would start at once";
-    const isNeeded = webhooks.get(pod.uid)?.some((group) => CORE_GROUPS.includes(group));
-    return isNeeded ? "it serves an admission webhook, which could reject its replacement" : "";
 }

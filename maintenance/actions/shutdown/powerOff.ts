@@ -4,6 +4,7 @@ import { UnreachableError } from "../../adapters/ssh/remote";
 import { withLockCheck } from "../../base/lockGuard";
 import { unlessLockLost } from "../../base/lockErrors";
 import type { Phase } from "../../base/phase";
+import { isAccepted, type LossFinding } from "../../checks/disruption/losses";
 import { hasAgent, lackingAfter, PARALLEL } from "./shared";
 import type { ShutdownScope } from "./shutdownContext";
 
@@ -35,15 +36,23 @@ export const powerOffServers: Phase<ShutdownScope> = {
         withLockCheck(
             () => Promise.resolve(),
             async () => {
-                const { ports, settings } = scope;
+                const { settings } = scope;
                 await powerOff(scope, "servers");
                 for (const host of settings.hosts.own)
-                    await ports.machines.powerOff(host, true).catch((error: unknown) => {
+                    await shutDown(scope, host, true).catch((error: unknown) => {
                         settings.state.problems.push(`${host} may still be on: ${unlessLockLost(error)}`);
                     });
             },
         ),
 };
+
+/** Without kubelet, the host's pods keep their emptyDirs. A control plane's has stopped with its API server. */
+async function shutDown({ inventory, ports, settings }: ShutdownScope, host: string, isForced: boolean): Promise<void> {
+    const isOpen = (loss: LossFinding): boolean => loss.host === host && !isAccepted(loss, settings.consent);
+    const isWorker = inventory.hosts.some(({ name, role }) => name === host && role === "worker");
+    const stopsKubelet = isWorker && (settings.state.order?.losses.some(isOpen) ?? true);
+    await ports.machines.powerOff(host, isForced, stopsKubelet);
+}
 
 async function powerOff(scope: ShutdownScope, group: "workers" | "servers"): Promise<void> {
     const { inventory, ports, settings } = scope;
@@ -55,7 +64,7 @@ async function powerOff(scope: ShutdownScope, group: "workers" | "servers"): Pro
     const failingSince = new Map<string, number>();
     const agents = pLimit(PARALLEL);
     const request = async (host: string): Promise<void> => {
-        await machines.powerOff(host, clock.monotonic() >= forcedAt).catch((error: unknown) => {
+        await shutDown(scope, host, clock.monotonic() >= forcedAt).catch((error: unknown) => {
             if (!(error instanceof UnreachableError)) throw error;
             // Its power may have failed, or only its network.
             if (!requested.has(host)) doubts.set(host, "it became unreachable before it was shut down");

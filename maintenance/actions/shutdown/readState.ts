@@ -3,12 +3,15 @@ import { UnreachableError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
 import { LockHeldError } from "../../base/lockErrors";
 import { isOwnMachine } from "../../base/machineName";
+import { RefusedError } from "../../base/refusedError";
 import { shortList } from "../../base/shortList";
 import { withoutName } from "../../base/withoutName";
 import { baselineOf } from "../../ports/runBaseline";
 import type { RunningCluster, ShutdownRecord, WholeCluster } from "../../ports/wholeCluster";
 import { distributionOf } from "../../ports/distributions/distribution";
 import { seemsLive } from "../../engine/lock/lease";
+import { findingLines } from "../../checks/check";
+import { type Consent, consentAdvice, type LossFinding } from "../../checks/disruption/losses";
 import { queryEach } from "../../checks/facts/disruption/gatherDisruptionFacts";
 import { readDownServers } from "../../checks/facts/disruption/readDownServers";
 import { summary } from "../../phases/awaitNonePending";
@@ -56,11 +59,25 @@ export async function refuseLiveRun({ lease }: RunningCluster): Promise<void> {
     throw new LockHeldError(record.holder, record.acquiredAt, next);
 }
 
+/**
+ * Refuses a shutdown that may destroy what nobody has given up. Graceful node shutdown deletes a pod's emptyDirs, and
+ * Kubernetes deletes the pods of a node that starts slowly.
+ * @param losses undefined if the pods could not be checked
+ * @throws RefusedError
+ */
+export function refuseLosses(inventory: ClusterInventory, losses: readonly LossFinding[] | undefined): void {
+    if (losses?.length === 0) return;
+    const seen = losses ? findingLines(losses) : ["its pods could not be checked for local data"];
+    const next = [consentAdvice(losses ?? [], inventory, false), "if the power is about to fail, pass --deadline"];
+    throw new RefusedError("shutdown", seen, next.filter(Boolean).join("\n"), "list");
+}
+
 /** What the API knows; undefined if even the nodes cannot be read. */
 export async function readCluster(
     inventory: ClusterInventory,
     connected: (inventory: ClusterInventory) => RunningCluster,
     hosts: ShutdownSettings["hosts"],
+    consent: Consent,
     optional: Optional,
 ) {
     const api = connected(inventory);
@@ -73,7 +90,7 @@ export async function readCluster(
     const running = runningNodes(hosts, nodes);
     const serving = connected(inService(inventory, outOfService));
     const [order, faults, downServers] = await Promise.all([
-        optional("the pods cannot be read", () => readPodOrder(api, running)),
+        optional("the pods cannot be read", () => readPodOrder(api, running, consent)),
         optional("the workloads cannot be read", () => api.workloadFaults(running)),
         distributionOf(inventory).hasAvailabilityGaps
             ? optional("the load balancers cannot be read", async () =>

@@ -7,6 +7,8 @@ import { lockableHosts, type RecoveryPorts } from "../../ports/recoveryPorts";
 import { lockedCommand } from "../../ports/restore";
 import { restoreId } from "../../ports/restoreRevision";
 import { isShutdownLock, type ShutdownRecord, type WholeCluster } from "../../ports/wholeCluster";
+import { findingLines } from "../../checks/check";
+import { isAccepted, type LossFinding, type OfferedLosses, offerOf } from "../../checks/disruption/losses";
 import type { Action } from "../../engine/action";
 import { isUnfinished, type LockState } from "../../engine/lock/hostLock";
 import type { Job, Proposal } from "../../engine/run";
@@ -20,8 +22,9 @@ import {
     readPower,
     readSaved,
     refuseLiveRun,
+    refuseLosses,
 } from "./readState";
-import { type PodOrder, WAVES } from "./podOrder";
+import { WAVES } from "./podOrder";
 import { planLines, type PowerResult, startCommand } from "./shared";
 import type { ShutdownContext, ShutdownSettings } from "./shutdownContext";
 import { SHUTDOWN } from "./shutdownPhases";
@@ -33,6 +36,8 @@ export interface ShutdownRequest {
     readonly deadline?: Duration | undefined;
     /** When the command has started, by the monotonic clock. */
     readonly startedAt: number;
+    /** Whether the operator will confirm the plan at a prompt. */
+    readonly isAsked?: boolean;
 }
 
 /**
@@ -40,19 +45,23 @@ export interface ShutdownRequest {
  * With a deadline, no other run and no failure of the lock stops it, because the power will fail anyway. An interrupted
  * restore then keeps its lock.
  */
-export function shutdownJob(cluster: WholeCluster, { deadline, startedAt }: ShutdownRequest): Job<ShutdownContext> {
+export function shutdownJob(cluster: WholeCluster, request: ShutdownRequest): Job<ShutdownContext> {
+    const { deadline, startedAt, isAsked } = request;
     const { inventory, recovery } = cluster;
     const limit = new TimeLimit(recovery.clock, deadline, startedAt);
     const claim: RecoveryPorts["restore"]["claim"] = (host, lock, instead) =>
         recovery.restore.claim(host, lock, instead).catch(() => lock);
     const restore = deadline === undefined ? recovery.restore : { ...recovery.restore, claim };
     const ports = { ...recovery, restore, lease: () => Promise.resolve(undefined) };
+    // Only the first plan offers losses: a later one may start without another prompt.
+    let offered = isAsked ? undefined : offerOf([]);
+    const offer = (losses: readonly LossFinding[]) => (offered ??= offerOf(losses));
     return {
         clusterName: inventory.clusterName,
         clock: recovery.clock,
         lock: { kind: "hosts", ports, operation: { command: SHUTDOWN.command, ...(deadline && { unblocks: /^/ }) } },
         needsConsent: deadline === undefined,
-        plan: (found) => planShutdown(cluster, limit, found),
+        plan: (found) => planShutdown(cluster, limit, found, offer),
     };
 }
 
@@ -60,8 +69,10 @@ async function planShutdown(
     cluster: WholeCluster,
     limit: TimeLimit,
     found: LockState,
+    offer: (losses: readonly LossFinding[]) => OfferedLosses,
 ): Promise<Proposal<ShutdownContext>> {
     const { inventory, recovery, machines } = cluster;
+    const { disposable } = inventory;
     const warnings: string[] = [];
     const optional: Optional = (what, query) =>
         limit.within("plan", query).catch((error: unknown) => void warnings.push(`${what}: ${errorLine(error)}`));
@@ -74,9 +85,15 @@ async function planShutdown(
     if (api !== undefined && limit.total === undefined) await refuseLiveRun(api);
     const responding = Object.values(hosts).flat();
     const [seen, power = {}] = await Promise.all([
-        connected && readCluster(inventory, connected, hosts, optional),
+        connected && readCluster(inventory, connected, hosts, { disposable }, optional),
         optional("the fence agents were not checked", () => readPower(cluster)),
     ]);
+    const losses = seen?.order?.losses.filter((loss) => !isAccepted(loss, { disposable }));
+    const offered = offer(limit.total === undefined ? (losses ?? []) : []);
+    const consent = { disposable, confirmedLosses: offered.ids };
+    const open = losses?.filter((loss) => !isAccepted(loss, consent));
+    if (api !== undefined && limit.total === undefined) refuseLosses(inventory, open);
+    warnings.push(...findingLines(open ?? []).map((line) => `${line}; it stays on its node, which may prevent that`));
     const wrongPower = responding.filter((host) => power[host] === "off");
     const unknown = unreachable.filter((host) => power[host] !== "off" && power[host] !== "on");
     problems.push(
@@ -114,14 +131,17 @@ async function planShutdown(
     };
     const takesSnapshot = api !== undefined && canTakeSnapshot(inventory, warnings);
     const confirmed = new Set(unreachable.filter((host) => power[host] === "off"));
-    const state: ShutdownSettings["state"] = { isCommitted: isResumed, isCordoned: false, problems, confirmed };
-    const settings: ShutdownSettings = { api, limit, record, takesSnapshot, hosts, state };
+    const state = { isCommitted: isResumed, isCordoned: false, order: seen?.order, problems, confirmed };
+    const settings: ShutdownSettings = { api, limit, record, takesSnapshot, consent, hosts, state };
     return {
         action: actionFor(inventory, settings),
         context: { inventory, settings, ports: { clock: recovery.clock, machines, record: cluster.record, recovery } },
         plan: { steps: [{ sequence: "cluster", hosts: responding, mode: isResumed ? "finish" : undefined }] },
         hostLock: { hosts: locked, command: SHUTDOWN.command, id, isKept: () => state.isCommitted },
-        text: planText(inventory, settings, seen?.order, [...warnings, ...problems, ...(seen?.warnings ?? [])]),
+        text: [
+            planText(inventory, settings, [...warnings, ...problems, ...(seen?.warnings ?? [])]),
+            ...offered.lines,
+        ].join("\n"),
         result: () => resultOf(inventory, settings),
     };
 }
@@ -163,8 +183,7 @@ function actionFor(
 
 function planText(
     { clusterName }: ClusterInventory,
-    { api, hosts, limit, record, takesSnapshot }: ShutdownSettings,
-    order: PodOrder | undefined,
+    { api, hosts, limit, record, takesSnapshot, state: { order } }: ShutdownSettings,
     warnings: readonly string[],
 ): string {
     const waves = WAVES.map((wave) => order?.waves[wave] ?? [])

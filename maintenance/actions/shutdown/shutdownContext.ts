@@ -5,6 +5,8 @@ import type { Phase } from "../../base/phase";
 import type { RunningCluster, ShutdownRecord } from "../../ports/wholeCluster";
 import { summary } from "../../phases/awaitNonePending";
 import type { Scope } from "../../phases/hostScope";
+import type { Consent } from "../../checks/disruption/losses";
+import type { PodOrder } from "./podOrder";
 import type { PowerContext } from "./shared";
 import type { Part, TimeLimit } from "./timeLimit";
 
@@ -15,6 +17,7 @@ export interface ShutdownSettings {
     readonly limit: TimeLimit;
     readonly record: ShutdownRecord;
     readonly takesSnapshot: boolean;
+    readonly consent: Consent;
     /** The hosts that respond, in the order in which they are shut down. `own` runs this process. */
     readonly hosts: Readonly<Record<"workers" | "servers" | "own", readonly string[]>>;
     readonly state: {
@@ -22,6 +25,8 @@ export interface ShutdownSettings {
         isCommitted: boolean;
         isCordoned: boolean;
         snapshot?: string;
+        /** The pods as they were last read; undefined if they could not be. */
+        order: PodOrder | undefined;
         /** Why hosts may still be on. */
         readonly problems: string[];
         /** The hosts that their fence agents report as off. */

@@ -9,14 +9,15 @@ import { dnsScript } from "../../../steps/doctor/doctorScripts";
 import { unitsOf } from "../../../steps/host/hostUnits";
 import { SHOW_RUNNING_STEP } from "../../../steps/host/runningStep";
 import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
+import { TEMPORARY_DIRECTORIES } from "../../../policies/graph/localState";
 import { SHOW_AUTOMATIC_REBOOTS } from "../../../steps/packages/automaticReboots";
 import {
     bootIdScript,
-    emptyDirectoriesScript,
     REBOOT_REQUIRED,
     rebootObstaclesScript,
     rebootScript,
     restartObstaclesScript,
+    volumeUsageScript,
 } from "../../../steps/reboot/rebootScripts";
 import { hasDataScript } from "../../../steps/recover/recoverScripts";
 import { SHOW_ACTIVE } from "../../../steps/release/releaseScripts";
@@ -81,9 +82,14 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
         snapshotStatus: (host) => readSnapshotStatus(remote, at(host)),
         releaseState: async (host) => parseReleases(await run(host, SHOW_ACTIVE, "reading its active release"), host),
         dnsFailure: async (host) => (await run(host, dnsScript(inventory), "querying DNS")).trim(),
-        async emptyDirectories(host, directories) {
-            const lines = (await run(host, emptyDirectoriesScript(directories), "checking pods' volumes")).split("\n");
-            return directories.filter((_, index) => lines.includes(String(index)));
+        async volumeUsage(host, places) {
+            const script = volumeUsageScript(places, TEMPORARY_DIRECTORIES);
+            const lines = (await run(host, script, "checking pods' volumes", PACKAGES)).split("\n");
+            return places.map((_, index) => {
+                const line = lines.find((each) => each.startsWith(`${index} `));
+                const [, files = 0, bytes = 0, ageSeconds = 0] = line?.split(" ").map(Number) ?? [];
+                return line === undefined ? undefined : { files, bytes, ageSeconds };
+            });
         },
         async podBridge(host) {
             const { code, stdout } = await remote.exec(at(host), "ip -j -4 addr show dev cni0");

@@ -21,17 +21,6 @@ export async function localClaims(reads: ClusterReads, node: string): Promise<st
         .filter((claim) => !ephemeral.includes(claim));
 }
 
-/** The path of each bound `hostPath` volume that does not keep its pods on a node, by PVC as `namespace/name`. */
-export async function hostPathClaims(reads: ClusterReads): Promise<Record<string, string>> {
-    return Object.fromEntries(
-        (await reads.list("v1/persistentvolumes")).flatMap(({ spec, status }) =>
-            spec?.hostPath && !spec.nodeAffinity && status?.phase === "Bound"
-                ? [[`${spec.claimRef?.namespace}/${spec.claimRef?.name}`, spec.hostPath.path]]
-                : [],
-        ),
-    );
-}
-
 /** A network volume of a zone or a region outlives the last node there. */
 function mayBeLocal({ spec, status }: V1PersistentVolume): boolean {
     const terms = spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [];

@@ -14,8 +14,8 @@ import { ApiError, NoAnswerError, type ApiCaller } from "./apiCaller";
 import { createBody } from "./apiRead";
 import { freshReads, type ClusterReads } from "./clusterReads";
 import { evictionsAreWatched } from "./evictionWatchers";
-import { hostPathClaims, localClaims } from "./localClaims";
-import { localState } from "./localState";
+import { localClaims } from "./localClaims";
+import { localState, podVolumes } from "./localState";
 import { endpointSlices } from "./nodeWork";
 import type { Pod } from "./pod";
 import { deletePod, isGone } from "./podDeletion";
@@ -56,7 +56,7 @@ export function openPodControl(api: ApiCaller, reads: ClusterReads = freshReads(
         evictionsAreWatched: () => evictionsAreWatched(api),
         obstacles: (nodes) => podObstacles(reads, nodes),
         localClaims: (node) => localClaims(reads, node),
-        hostPathClaims: () => hostPathClaims(reads),
+        localVolumes: (pods, forGood) => podVolumes(reads, pods, forGood),
         risks: (pods) => podRisks(reads, pods),
         tryReplacements: (pods) => tryReplacements(api, reads, pods),
         spreads: (workloads) => spreadWorkloads(reads, workloads, evictablePod),

@@ -1,11 +1,10 @@
-import { specSurgeObstacle } from "../../../policies/graph/rollouts";
+import { specSurgeObstacle, writableSharedVolumes } from "../../../policies/graph/rollouts";
 import type { Value } from "../../../policies/graph/value";
 import type { EvictablePod } from "../../ports/pods";
 import type { ClusterReads } from "./clusterReads";
 import type { Deployment, DeploymentSpec } from "./deployment";
 import { labelTest } from "./labelSelector";
 import { quotaObstacle } from "./quotas";
-import { writableSharedVolumes } from "./sharedVolumes";
 
 /**
  * Why a Deployment cannot start a new pod on another node before its only pod terminates; empty if it can.
@@ -33,7 +32,7 @@ export async function surgeObstacle(
     );
     const [claim] = exclusive.flat();
     if (claim !== undefined) return `has the PVC ${claim}, which only one node at a time can use`;
-    const [shared] = mayShare ? [] : writableSharedVolumes(template);
+    const [shared] = mayShare ? [] : writableSharedVolumes(template as Value);
     if (shared !== undefined)
         return `writes to the volume ${shared}, which a second pod could corrupt (--surge allows that)`;
     // A rollout in progress has already created the new pod.

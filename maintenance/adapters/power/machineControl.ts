@@ -3,10 +3,12 @@ import type { ClusterInventory } from "../../../model/inventory";
 import {
     API_SERVER_STOP_DEADLINE,
     STOP_API_SERVER_UNIT,
+    STOP_KUBELET,
     stopApiServerScript,
 } from "../../../steps/apiServer/apiServerScripts";
 import { FORCE_POWER_OFF, resumeScript } from "../../../steps/power/shutdownScripts";
 import { bootIdScript, rebootScript } from "../../../steps/reboot/rebootScripts";
+import { unlessLockLost } from "../../base/lockErrors";
 import { RebootInhibitedError } from "../../ports/hosts";
 import type { Machines } from "../../ports/wholeCluster";
 import { unreadyApiServer } from "../host/apiServerOnHost";
@@ -29,7 +31,9 @@ export function openMachines(remote: Remote, inventory: ClusterInventory): Machi
         async stopApiServer(host, report) {
             await change(host, { ...STOP, script: stopApiServerScript([], true, at(host)) }, report);
         },
-        async powerOff(host, isForced) {
+        async powerOff(host, isForced, stopsKubelet) {
+            // A kubelet that does not stop must not keep the host on.
+            if (stopsKubelet) await run(host, STOP_KUBELET, "stopping kubelet").catch(unlessLockLost);
             const script = isForced ? FORCE_POWER_OFF : rebootScript(at(host), false, "poweroff");
             const [, inhibitors] = /^inhibited (.*)/.exec(await run(host, script, "shutting it down")) ?? [];
             if (inhibitors !== undefined) throw new RebootInhibitedError(inhibitors);

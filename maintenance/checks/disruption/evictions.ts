@@ -4,6 +4,7 @@ import { ownerKey } from "../../ports/evictionQueues";
 import { type EvictablePod, type PodObstacle, settledDisruptions } from "../../ports/pods";
 import type { BlockedPod, PodFacts, DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { blocker, joinWithAnd, staysUp, type Check, type Finding, type PlannedDisruption } from "../check";
+import { dataVolumes } from "./losses";
 
 // Checks whether the pods of the nodes that go down can be evicted, from dry runs and from their PodDisruptionBudgets
 // (PDBs). A pod is "bound" if it can run only on its node.
@@ -191,7 +192,7 @@ function blockedRemedy({ pod, budget, reason }: BlockedPod, view: PodFacts): str
 export function budgetRemedy(pod: EvictablePod, { budgets, nodes }: PodFacts): string {
     const { namespace, uid, serves } = pod;
     // A second replica of a database would be an instance of its own.
-    const canScale = isStateless(pod) && pod.claims.length === 0 && pod.localVolumes === undefined;
+    const canScale = isStateless(pod) && pod.claims.length === 0 && dataVolumes(pod).length === 0;
     if (!serves) return "the pod is not ready: fix it, or set `unhealthyPodEvictionPolicy: AlwaysAllow` in the PDB";
     const unready = budgets.flatMap((budget) => (budget.pods.includes(uid) ? (budget.unready ?? []) : []));
     if (unready.length === 0) return `${canScale ? "run more replicas, or " : ""}let the PDB allow one disruption`;

@@ -58,8 +58,8 @@ export function liveFactsOf(gathered: DrainFacts): LiveFacts {
 }
 
 const IDLE_POD = {
-    ...{ serves: false, isLast: false, hasClaims: false, isSafeToEvict: true, isWorking: false },
-    ...{ lostVolumes: [], jobFailures: [], unprobed: [] },
+    ...{ serves: false, isLast: false, hasClaims: false, isWorking: false },
+    ...{ volumes: [], lostWork: [], unprobed: [] },
 } as const;
 
 /** Removes what would mislead on this cluster. */

@@ -3,7 +3,7 @@ import { isServingOwner } from "../../ports/awaitedOwners";
 import { ownerKey } from "../../ports/evictionQueues";
 import { boundTest, type EvictablePod } from "../../ports/pods";
 import type { ImpactFacts } from "../facts/disruption/gatherImpactFacts";
-import { lostVolumes } from "./losses";
+import { lostWork, volumeText } from "./losses";
 
 /** The pods on these nodes as the workload rules read them, by owner. Those that are likely to lose the most come first. Pure. */
 export function liveWorkloads(facts: ImpactFacts, drained: readonly string[]): LiveWorkload[] {
@@ -34,7 +34,7 @@ function ownerOf({ owner, name }: EvictablePod): string {
 
 function rankOf(pod: EvictablePod, live: LivePod): number {
     if (pod.doNotEvict) return 0;
-    if (live.jobFailures.length > 0) return 2;
+    if (pod.owner.startsWith("Job/") && live.lostWork.length > 0) return 2;
     return /^(Deployment|ReplicaSet|Job)\//.test(pod.owner) ? 3 : 1;
 }
 
@@ -58,11 +58,11 @@ function podDescriber(facts: ImpactFacts, pods: readonly EvictablePod[]): (pod: 
             bound,
             surgeObstacle,
             hasClaims: pod.claims.length > 0,
-            lostVolumes: lostVolumes(pod, bound !== undefined),
-            doNotEvict: pod.doNotEvict,
-            isSafeToEvict: pod.isSafeToEvict === true,
+            volumes: (pod.localVolumes ?? []).map((each) =>
+                each.scratch ? each : { ...each, text: volumeText(each) },
+            ),
+            lostWork: lostWork(pod, obstacles),
             isWorking: pod.started && risks?.runsToCompletion === true,
-            jobFailures: obstacles.filter(({ failsJob }) => failsJob).map(({ why }) => why),
             unprobed: risks?.unprobed ?? [],
             pauseBlockers: risks?.pauseBlockers,
         };

@@ -1,3 +1,4 @@
+import { openHostControl } from "../../adapters/host/hostControl";
 import { ConfigError } from "../../../model/configError";
 import type { Duration } from "../../../model/duration";
 import { inventoryMembers } from "../../../model/inventory";
@@ -54,8 +55,11 @@ export async function runDoctor(
         const { outOfService = [] } = inventory;
         // Gaps are only warnings: they explain no symptom, and do not change the exit status.
         const gaps = focus === undefined ? await availabilityGaps(remote, inventory) : [];
+        const hosts = openHostControl(remote, { inventory, api, route: undefined, timeout: options.timeout });
         const impact: RebootImpact =
-            focus === undefined && cluster.apiError === "" ? await rebootImpact(inventory, api, configuration) : {};
+            focus === undefined && cluster.apiError === ""
+                ? await rebootImpact(inventory, api, hosts, configuration)
+                : {};
         const warnings =
             focus === undefined
                 ? [

@@ -40,7 +40,8 @@ export function shutDownCluster(
     io: Io,
 ): Promise<number> {
     const takeOver = options.takeOver === true || options.deadline !== undefined;
-    return run(shutdownJob(cluster, options), sessionOf({ ...options, takeOver }, io));
+    const isAsked = io.ask !== undefined && !options.yes && !options.dryRun;
+    return run(shutdownJob(cluster, { ...options, isAsked }), sessionOf({ ...options, takeOver }, io));
 }
 
 /** `quorate start` on a cluster that is open. The operator confirms only the first of its two jobs. */

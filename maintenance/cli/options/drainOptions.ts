@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option } from "commander";
 import { ROLES } from "../../../model/cluster/hosts";
-import { disposableEntry } from "../../../model/disposable";
+import { DISPOSABLE_FORMS, disposableEntry } from "../../../model/disposable";
 import { Duration } from "../../../model/duration";
 import { type BatchLimit, DEFAULT_BATCH_LIMIT, MAX_FOR_PERCENTAGE } from "../../ports/batchLimit";
 import { LONGEST_SIGTERM_DELAY, SIGTERM_DELAY } from "../../ports/kubelets";
@@ -88,7 +88,7 @@ export function drainOptions(policy: Option): readonly Option[] {
         acceptDowntimeOption(),
         new Option(
             "--disposable <namespace/name>",
-            "let this run destroy the local state of these workloads and pods, separated by commas; * matches any characters",
+            "let this run destroy this local state, as in the key `disposable`; separate entries with commas",
         ).argParser(disposable),
         new Option(
             "--accept-faults <run>",
@@ -121,7 +121,7 @@ function sigtermDelay(text: string): Duration {
 function disposable(text: string, before: readonly string[] = []): string[] {
     const entries = addNames(text, before);
     if (entries.every((entry) => disposableEntry.safeParse(entry).success)) return entries;
-    throw new InvalidArgumentError("expected namespace/name, such as shop/cache or 'ci/*'");
+    throw new InvalidArgumentError(`expected ${DISPOSABLE_FORMS}`);
 }
 
 function batchLimit(text: string): BatchLimit {

@@ -7,16 +7,17 @@ import { blocker, findingLines } from "../../checks/check";
 import { consentAdvice, isAccepted, type LossFinding, lostClaim } from "../../checks/disruption/losses";
 import { summary } from "../awaitNonePending";
 import type { HostScope } from "../hostScope";
-import { consentOf, currentReplacementLosses, localLosses } from "../pods/losses";
+import { allLosses, consentOf, currentReplacementLosses } from "../pods/losses";
 
 const INTERVAL = Duration.seconds(5);
 
 /**
  * Refuses to remove a host whose pods or local volumes hold something that the operator has not given up. It waits
  * for running Jobs, for as long as a drain may take.
- * @param drains whether the node is Ready, so that its pods are evicted
+ * @param drains whether its pods are evicted
+ * @param onHost whether the host may be asked for its files. The API alone shows its claims and its pods' volumes.
  */
-export function gateLosses(drains: boolean): Phase<HostScope> {
+export function gateLosses(drains: boolean, onHost: boolean): Phase<HostScope> {
     return {
         name: "gate-losses",
         purpose: "check",
@@ -34,7 +35,7 @@ export function gateLosses(drains: boolean): Phase<HostScope> {
                 interval: INTERVAL,
                 clock: ports.clock,
                 async observe() {
-                    const all = await losses(scope, drains).catch(unknown);
+                    const all = await losses(scope, drains, onHost).catch(unknown);
                     givenUp = all.filter(isGivenUp);
                     return all.filter((loss) => !isGivenUp(loss));
                 },
@@ -42,7 +43,7 @@ export function gateLosses(drains: boolean): Phase<HostScope> {
                     const refusals = all.filter(({ isRunningJob }) => !isRunningJob);
                     // An API server or a webhook may be restarting, so those findings get a minute.
                     failures = refusals.length === 0 ? 0 : failures + 1;
-                    return all.length === 0 || refusals.some(({ entry }) => entry !== undefined) || failures > 12;
+                    return all.length === 0 || refusals.some(({ entries }) => entries !== undefined) || failures > 12;
                 },
                 describe: (all) => summary(all.map((each) => each.found)),
                 report: (line) => progress.report(line),
@@ -57,14 +58,14 @@ export function gateLosses(drains: boolean): Phase<HostScope> {
 }
 
 /** With those that the operator has given up. */
-async function losses(scope: HostScope, drains: boolean): Promise<LossFinding[]> {
-    const { host, inventory, ports } = scope;
+async function losses(scope: HostScope, drains: boolean, onHost: boolean): Promise<LossFinding[]> {
+    const { host, ports } = scope;
     const [pods, claims] = await Promise.all([ports.pods.evictable([host.name]), ports.pods.localClaims(host.name)]);
     // The drain of an interrupted attempt resumes, and rolls its cordon back if it cannot finish.
     const isResumed = (await ports.nodes.node(host.name))?.cordonedByRun === scope.runId;
     return [
         ...claims.map((claim) => lostClaim(host.name, claim)),
-        ...(await localLosses({ ...scope, inventory: { ...inventory, disposable: [] } }, pods, { forGood: true })),
+        ...(await allLosses(onHost ? ports : { ...ports, hosts: undefined }, pods, { forGood: true })),
         ...(drains && !isResumed ? await currentReplacementLosses(scope, pods) : []),
     ];
 }

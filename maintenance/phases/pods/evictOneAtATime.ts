@@ -1,6 +1,7 @@
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
 import { isStateless } from "../../checks/disruption/evictions";
+import { dataVolumes } from "../../checks/disruption/losses";
 import { isServingOwner, kindToAwait, ownerLabel } from "../../ports/awaitedOwners";
 import { ownerKey } from "../../ports/evictionQueues";
 import type { EvictablePod, EvictionResult } from "../../ports/pods";
@@ -284,7 +285,7 @@ function mayHaveClients({ serves, owner }: EvictablePod): boolean {
 }
 
 function hasState(pod: EvictablePod): boolean {
-    return !isStateless(pod) || pod.storage || pod.localVolumes !== undefined || pod.doNotEvict !== undefined;
+    return !isStateless(pod) || pod.storage || dataVolumes(pod).length > 0 || pod.doNotEvict !== undefined;
 }
 
 function inWords({ namespace, name }: EvictablePod): string {

@@ -11,7 +11,7 @@ import type { ReplacementResult } from "../../ports/impact";
 import { isSingleNode } from "../../ports/outages";
 import type { EvictablePod, PodControl } from "../../ports/pods";
 import type { DisruptionFacts } from "../../checks/facts/disruption/disruptionFacts";
-import { withHostPathClaims, withoutEmptyVolumes } from "../../checks/facts/disruption/localVolumes";
+import { type LocalDataPorts, withLocalData } from "../../checks/facts/disruption/localVolumes";
 import type { HostScope, RollingContext } from "../hostScope";
 import { retryUntilAccepted } from "../retryUntilAccepted";
 import { notePreemptions } from "./preemptions";
@@ -19,33 +19,31 @@ import { notePreemptions } from "./preemptions";
 // What a drain would destroy, for the preflight, for the moment before each host, and for the drain itself.
 
 /** The consent of the cluster's configuration and of the run. */
-export function consentOf({ inventory, settings }: RollingContext): Consent {
+export function consentOf({ inventory, settings }: Pick<RollingContext, "inventory"> & { settings: Consent }): Consent {
     return { ...settings, disposable: [...(inventory.disposable ?? []), ...(settings.disposable ?? [])] };
 }
 
 /**
- * What evicting these pods destroys without consent. Sends no query for pods that have neither local state nor a claim.
+ * What evicting these pods destroys, with or without consent. Sends no query for pods that have neither local state nor a
+ * claim.
  * @param forGood whether the host is being removed, so that no pod returns to it
  * @throws if the API cannot be read
  */
-export async function localLosses(
-    context: RollingContext,
-    all: readonly EvictablePod[],
+export async function allLosses(
+    ports: LocalDataPorts,
+    pods: readonly EvictablePod[],
     { forGood = false } = {},
 ): Promise<LossFinding[]> {
-    const { ports } = context;
+    const nodes = [...new Set(pods.filter(({ owner }) => owner.startsWith("Job/")).map(({ node }) => node))];
+    const obstacles = Map.groupBy(nodes.length === 0 ? [] : await ports.pods.obstacles(nodes), ({ pod }) => pod);
+    const seen = await withLocalData(ports, pods, { forGood });
+    return seen.flatMap((pod) => lossesOf(pod, obstacles.get(`${pod.namespace}/${pod.name}`) ?? []));
+}
+
+/** What evicting these pods destroys without consent. @throws if the API cannot be read */
+export async function localLosses(context: RollingContext, pods: readonly EvictablePod[]): Promise<LossFinding[]> {
     const consent = consentOf(context);
-    const isOpen = (loss: LossFinding): boolean => !isAccepted(loss, consent);
-    const isOfJob = ({ owner }: EvictablePod): boolean => owner.startsWith("Job/");
-    const atWorst = (pod: EvictablePod) => lossesOf(pod, isOfJob(pod) ? [{ failsJob: true, why: "" }] : []);
-    const pods = (await withHostPathClaims(all, ports)).filter((pod) => atWorst(pod).some(isOpen));
-    const uncertain = pods.filter((pod) => isOfJob(pod) || pod.localVolumes?.some(({ staysOnNode }) => staysOnNode));
-    const nodes = [...new Set(uncertain.map(({ node }) => node))];
-    const found = nodes.length === 0 ? [] : await ports.pods.obstacles(nodes);
-    const obstacles = Map.groupBy(forGood ? found.filter(({ isBound }) => !isBound) : found, ({ pod }) => pod);
-    return (await withoutEmptyVolumes(pods, ports))
-        .flatMap((pod) => lossesOf(pod, obstacles.get(`${pod.namespace}/${pod.name}`) ?? []))
-        .filter(isOpen);
+    return (await allLosses(context.ports, pods)).filter((loss) => !isAccepted(loss, consent));
 }
 
 /** Why the pods of each of these hosts could not be replaced, or only by preempting others. No consent covers that. Pure. */

@@ -1,10 +1,10 @@
-import { blocker, type Finding, findingLines, withSeverity } from "../../checks/check";
+import { blocker, type Finding, withSeverity } from "../../checks/check";
 import { impactOf } from "../../checks/disruption/impact";
-import { consentAdvice, type LossFinding } from "../../checks/disruption/losses";
+import { consentAdvice, type LossFinding, type OfferedLosses, offerOf } from "../../checks/disruption/losses";
 import type { Impact } from "../../ports/impact";
 import { isSingleNode } from "../../ports/outages";
 import { drainedHosts, plannedHosts } from "../../engine/plan";
-import { withHostPathClaims, withoutEmptyVolumes } from "../../checks/facts/disruption/localVolumes";
+import { withLocalData } from "../../checks/facts/disruption/localVolumes";
 import { localLosses, replacementLosses } from "../../phases/pods/losses";
 import type { PlannedRun, PreflightCheck } from "./check";
 
@@ -57,7 +57,7 @@ export async function plannedImpact(run: PlannedRun, found: readonly Finding[]):
     const ports = { ...run.ports, ...run.ports.survey?.() };
     const hosts = drainedHosts(plan);
     const leaving = facts.pods.filter(({ node }) => hosts.includes(node));
-    const pods = await withoutEmptyVolumes(await withHostPathClaims(leaving, ports), ports);
+    const pods = await withLocalData(ports, leaving);
     const prevented = new Set(found.map((each) => "workload" in each && each.workload));
     return impactOf({ ...facts, pods }, hosts, settings).filter(
         ({ effect, namespace, workload }) =>
@@ -65,19 +65,7 @@ export async function plannedImpact(run: PlannedRun, found: readonly Finding[]):
     );
 }
 
-/** The losses that a "yes" at the prompt accepts. */
-export interface OfferedLosses {
-    readonly ids: readonly string[];
-    /** For the plan; it lists every one of them. */
-    readonly lines: readonly string[];
-}
-
-/** What to show an operator who is asked to confirm the plan. A failed query offers nothing, and fails the preflight. */
+/** A run waits for a running Job instead. A failed query offers nothing, and fails the preflight. */
 export async function offeredLosses(run: PlannedRun): Promise<OfferedLosses> {
-    const found = (await plannedLosses(run).catch(() => [])).filter(({ id }) => id !== undefined);
-    const lines = findingLines(found).map((line) => `  ${line}`);
-    return {
-        ids: [...new Set(found.flatMap(({ id }) => id ?? []))],
-        lines: found.length === 0 ? [] : ['"yes" accepts these losses:', ...lines],
-    };
+    return offerOf((await plannedLosses(run).catch(() => [])).filter(({ isRunningJob }) => !isRunningJob));
 }

@@ -17,12 +17,15 @@ const SAFE = "cluster-autoscaler.kubernetes.io/safe-to-evict";
 const TIMER = ["reboot", "--role", "worker", "--unattended"];
 const REBOOT = ["reboot", "--role", "worker", "--yes"];
 const container = (more) => ({ containers: [{ name: "app", ...more }] });
-const DATA = {
-    spec: {
-        volumes: [{ name: "data", emptyDir: {} }],
-        ...container({ volumeMounts: [{ name: "data", mountPath: "/data" }] }),
-    },
-};
+const mounting = (source, mountPath) => ({
+    spec: { volumes: [{ name: "data", ...source }], ...container({ volumeMounts: [{ name: "data", mountPath }] }) },
+});
+const DATA = mounting({ emptyDir: {} }, "/data");
+const showing =
+    (files, bytes = files) =>
+    async (_host, places) =>
+        places.map(() => ({ files, bytes, ageSeconds: 180 }));
+const ONCE = { spec: { restartPolicy: "Never" } };
 const requesting = (cpu, more = {}) => ({ spec: { ...container({ resources: { requests: { cpu } } }), ...more } });
 
 /** Adds bare pods, Jobs without retries, Secrets and further volumes. A Job's pod finishes at its `endsAt`. */
@@ -95,7 +98,7 @@ describe("a drain that would destroy something", () => {
         assert.ok(cluster.world.now - start < 20 * 60_000, "it does not wait for the Job of a host that it skips");
         const { text } = host.notices.at(-1);
         assert.match(text, /shop\/db on w1 would lose its data in emptyDir data at \/data.*not rebooted: w1/s);
-        assert.match(text, /`pulumi up`:\n {4}disposable:\n {6}- shop\/db\n {6}- shop\/debug\n/);
+        assert.match(text, /`pulumi up`:\n {4}disposable:\n {6}- shop\/db\/data\n {6}- shop\/debug\n/);
         assert.equal(linesIn(await exits(4, ...TIMER)), linesIn(text));
 
         paste(text);
@@ -138,12 +141,12 @@ describe("a drain that would destroy something", () => {
         cluster.add("Pod/debug", "debug", "w1", { annotations: { [SAFE]: "true" } });
         cluster.add("Pod/probe", "probe", "w1");
         cluster.budgets.push({ name: "quorate.dev/network-probe", selects: () => true, maxUnavailable: 9 });
-        cluster.ports.hosts.emptyDirectories = async (_host, directories) => directories;
+        cluster.ports.hosts.volumeUsage = showing(0);
         await exits(0, "reboot", "w1", "--yes");
         cluster.budgets = [];
         cluster.add("StatefulSet/db", "db-0", "w2", DATA);
         await exits(0, "reboot", "w2", "--yes");
-        cluster.ports.hosts.emptyDirectories = () => Promise.reject(new Error("no answer"));
+        cluster.ports.hosts.volumeUsage = () => Promise.reject(new Error("no answer"));
         await exits(4, ...REBOOT);
     });
 
@@ -167,13 +170,15 @@ describe("a drain that would destroy something", () => {
 
     for (const [owner, more] of [
         ["Job/app", { annotations: { [SAFE]: "false" } }],
-        ["Workflow/app", {}],
-        ["TaskRun/app", DATA],
-        ["PyTorchJob/app", {}],
+        ["Workflow/app", ONCE],
+        ["TaskRun/app", { spec: { ...DATA.spec, ...ONCE.spec } }],
+        ["EphemeralRunner/app", ONCE],
+        ["DataUpload/app", { spec: { restartPolicy: "OnFailure" } }],
+        ["Pod/app", ONCE],
     ])
         it(`defers the host of a running ${owner}, also if it is marked or has data`, async () => {
             cluster.backoffLimit = 6;
-            cluster.add(owner, "app-x", "w1", more);
+            cluster.add(owner, "app", "w1", more);
             assert.match(await exits(0, ...REBOOT, "--dry-run"), /w1 is deferred: .*shop\/app on w1/);
         });
 
@@ -198,7 +203,7 @@ describe("a drain that would destroy something", () => {
         cluster.add("Job/report", "report-x", "w2");
         assert.doesNotMatch(await plan(), /Loses/);
         assert.match(await plan("--disposable", "shop/*"), /Loses local data.*Loses running work/s);
-        cluster.ports.hosts.emptyDirectories = async (_host, directories) => directories;
+        cluster.ports.hosts.volumeUsage = showing(0);
         assert.doesNotMatch(await plan("--disposable", "shop/*"), /Loses local data/);
     });
 
@@ -208,8 +213,59 @@ describe("a drain that would destroy something", () => {
         const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "files" } }];
         const pod = cluster.add("StatefulSet/db", "db-0", "w1", { spec: { ...DATA.spec, volumes } });
         assert.match(await exits(4, "reboot", "w1", "--dry-run"), /shop\/db on w1 .* data in hostPath \/mnt\/files/);
+        await exits(4, "reboot", "w1", "--dry-run", "--disposable", "*/*");
+        await exits(0, "reboot", "w1", "--dry-run", "--disposable", "pvc:shop/files");
         pod.pin = "selector";
         await exits(0, "reboot", "w1", "--dry-run");
+    });
+
+    for (const owner of ["Deployment/app", "Engine/app"])
+        it(`is refused for the files in a hostPath of ${owner}, unless no other node could run it`, async () => {
+            cluster.ports.hosts.volumeUsage = showing(3, 5 * 2 ** 20);
+            const pod = cluster.add(
+                owner,
+                "app",
+                "w1",
+                mounting({ hostPath: { path: "/srv/j" } }, "/var/jenkins_home"),
+            );
+            const dryRun = (code) => exits(code, "reboot", "w1", "--dry-run");
+            assert.match(await dryRun(4), /shop\/app on w1 .* hostPath \/srv\/j \(5 MiB, changed 3m ago\)/);
+            pod.pin = "selector";
+            await dryRun(0);
+        });
+
+    it("is refused for a StatefulSet without a claim that has more than 10 MiB below /tmp", async () => {
+        cluster.add("StatefulSet/kafka", "kafka-0", "w1", mounting({ emptyDir: {} }, "/tmp"));
+        cluster.add("Deployment/web", "web-0", "w1", mounting({ emptyDir: {} }, "/tmp"));
+        cluster.ports.hosts.volumeUsage = showing(9, 10 * 2 ** 20);
+        await exits(0, "reboot", "w1", "--dry-run");
+        cluster.ports.hosts.volumeUsage = showing(9, 20 * 2 ** 20);
+        const text = await exits(4, "reboot", "w1", "--dry-run");
+        assert.match(text, /shop\/kafka on w1 would lose its data in emptyDir data at \/tmp \(20 MiB/);
+        assert.doesNotMatch(text, /shop\/web on w1 would lose/);
+    });
+
+    it("is refused for a StatefulSet without a claim that writes to its container's file system", async () => {
+        const containerStatuses = [{ name: "app", containerID: "containerd://c0ffee", state: { running: {} } }];
+        cluster.add("StatefulSet/traces", "traces-0", "w1", { spec: container(), status: { containerStatuses } });
+        const asked = [];
+        cluster.ports.hosts.volumeUsage = (host, places) => (asked.push(...places), showing(1)(host, places));
+        assert.match(
+            await exits(4, "reboot", "w1", "--dry-run"),
+            /file system of container app.*'shop\/traces\/container:app'/s,
+        );
+        assert.deepEqual(asked[0], { container: "c0ffee" });
+        cluster.ports.hosts.volumeUsage = showing(0, 4096);
+        await exits(0, "reboot", "w1", "--dry-run");
+    });
+
+    it("is accepted for one volume, and not for the workload's other volumes", async () => {
+        const volumes = ["index", "data"].map((name) => ({ name, emptyDir: {} }));
+        const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
+        cluster.add("Deployment/search", "search-0", "w1", { spec: { volumes, ...container({ volumeMounts }) } });
+        const dryRun = (code, entries) => exits(code, "reboot", "w1", "--dry-run", "--disposable", entries);
+        assert.match(await dryRun(4, "shop/search/index"), /`--disposable 'shop\/search\/data'`/);
+        for (const entries of ["shop/search/index,shop/search/data", "shop/search", "shop/*"]) await dryRun(0, entries);
     });
 
     it("stops at a pod that arrives after the drain, despite --policy force", async () => {
@@ -360,8 +416,8 @@ describe("a drain that would destroy something", () => {
             },
             status: { phase },
         });
-        async function check(nodeReady = true) {
-            const action = departureOf({ role: "worker", onHost: true, node: true, nodeReady });
+        async function check(nodeReady = true, onHost = true) {
+            const action = departureOf({ role: "worker", onHost, node: true, nodeReady });
             const { scope, warnings } = new RebootingHost("w1");
             const { ports, world } = cluster;
             const [[first]] = action.sequences.worker.away;
@@ -369,8 +425,12 @@ describe("a drain that would destroy something", () => {
             return warnings;
         }
 
-        for (const nodeReady of [true, false])
-            it(`is refused for an idle claim on a node that is ${nodeReady ? "Ready" : "NotReady"}`, async () => {
+        for (const [state, nodeReady, onHost] of [
+            ["Ready", true, true],
+            ["NotReady", false, true],
+            ["unreachable", false, false],
+        ])
+            it(`is refused for an idle claim on a node that is ${state}`, async () => {
                 cluster.nodes.w1.labels["topology.kubernetes.io/zone"] = "a";
                 cluster.extra.persistentvolumes.push(
                     volume("reports", "kubernetes.io/hostname", "w1"),
@@ -379,18 +439,31 @@ describe("a drain that would destroy something", () => {
                     volume("network", "topology.kubernetes.io/zone", "a"),
                 );
                 cluster.add("Pod/debug", "debug", "w1");
-                const { message } = await check(nodeReady).then(
+                const { message } = await check(nodeReady, onHost).then(
                     () => assert.fail("passed"),
                     (error) => error,
                 );
                 assert.match(message, /PersistentVolumeClaim shop\/reports would lose its data/);
                 assert.doesNotMatch(message, /--disposable/);
-                assert.deepEqual(paste(message).disposable, ["shop/reports", "shop/debug"]);
+                assert.deepEqual(paste(message).disposable, ["pvc:shop/reports", "shop/debug"]);
                 assert.match(
-                    (await check(nodeReady)).join("\n"),
+                    (await check(nodeReady, onHost)).join("\n"),
                     /shop\/reports.*disposable\n.*shop\/debug.*disposable$/,
                 );
             });
+
+        it("is refused for a claim, although an entry names a workload of that name, or every workload", async () => {
+            cluster.extra.persistentvolumes.push(volume("grafana", "kubernetes.io/hostname", "w1"));
+            cluster.world.inventory.disposable = ["shop/grafana", "*/*", "*/*/*"];
+            await assert.rejects(check(), /- pvc:shop\/grafana\n/);
+        });
+
+        it("runs nothing on a host that is not the cluster's, and takes none of its volumes for empty", async () => {
+            cluster.ports.hosts.volumeUsage = showing(0);
+            cluster.add("Deployment/app", "app-0", "w1", DATA);
+            await check(false, true);
+            await assert.rejects(check(false, false), /would lose its data in emptyDir data/);
+        });
 
         it("is refused for the hostPath of a pod that would wait for the node", async () => {
             const volumes = [{ name: "data", hostPath: { path: "/srv/db" } }];

@@ -17,6 +17,7 @@ describe("workload rules on traffic", () => {
             findings: [],
             exempted: [],
             notChecked: [],
+            scratch: [],
         });
     });
 
@@ -194,32 +195,34 @@ describe("workload rules on local data", () => {
             rule === "local-data" ? `${heading}: ${detail}` : [],
         );
 
-    it("list data before mounts of unknown purpose, with their paths, and leave out scratch", () => {
-        assert.deepEqual(losses(mounting("a", ["/home/app"]), mounting("b", ["/tmp"]), mounting("c", ["/data"])), [
-            "Loses local data: emptyDir files at /data",
-            "May lose local data: emptyDir files at /home/app",
-        ]);
+    it("report each volume that may hold data, and list the others with the reason", () => {
+        const objects = [mounting("a", ["/home/app"]), mounting("b", ["/tmp"])];
+        assert.deepEqual(losses(...objects), ["Loses local data, if it has any: emptyDir files at /home/app"]);
+        assert.deepEqual(
+            checkWorkloads(objects).scratch.map(({ workload, volume, why }) => [workload, volume, why]),
+            [["Deployment/b", "emptyDir files at /tmp", "it is a temporary directory"]],
+        );
     });
 
-    it("take a StatefulSet's claim template as the place of its data", () => {
+    it("report a volume beside a StatefulSet's claim, and leave the files of one without a claim to a run", () => {
         const spec = { volumeClaimTemplates: [{ metadata: { name: "db" } }] };
-        assert.deepEqual(losses(mounting("a", ["/home/app"], { kind: "StatefulSet", spec })), []);
+        assert.equal(losses(mounting("a", ["/commitlog"], { kind: "StatefulSet", spec })).length, 1);
+        const skips = (spec) =>
+            checkWorkloads([mounting("a", ["/tmp"], { kind: "StatefulSet", spec })]).notChecked.map(({ rule }) => rule);
+        assert.deepEqual([skips(spec), skips({})], [[], ["local-data"]]);
     });
 
-    it("take generated settings of a database that has a claim as scratch, unless they are on the host", () => {
-        const volumeMounts = [
-            { name: "files", mountPath: "/opt/db/conf", subPath: "conf" },
-            { name: "db", mountPath: "/db" },
-        ];
-        const spec = { volumeClaimTemplates: [{ metadata: { name: "db" } }] };
-        const database = (source) =>
-            workload({
-                kind: "StatefulSet",
-                spec,
-                pod: { containers: [{ ...app, volumeMounts }], volumes: [{ name: "files", ...source }] },
+    it("promise no surge for a single replica that writes to a hostPath", () => {
+        const handled = (source) => {
+            const containers = [{ ...app, volumeMounts: [{ name: "home", mountPath: "/var/jenkins_home" }] }];
+            const single = workload({
+                spec: { replicas: 1 },
+                pod: { containers, volumes: [{ name: "home", ...source }] },
             });
-        assert.deepEqual(losses(database({ emptyDir: {} })), []);
-        assert.deepEqual(losses(database({ hostPath: { path: "/srv/db" } })), ["Loses local data: hostPath /srv/db"]);
+            return checkWorkloads([single, service()]).findings.find(({ rule }) => rule === "replicas").handled;
+        };
+        assert.equal(handled({ configMap: {} }), "starts the replacement first");
+        assert.equal(handled({ hostPath: { path: "/srv/jenkins" } }), undefined);
     });
 
     it("find a pod without a controller, but not a chart's test", () => {

@@ -2,14 +2,7 @@ import assert from "node:assert/strict";
 import { checkPlannedDrain, checkWorkloads } from "../../../policies/checkWorkloads";
 import { app, budget, object, service, workload } from "./sampleObjects";
 
-const IDLE = {
-    isSafeToEvict: false,
-    isWorking: false,
-    hasClaims: false,
-    lostVolumes: [],
-    jobFailures: [],
-    unprobed: [],
-};
+const IDLE = { isWorking: false, hasClaims: false, volumes: [], lostWork: [], unprobed: [] };
 const running = (nodes, more = {}, owner = "Deployment/web") => ({
     namespace: "shop",
     owner,
@@ -181,7 +174,7 @@ describe("workload rules with the facts of a cluster", () => {
     });
 
     it("give a plan the same loss as doctor", () => {
-        const state = running(["w1", "w2"], { lostVolumes: ["emptyDir data at /data"] });
+        const state = running(["w1", "w2"], { volumes: [{ name: "data", text: "emptyDir data at /data" }] });
         const found = check([workload(), service(), budget()], state);
         assert.equal(found.length, 1);
         assert.deepEqual(checkPlannedDrain({ workloads: [state] }), found);

@@ -77,7 +77,7 @@ import { showProxiesScript } from "../../../steps/proofs/proxyScripts";
 import { inPodScript, SHOW_SANDBOX_IMAGE } from "../../../steps/proofs/podScripts";
 import {
     bootIdScript,
-    emptyDirectoriesScript,
+    volumeUsageScript,
     REBOOT_REQUIRED,
     rebootObstaclesScript,
     rebootScript,
@@ -292,7 +292,7 @@ export const SENT: readonly string[] = [
     kubernetesPackagesScript("download", "v1.36.3"),
     SHOW_RUNNING_STEP,
     rebootScript(controlPlane),
-    emptyDirectoriesScript(["/var/lib/kubelet/pods"]),
+    volumeUsageScript([{ directory: "/var/lib/kubelet/pods" }], "/tmp"),
     holdScript(["keepalived"]),
     startUnitScript("keepalived"),
     bootIdScript(kubeadm.hosts[0]!),

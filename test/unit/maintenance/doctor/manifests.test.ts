@@ -77,11 +77,13 @@ describe("quorate doctor -f", () => {
         assert.match((await doctor(all, "--all")).out, /Deployment default\/e/);
     });
 
-    it("passes a scratch volume, and only advises on a volume of unknown purpose", async () => {
-        assert.deepEqual((await report(safeApplication("web", withData("/tmp")))).impact, []);
+    it("passes a scratch volume with the reason, and fails any other, whose files only a run can see", async () => {
+        const scratch = await doctor(safeApplication("web", withData("/tmp")));
+        assert.equal(scratch.code, 0);
+        assert.match(scratch.out, /without data:\n.*web: emptyDir \w+ at \/tmp \(it is a temporary directory\)/);
         const { code, out } = await doctor(safeApplication("web", withData("/opt/app/work")));
-        assert.equal(code, 0);
-        assert.match(out, /only advice.*May lose local data.*safe-to-evict-local-volumes.*at \/opt\/app\/work/s);
+        assert.equal(code, 4);
+        assert.match(out, /Loses local data, if it has any.*a run looks at the files.*at \/opt\/app\/work/s);
     });
 
     it("prints what the manual shows", async () => {

@@ -203,6 +203,8 @@ export class RebootingHost {
                     this.pods = this.pods.filter(({ uid }) => uid !== pod.uid);
                     return this.act(`delete ${pod.name}`);
                 },
+                localVolumes: () => Promise.resolve(new Map()),
+                obstacles: () => Promise.resolve([]),
                 serving: () => Promise.resolve([]),
                 isPresent: (pod: EvictablePod) => Promise.resolve(this.pods.some(({ uid }) => uid === pod.uid)),
                 spareReplicas: async (pod: EvictablePod) => this.spareReplicas(pod),

@@ -21,7 +21,15 @@ const CONTROL_PLANE = [
     "delete-node",
     "reset",
 ];
-const DEAD_CONTROL_PLANE = ["gate", "move-leader", "gate-again", "remove-member", "move-leases", "delete-node"];
+const DEAD_CONTROL_PLANE = [
+    "gate",
+    "gate-losses",
+    "move-leader",
+    "gate-again",
+    "remove-member",
+    "move-leases",
+    "delete-node",
+];
 
 describe("the phases of a host removal", () => {
     it("remove what exists, and remove the etcd member before anything stops it", async () => {
@@ -98,7 +106,7 @@ describe("the phases of a host removal", () => {
         const cluster = new LeaveCluster();
         cluster.unreachable.add("w3").add("cp3").add("lb1");
         cluster.notReady.add("w3").add("cp3");
-        assert.deepEqual(await planRemoval(cluster, "w3"), ["delete-node"]);
+        assert.deepEqual(await planRemoval(cluster, "w3"), ["gate-losses", "delete-node"]);
         assert.deepEqual(await planRemoval(cluster, "cp3"), DEAD_CONTROL_PLANE);
         assert.deepEqual(cluster.reached, { through: ["cp1", "cp2"], isOurs: false });
         assert.deepEqual(await planRemoval(cluster, "lb1"), []);
@@ -126,7 +134,7 @@ describe("the phases of a host removal", () => {
             cluster.notReady.add("w2");
             return pause(milliseconds);
         };
-        assert.deepEqual(await planRemoval(cluster, "w2"), ["delete-node"]);
+        assert.deepEqual(await planRemoval(cluster, "w2"), ["gate-losses", "delete-node"]);
     });
 
     it("drain a node that was not ready for a moment", async () => {
@@ -160,7 +168,7 @@ describe("the phases of a host removal", () => {
         cluster.installed.delete("cp3");
         assert.deepEqual(await planRemoval(cluster, "cp3"), []);
         cluster.installed.delete("w3");
-        assert.deepEqual(await planRemoval(cluster, "w3"), ["delete-node"]);
+        assert.deepEqual(await planRemoval(cluster, "w3"), ["gate-losses", "delete-node"]);
     });
 });
 
@@ -168,7 +176,7 @@ describe("a host that is being removed", () => {
     it("is not contacted if it is known to be gone", async () => {
         const cluster = new LeaveCluster();
         cluster.otherKey.add("w3");
-        assert.deepEqual(await planRemoval(cluster, "w3", { gone: true }), ["delete-node"]);
+        assert.deepEqual(await planRemoval(cluster, "w3", { gone: true }), ["gate-losses", "delete-node"]);
     });
 
     it("is not contacted while it is out of service, and is refused while its node is Ready", async () => {
@@ -176,7 +184,7 @@ describe("a host that is being removed", () => {
         cluster.otherKey.add("w3");
         await assert.rejects(planRemoval(cluster, "w3", { outOfService: true }), /its node is Ready; turn it off/);
         cluster.notReady.add("w3");
-        assert.deepEqual(await planRemoval(cluster, "w3", { outOfService: true }), ["delete-node"]);
+        assert.deepEqual(await planRemoval(cluster, "w3", { outOfService: true }), ["gate-losses", "delete-node"]);
         assert.match(cluster.warnings.join(), /^w3: out of service; it is removed without drain and reset/);
     });
 

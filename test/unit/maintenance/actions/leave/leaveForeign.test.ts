@@ -58,7 +58,7 @@ describe("the removal of a host that does not belong to this cluster", () => {
     it("deletes the Node that it had while it was the cluster's", async () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("w3", { mark: { cluster: "prod", host: "node7", founding: "ff" } });
-        assert.deepEqual(await planRemoval(cluster, "w3"), ["delete-node"]);
+        assert.deepEqual(await planRemoval(cluster, "w3"), ["gate-losses", "delete-node"]);
         assert.match(cluster.warnings[0] ?? "", /nothing was done on it/);
     });
 });
@@ -88,7 +88,7 @@ describe("a host whose cluster has a new ID because its state was recreated", ()
     it("stays untouched, whatever its CA, until an up has marked it again", async () => {
         const cluster = new LeaveCluster();
         cluster.otherTraces.set("w3", { mark: { cluster: "sample", host: "w3", founding: "ff" } });
-        assert.deepEqual(await planRemoval(cluster, "w3"), ["delete-node"]);
+        assert.deepEqual(await planRemoval(cluster, "w3"), ["gate-losses", "delete-node"]);
     });
 });
 

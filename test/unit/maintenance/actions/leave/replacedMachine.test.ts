@@ -4,7 +4,15 @@ import { HostKeyError } from "../../../../../maintenance/adapters/ssh/remote";
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
 import { planRemoval } from "../../../../fakes/leaving";
 
-const DEAD_CONTROL_PLANE = ["gate", "move-leader", "gate-again", "remove-member", "move-leases", "delete-node"];
+const DEAD_CONTROL_PLANE = [
+    "gate",
+    "gate-losses",
+    "move-leader",
+    "gate-again",
+    "remove-member",
+    "move-leases",
+    "delete-node",
+];
 
 describe("a removed host whose address now belongs to another machine", () => {
     const newcomers = {
@@ -25,7 +33,7 @@ describe("a removed host whose address now belongs to another machine", () => {
         it(`${how} is removed as a dead host, and the new machine is not contacted for it`, async () => {
             for (const old of [false, true]) {
                 const cluster = clusterWithReplaced("w3");
-                assert.deepEqual(await planRemoval(cluster, "w3", { old }), ["delete-node"]);
+                assert.deepEqual(await planRemoval(cluster, "w3", { old }), ["gate-losses", "delete-node"]);
                 assert.equal(cluster.reached?.isOurs, false);
                 assert.deepEqual(await planRemoval(clusterWithReplaced("cp3"), "cp3", { old }), DEAD_CONTROL_PLANE);
                 assert.deepEqual(await planRemoval(clusterWithReplaced("lb2"), "lb2", { old }), []);
@@ -41,7 +49,7 @@ describe("a removed host whose address now belongs to another machine", () => {
         it(`${how} leaves the new machine's etcd member alone`, async () => {
             const cluster = clusterWithReplaced("cp3");
             cluster.memberNames.set("cp3", "new");
-            assert.deepEqual(await planRemoval(cluster, "cp3"), ["move-leases", "delete-node"]);
+            assert.deepEqual(await planRemoval(cluster, "cp3"), ["gate-losses", "move-leases", "delete-node"]);
         });
     }
 

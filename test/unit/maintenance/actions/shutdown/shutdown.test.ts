@@ -45,6 +45,40 @@ describe("quorate shutdown", () => {
         assert.deepEqual([cluster.changes, cluster.record], [[], undefined]);
     });
 
+    for (const volume of [
+        { name: "topics", text: "emptyDir topics at /topics", entry: "shop/db/topics" },
+        { name: "pvc:shop/db-1", text: "hostPath /mnt/db", entry: "pvc:shop/db-1" },
+    ])
+        describe(`with data in ${volume.text}`, () => {
+            let cluster;
+            beforeEach(() => {
+                cluster = new PoweredWorld();
+                cluster.pods[0].localVolumes = [volume];
+            });
+
+            it("is refused until the printed entry is in `disposable`", async () => {
+                const { text } = await exits(cluster, 4, "shutdown --yes");
+                assert.ok(text.includes(`shop/db on w1 would lose its data in ${volume.text}`), text);
+                assert.ok(text.includes(`- ${volume.entry}\n`), text);
+                assert.deepEqual(cluster.changes, []);
+                cluster.world.inventory.disposable = [volume.entry];
+                await shutDown(cluster);
+                assert.deepEqual([cluster.did("delete").includes("db-1"), [...cluster.withoutKubelet]], [true, []]);
+            });
+
+            it("asks for it at the prompt", async () => {
+                const questions = [];
+                await exits(cluster, 0, "shutdown", { ask: async (question) => (questions.push(question), "yes") });
+                assert.match(questions[0], /"yes" accepts these losses:\n.* shop\/db on w1 would lose its data/);
+            });
+
+            it("leaves the pod and its volumes in place if the power is about to fail", async () => {
+                assert.match((await exits(cluster, 0, "shutdown --deadline 8m")).text, /shop\/db on w1 would lose/);
+                assert.deepEqual([cluster.on, cluster.did("delete").includes("db-1")], [[], false]);
+                assert.deepEqual([...cluster.withoutKubelet], ["w1"]);
+            });
+        });
+
     it("is rolled back by a signal while pods stop", async () => {
         const cluster = new PoweredWorld();
         cluster.before = (change, signal) => change === "delete db-2" && signal();
@@ -72,6 +106,7 @@ describe("quorate shutdown", () => {
         const cluster = new PoweredWorld();
         cluster.cutPower("cp1", "cp2");
         assert.match((await exits(cluster, 0, "shutdown --yes")).text, /the API is down, so all pods stop with/);
+        assert.deepEqual([...cluster.withoutKubelet].sort(), ["w1", "w2", "w3"]);
         assert.deepEqual(cluster.on, []);
         assert.match((await exits(cluster, 4, "start")).text, /which of these hosts are fenced/);
     });
@@ -468,7 +503,12 @@ describe("the order in which a shutdown deletes pods", () => {
         ...change,
     });
     const order = (pods, webhooks = []) =>
-        podOrder(pods, [], { storage: new Set(), webhooks: new Map(webhooks.map((uid) => [uid, [""]])) });
+        podOrder(
+            pods,
+            [],
+            { storage: new Set(), webhooks: new Map(webhooks.map((uid) => [uid, [""]])) },
+            new Set(["data"]),
+        );
 
     it("has ordinal 0 last, unless a PDB marks a primary", () => {
         const { waves } = order([pod("s-0"), pod("s-1"), pod("s-10"), pod("web", { storage: false })]);
@@ -479,7 +519,7 @@ describe("the order in which a shutdown deletes pods", () => {
     it("leaves out the pods whose deletion would lose something, or gain nothing", () => {
         const pods = [
             pod("bare", { owner: "" }),
-            pod("data", { localVolumes: [{ text: "emptyDir data", staysOnNode: false }] }),
+            pod("data"),
             pod("tolerant", { toleratesCordon: true }),
             pod("webhook"),
         ];

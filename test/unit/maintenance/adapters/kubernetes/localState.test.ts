@@ -1,152 +1,98 @@
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { localState } from "../../../../../maintenance/adapters/kubernetes/localState";
-import { emptyDirectoriesScript } from "../../../../../steps/reboot/rebootScripts";
 
 const SAFE_TO_EVICT = "cluster-autoscaler.kubernetes.io/safe-to-evict";
 const mounting = (mountPath, more = {}) => ({ name: "app", volumeMounts: [{ name: "data", mountPath, ...more }] });
+const at = (...paths) => ({ containers: paths.map((path) => mounting(path)) });
 
-function volumesOf(source, spec = { containers: [mounting("/data")] }, annotations = {}, owner = "StatefulSet/db") {
-    const pod = { metadata: { uid: "u", annotations }, spec: { volumes: [{ name: "data", ...source }], ...spec } };
-    return localState(pod, owner).localVolumes ?? [];
-}
-
-/** @param mounts the name of an emptyDir, and its mount paths */
-function holdsData(mounts: string, hasClaim: boolean): boolean {
-    const [name, ...paths] = mounts.split(" ");
-    const volumeMounts = [...paths.map((mountPath) => ({ name, mountPath })), { name: "pvc", mountPath: "/pvc" }];
-    const volumes = [{ name, emptyDir: {} }, ...(hasClaim ? [{ name: "pvc", persistentVolumeClaim: {} }] : [])];
-    return localState({ spec: { volumes, containers: [{ volumeMounts }] } }, "Deployment/a").localVolumes !== undefined;
+/** The volumes that hold data, unless the host shows no file. */
+function dataOf(source, spec = at("/data"), annotations = {}, owner = "Deployment/app") {
+    const volumes = [{ name: "data", ...source }, ...(spec.volumes ?? [])];
+    const { localVolumes = [] } = localState({ metadata: { annotations }, spec: { ...spec, volumes } }, owner);
+    return localVolumes.filter(({ scratch }) => scratch === undefined).map(({ text }) => text);
 }
 
 describe("a pod's local volumes", () => {
-    it("are described with their mount path, and their directory on the host", () => {
-        const directory = "/var/lib/kubelet/pods/u/volumes/kubernetes.io~empty-dir/data";
+    const EMPTY_DIR = { emptyDir: {} };
+
+    it("are its emptyDirs, ephemeral volumes and host paths", () => {
+        const sources = [EMPTY_DIR, {}, { ephemeral: {} }, { hostPath: { path: "/srv/db" } }, { configMap: {} }];
         assert.deepEqual(
-            [{ emptyDir: {} }, { ephemeral: {} }, { hostPath: { path: "/srv/db" } }].flatMap((each) => volumesOf(each)),
-            [
-                { text: "emptyDir data at /data", staysOnNode: false, directory },
-                { text: "ephemeral volume data at /data", staysOnNode: false },
-                { text: "hostPath /srv/db", staysOnNode: true, directory: "/srv/db" },
-            ],
+            sources.flatMap((each) => dataOf(each)),
+            ["emptyDir data at /data", "emptyDir data at /data", "ephemeral volume data at /data", "hostPath /srv/db"],
         );
     });
 
-    it("leave out the node's own paths, an operator's host paths, and other kinds", () => {
-        const sources = [{ hostPath: { path: "/var/log/pods" } }, { hostPath: { path: "/srv/s", type: "Socket" } }];
-        assert.deepEqual(
-            [...sources, { configMap: {} }].flatMap((each) => volumesOf(each)),
-            [],
-        );
-        assert.deepEqual(volumesOf({ hostPath: { path: "/opt" } }, { containers: [mounting("/etc/app")] }), []);
-        assert.deepEqual(volumesOf({ hostPath: { path: "/srv/db" } }, undefined, {}, "Engine.example.org/a"), []);
+    it("hold data at any path but a temporary one, whatever its words, and also beside a claim", () => {
+        const claim = { name: "pvc", persistentVolumeClaim: { claimName: "pvc" } };
+        const paths = "/data /config /export /commitlog /kafka/logs /home/step/secrets /etc/pihole /cache /plugins";
+        const near = "/tmp/kafka-logs /var/tmp/db /running /var/cached /app/tmp /run/../data /x.cache /home/.cache-db";
+        for (const path of `${paths} ${near}`.split(" "))
+            for (const spec of [at(path), at("/tmp", path), { ...at(path), volumes: [claim] }])
+                assert.equal(dataOf(EMPTY_DIR, spec).length, 1, path);
     });
 
-    for (const [what, alone, withClaim, examples] of [
-        [
-            "data",
-            true,
-            true,
-            [
-                "v /data",
-                "cache /data",
-                "v /var/lib/mysql",
-                "v /var/lib/kafka/logs",
-                "v /app/uploads",
-                "v /tmp/data",
-                "v /run/db",
-                "v /etc/app/state",
-                "v /pgdata",
-                "v /var/www/html",
-                "metrics-db /prometheus",
-                "v /tmp /srv/git",
-                "data /app/logs",
-                "data /cache",
-            ],
-        ],
-        [
-            "data, unless the pod has a claim",
-            true,
-            false,
-            [
-                "v /work",
-                "logs /tmp/kafka-logs",
-                "config /config",
-                "home /home/jovyan",
-                "v /catalog",
-                "v /tmp /opt/app",
-                "v /etc/pihole",
-                "config /app/config",
-            ],
-        ],
-        [
-            "scratch",
-            false,
-            false,
-            [
-                "v /tmp",
-                "v /var/tmp/",
-                "v /var/run/app",
-                "v /dev/shm",
-                "v /var/cache/nginx",
-                "v /var/lib/nginx/tmp",
-                "v /home/app/.cache",
-                "v /opt/app/conf /opt/app/logs /tmp",
-                "data /usr/local/etc/app",
-                "v /plugins",
-                "scratch-data /controller /run",
-                "v /certs",
-                "data /tmp",
-            ],
-        ],
-    ])
-        it(`tell ${what} by mount path and name`, () => {
-            for (const mounts of examples)
-                assert.deepEqual([holdsData(mounts, false), holdsData(mounts, true)], [alone, withClaim], mounts);
-        });
+    it("are scratch in memory, or if they are mounted only at temporary paths", () => {
+        const paths = "/tmp /var/tmp/ /run /var/run/app /dev/shm /var/cache/nginx /home/app/.cache /tmp/.cache/pip";
+        assert.deepEqual(dataOf(EMPTY_DIR, at(...paths.split(" "))), []);
+        assert.deepEqual(dataOf({ emptyDir: { medium: "Memory" } }), []);
+    });
+
+    it("are judged by the path on the host if they are host paths", () => {
+        const count = (path, mountPath) => dataOf({ hostPath: { path } }, at(mountPath)).length;
+        for (const path of ["/dev/net/tun", "/proc", "/run/x.sock", "/var/run", "/sys", "/var/log/pods"])
+            assert.equal(count(path, "/data"), 0, path);
+        for (const path of ["/srv/j", "/etc/app", "/tmp/x", "/usr/local/db", "/var/log/../lib/db", "/devices"])
+            assert.equal(count(path, "/tmp"), 1, path);
+    });
 
     const readOnly = [mounting("/data", { readOnly: true })];
     for (const [how, spec, expected] of [
         ["read-only", { containers: readOnly }, 0],
-        ["by no running container", { initContainers: [mounting("/data")] }, 1],
         ["writable by an init container only", { initContainers: [mounting("/data")], containers: readOnly }, 0],
-        [
-            "at /config, and filled by an init container",
-            { initContainers: [mounting("/out")], containers: [mounting("/config")] },
-            0,
-        ],
-        ["at /etc/app, and filled by nothing else", { containers: [mounting("/etc/app")] }, 1],
-        ["at /etc/app, as one part of a volume", { containers: [mounting("/etc/app", { subPath: "etc" })] }, 0],
+        ["writable after an init container", { initContainers: [mounting("/out")], ...at("/config") }, 1],
+        ["as a block device", { containers: [{ volumeDevices: [{ name: "data", devicePath: "/dev/db" }] }] }, 1],
         [
             "writable by a native sidecar only",
             { initContainers: [{ ...mounting("/data"), restartPolicy: "Always" }], containers: readOnly },
             1,
         ],
     ])
-        it(`${expected ? "include" : "leave out"} one that is mounted ${how}`, () =>
-            assert.equal(volumesOf({ emptyDir: {} }, spec).length, expected));
+        it(`${expected ? "may hold" : "hold no"} data if they are mounted ${how}`, () =>
+            assert.equal(dataOf(EMPTY_DIR, spec).length, expected));
 
-    it("leave out what an annotation calls safe to evict", () => {
-        const count = (annotations) => volumesOf({ emptyDir: {} }, undefined, annotations).length;
+    it("are scratch at the paths that the table has for an image which mounts them, also from a mirror", () => {
+        const count = (image, ...paths) =>
+            dataOf(EMPTY_DIR, { initContainers: [{ ...mounting("/controller"), image }], ...at(...paths) }).length;
+        const operator = "cloudnative-pg/cloudnative-pg";
+        for (const image of [`ghcr.io/${operator}:1.30`, `mirror.test:5000/ghcr/${operator}:1@sha256:00`, operator])
+            assert.equal(count(image, "/controller", "/run"), 0, image);
+        assert.equal(count(operator, "/controller", "/data"), 1);
+        for (const image of [`${operator}-fork`, `${operator}/other`, undefined])
+            assert.equal(count(image, "/controller"), 1, image);
+    });
+
+    it("hold no data if an annotation calls them safe to evict", () => {
+        const count = (annotations) => dataOf(EMPTY_DIR, undefined, annotations).length;
         assert.equal(count({ [SAFE_TO_EVICT]: "true" }), 0);
         assert.equal(count({ [`${SAFE_TO_EVICT}-local-volumes`]: "cache, data" }), 0);
         assert.equal(count({ [`${SAFE_TO_EVICT}-local-volumes`]: "database" }), 1);
     });
 
-    it("are empty on the host only if their directory exists and has no file", () => {
-        const root = mkdtempSync(join(tmpdir(), "quorate-volumes-"));
-        try {
-            for (const name of ["it's $(empty)/below", "used/.hidden"])
-                mkdirSync(join(root, name), { recursive: true });
-            writeFileSync(join(root, "used/.hidden/marker"), "");
-            const directories = ["missing", "used", "it's $(empty)"].map((name) => join(root, name));
-            assert.equal(execFileSync("bash", { input: emptyDirectoriesScript(directories) }).toString(), "2\n");
-        } finally {
-            rmSync(root, { recursive: true });
-        }
+    it("include the temporary ones and the writable containers of a StatefulSet without a claim", () => {
+        const of = (spec) => dataOf(EMPTY_DIR, spec, {}, "StatefulSet/db");
+        assert.deepEqual(of(at("/tmp")), ["emptyDir data at /tmp", "the file system of container app"]);
+        assert.deepEqual(of({ ...at("/tmp"), volumes: [{ name: "pvc", persistentVolumeClaim: {} }] }), []);
+        assert.deepEqual(of({ containers: [{ securityContext: { readOnlyRootFilesystem: true } }] }), []);
+    });
+});
+
+describe("a pod that kubelet does not restart", () => {
+    it("runs once, unless its Job starts another, or its operator moves its work", () => {
+        const runsOnce = (owner) => localState({ spec: { restartPolicy: "Never" } }, owner).runsOnce === true;
+        const once = ["", "EphemeralRunner.actions.github.com/a", "DataUpload.velero.io/a"];
+        const others = ["Job/a", "VirtualMachineInstance.kubevirt.io/a", "InstanceManager.longhorn.io/a"];
+        assert.deepEqual([...once, ...others].filter(runsOnce), once);
     });
 });
 

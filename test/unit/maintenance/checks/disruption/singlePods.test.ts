@@ -53,8 +53,8 @@ describe("the plan for single-replica pods", () => {
             ],
         };
         assert.deepEqual(details(false, change), [
-            "Pod/tool: has no controller, so it will not be recreated",
-            "Job/copy: is the last attempt",
+            "Pod/tool: has no controller, so it would not be recreated",
+            "Job/copy: has a pod that is the last attempt",
         ]);
         assert.deepEqual(plan(false, change).warnings, []);
     });

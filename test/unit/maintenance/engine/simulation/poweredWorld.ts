@@ -39,6 +39,8 @@ export class PoweredWorld {
     readonly pods;
     /** Hosts on which a program inhibits the shutdown. */
     readonly inhibited = new Set();
+    /** Workers that went down without graceful node shutdown, so that their pods have kept their emptyDirs. */
+    readonly withoutKubelet = new Set();
     /** A webhook that fails closed on Nodes. Its pod is down while all nodes are cordoned after a boot. */
     webhook?: { isExempt: boolean };
     /** Replaces the boot IDs of hosts. */
@@ -221,6 +223,7 @@ export class PoweredWorld {
                 evictable: api("", (nodes) =>
                     this.pods.filter(({ node }) => nodes.includes(node)).map((pod) => ({ ...pod })),
                 ),
+                localVolumes: api("", (pods) => new Map(pods.map((pod) => [pod.uid, pod.localVolumes ?? []]))),
                 budgets: api("", () => [{ name: "db-primary", disruptionsAllowed: 0, pods: ["db-2"] }]),
                 delete: api("delete", ({ name }) => {
                     const pod = this.pods.find((each) => each.name === name);
@@ -269,9 +272,10 @@ export class PoweredWorld {
                 async (name) => (await sim.hosts.unreadyApiServer(name)) || (this.stalls("readyz") ? "timed out" : ""),
             ),
             stopApiServer: ssh("stop", (name) => void (this.host(name).apiStoppedAt = world.now)),
-            powerOff: ssh("poweroff", (name, isForced) => {
+            powerOff: ssh("poweroff", (name, isForced, stopsKubelet) => {
                 if (this.inhibited.has(name) && !isForced) throw new RebootInhibitedError("dpkg");
-                const pod = this.pods.find(({ node }) => node === name);
+                if (stopsKubelet) this.withoutKubelet.add(name);
+                const pod = this.pods.find(({ node }) => node === name && !stopsKubelet);
                 this.forbid(pod, `${name} goes down with ${pod?.name}`);
                 this.forbid(!isApiDown(world), `${name} goes down while the API is up`);
                 const workers = this.on.filter((other) => other.startsWith("w") && !this.host(other).isMember);

@@ -117,7 +117,7 @@ export function pods(world: World, random: Random, request: Request): ClusterPor
                 });
         }),
         localClaims: request(() => []),
-        hostPathClaims: request(() => ({})),
+        localVolumes: request(() => new Map()),
         risks: request(() => ({})),
         tryReplacements: request(() => []),
         evictionsAreWatched: request(() => false),

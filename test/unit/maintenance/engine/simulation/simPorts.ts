@@ -335,7 +335,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
             if (!isUp(world, host(name))) throw new Error(`${name}: no answer`);
             return { hostnames: [`vm-${name}`] };
         },
-        emptyDirectories: request(() => []),
+        volumeUsage: request(() => []),
         rebootRequired: request(() => true),
         packageState: () => Promise.resolve(CLEAN_PACKAGES),
         automaticReboots: () => Promise.resolve([]),

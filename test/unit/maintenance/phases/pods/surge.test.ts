@@ -48,7 +48,8 @@ describe("the only pod of a Deployment", () => {
     it("is kept if it has got local data while the new one was starting", async () => {
         const { world, ports, scope } = setUp();
         const { evictable } = ports.pods;
-        const localVolumes = [{ text: "emptyDir data", staysOnNode: false }];
+        const localVolumes = [{ name: "data", text: "emptyDir data" }];
+        ports.pods.localVolumes = async (pods) => new Map(pods.map(({ uid }) => [uid, localVolumes]));
         ports.pods.evictable = async (nodes) =>
             (await evictable(nodes)).map((pod) => (world.restarts.length > 0 ? { ...pod, localVolumes } : pod));
         await assert.rejects(surge.run(scope), /would lose its data in emptyDir data/);
