@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import type { V1PodStatus } from "@kubernetes/client-node";
+import type { V1PodStatus, V1Pod } from "@kubernetes/client-node";
 import { z } from "zod";
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
@@ -9,7 +9,6 @@ import type { LastSync, ProxyControl } from "../../ports/proxies";
 import { type ApiCaller, ApiError, CONFLICT, orUndefined } from "../kubernetes/apiCaller";
 import { writeJson } from "../kubernetes/apiRead";
 import { listPages } from "../kubernetes/listPages";
-import type { Pod } from "../kubernetes/pod";
 import { serves } from "../kubernetes/podView";
 import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
@@ -44,7 +43,7 @@ export function openProxyControl(remote: Remote, inventory: ClusterInventory, ap
     const { run } = openHostScripts(remote, inventory, Duration.seconds(30));
     return {
         async list() {
-            return (await listPages<Pod & { readonly status?: Pick<V1PodStatus, "hostIPs"> }>(api, PODS))
+            return (await listPages<V1Pod & { readonly status?: Pick<V1PodStatus, "hostIPs"> }>(api, PODS))
                 .filter(serves)
                 .map(({ metadata, spec, status }) => ({
                     node: spec?.nodeName ?? "",

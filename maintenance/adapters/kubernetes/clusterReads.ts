@@ -12,16 +12,17 @@ import type {
     V1Service,
     V1StatefulSet,
     V1VolumeAttachment,
+    V1Deployment,
+    V1Node,
+    V1ObjectMeta,
+    V1Pod,
 } from "@kubernetes/client-node";
 import pLimit from "p-limit";
 import { orUndefined, type ApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
-import type { Deployment } from "./deployment";
 import { parseLean } from "./leanJson";
 import { listPages } from "./listPages";
 import { objectIn } from "./listResponse";
-import type { Node } from "./node";
-import type { ObjectIdentity, Pod } from "./pod";
 
 /**
  * Object types by group, version and resource, without `managedFields`. Timestamps are strings, as the server sends
@@ -29,15 +30,15 @@ import type { ObjectIdentity, Pod } from "./pod";
  */
 export interface Resources {
     "v1/namespaces": V1Namespace;
-    "v1/nodes": Node;
+    "v1/nodes": V1Node;
     "v1/persistentvolumeclaims": V1PersistentVolumeClaim;
     "v1/persistentvolumes": V1PersistentVolume;
-    "v1/pods": Pod;
+    "v1/pods": V1Pod;
     "v1/replicationcontrollers": V1ReplicationController;
     "v1/resourcequotas": V1ResourceQuota;
     "v1/services": V1Service;
     "apps/v1/daemonsets": V1DaemonSet;
-    "apps/v1/deployments": Deployment;
+    "apps/v1/deployments": V1Deployment;
     "apps/v1/replicasets": V1ReplicaSet;
     "apps/v1/statefulsets": V1StatefulSet;
     "autoscaling/v2/horizontalpodautoscalers": MetadataOnly;
@@ -63,7 +64,7 @@ export interface ListFilter {
 
 /** Any object, with only its identity and owners. */
 export interface MetadataOnly {
-    readonly metadata?: ObjectIdentity;
+    readonly metadata?: V1ObjectMeta;
 }
 
 /** Reads from the Kubernetes API, each in its cheapest form. */

@@ -4,7 +4,6 @@ import type { PodFault } from "../../ports/pods";
 import type { InfrastructurePods } from "../../ports/wholeCluster";
 import type { ApiCaller } from "./apiCaller";
 import { freshReads, readEach } from "./clusterReads";
-import type { Pod } from "./pod";
 import { podFaults } from "./podFaults";
 import { ownerNames, shortage } from "./podOwners";
 import { podsOnNodes } from "./podsOnNodes";
@@ -32,11 +31,11 @@ export async function infrastructurePods(api: ApiCaller): Promise<Infrastructure
     return { storage: new Set(storage.flatMap(({ metadata }) => metadata?.uid ?? [])), webhooks };
 }
 
-function registersDriver(pod: Pod): boolean {
-    return ((pod as V1Pod).spec?.volumes ?? []).some(({ hostPath }) => hostPath?.path.includes("/plugins_registry"));
+function registersDriver(pod: V1Pod): boolean {
+    return (pod.spec?.volumes ?? []).some(({ hostPath }) => hostPath?.path.includes("/plugins_registry"));
 }
 
-function servesStorage({ spec }: Pod): boolean {
+function servesStorage({ spec }: V1Pod): boolean {
     const ports = (spec?.containers ?? []).flatMap((container) => container.ports ?? []);
     return ports.some(({ containerPort }) => STORAGE_PORTS.includes(containerPort));
 }

@@ -1,12 +1,10 @@
-import type { V1DaemonSet, VersionInfo } from "@kubernetes/client-node";
+import type { V1DaemonSet, VersionInfo, V1Deployment, V1Pod } from "@kubernetes/client-node";
 import type { ReplicaCount, ComponentReadings } from "../../ports/components";
 import type { ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
 import { readBackupSchedules } from "./backupSchedules";
 import { freshReads, readEach } from "./clusterReads";
 import { componentCrashes } from "./componentCrashes";
-import type { Deployment } from "./deployment";
-import type { Pod } from "./pod";
 import { sandboxFailures } from "./sandboxFailures";
 
 /** Components over the Kubernetes API. */
@@ -29,7 +27,7 @@ export function openComponents(
     };
 }
 
-function daemonSetFacts(set: V1DaemonSet, excused: readonly Pod[]): ReplicaCount {
+function daemonSetFacts(set: V1DaemonSet, excused: readonly V1Pod[]): ReplicaCount {
     const unready = excused
         .filter(({ metadata }) => metadata?.ownerReferences?.some(({ uid }) => uid === set.metadata?.uid))
         .filter(({ status }) => !status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True"));
@@ -43,7 +41,7 @@ function daemonSetFacts(set: V1DaemonSet, excused: readonly Pod[]): ReplicaCount
     };
 }
 
-function deploymentFacts({ metadata, spec, status }: Deployment): ReplicaCount {
+function deploymentFacts({ metadata, spec, status }: V1Deployment): ReplicaCount {
     return {
         namespace: metadata?.namespace ?? "",
         name: metadata?.name ?? "",

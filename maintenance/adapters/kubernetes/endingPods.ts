@@ -1,6 +1,5 @@
-import type { V1Namespace } from "@kubernetes/client-node";
+import type { V1Namespace, V1Pod } from "@kubernetes/client-node";
 import type { PodObstacle } from "../../ports/pods";
-import type { Pod } from "./pod";
 import { isFinished } from "./podView";
 
 /** A pod that is this far past its grace period is stuck. The margin allows for kubelet's delay and for clock skew. */
@@ -13,12 +12,12 @@ const FINALIZER_ADVICE = "wait for its controller to finish, or remove the final
 export type PartialObstacle = Omit<PodObstacle, "pod" | "node">;
 
 /** Whether a finished, deleted pod is held by a finalizer. No drain waits for it, but its namespace's deletion may. */
-export function isHeld(pod: Pod): boolean {
+export function isHeld(pod: V1Pod): boolean {
     return isFinished(pod) && pod.metadata?.deletionTimestamp !== undefined && foreignFinalizers(pod) !== "";
 }
 
 /** The finding for a pod that {@link isHeld}. */
-export function held(pod: Pod, namespaces: readonly V1Namespace[]): PartialObstacle {
+export function held(pod: V1Pod, namespaces: readonly V1Namespace[]): PartialObstacle {
     const own = namespaces.find(({ metadata }) => metadata?.name === pod.metadata?.namespace);
     const waiting = own?.metadata?.deletionTimestamp ? ", which blocks the deletion of its namespace" : "";
     const why = `has terminated, but is held by the finalizer ${foreignFinalizers(pod)}${waiting}`;
@@ -26,7 +25,7 @@ export function held(pod: Pod, namespaces: readonly V1Namespace[]): PartialObsta
 }
 
 /** The finding for a pod that is stuck terminating. @param milliseconds the time since its grace period ended */
-export function overdue(pod: Pod, milliseconds: number): PartialObstacle[] {
+export function overdue(pod: V1Pod, milliseconds: number): PartialObstacle[] {
     if (milliseconds < OVERDUE_MILLISECONDS) return [];
     const finalizers = foreignFinalizers(pod);
     const since = `has been terminating for ${Math.floor(milliseconds / 60_000)} min past its grace period`;
@@ -38,13 +37,13 @@ export function overdue(pod: Pod, milliseconds: number): PartialObstacle[] {
 }
 
 /** The finding for a running pod with a finalizer, which could delay its eviction. */
-export function mayBeHeld(pod: Pod): PartialObstacle[] {
+export function mayBeHeld(pod: V1Pod): PartialObstacle[] {
     const finalizers = foreignFinalizers(pod);
     if (finalizers === "") return [];
     const why = `leaves its node only when its finalizer ${finalizers} is removed`;
     return [{ isPermanent: false, mayBlock: true, why, next: "check that its controller is running" }];
 }
 
-function foreignFinalizers({ metadata }: Pod): string {
+function foreignFinalizers({ metadata }: V1Pod): string {
     return (metadata?.finalizers ?? []).filter((name) => name !== JOB_FINALIZER).join(" and ");
 }

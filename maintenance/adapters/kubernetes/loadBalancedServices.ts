@@ -1,13 +1,19 @@
-import type { V1Endpoint, V1EndpointSlice, V1LabelSelector, V1Service } from "@kubernetes/client-node";
+import type {
+    V1Endpoint,
+    V1EndpointSlice,
+    V1LabelSelector,
+    V1Service,
+    V1Node,
+    V1ObjectMeta,
+    V1Pod,
+} from "@kubernetes/client-node";
 import { EXCLUSION } from "../../ports/nodes";
 import type { LoadBalancedService } from "../../ports/services";
 import type { ApiCaller } from "./apiCaller";
 import { freshReads, readEach } from "./clusterReads";
 import { labelTest } from "./labelSelector";
-import type { Node } from "./node";
 import { endpointSlices } from "./nodeWork";
 import { optionalList } from "./optionalList";
-import type { ObjectMetadata, Pod } from "./pod";
 import { controllerOf, isReady, serves } from "./podView";
 
 const METALLB = "/apis/metallb.io/v1beta1";
@@ -15,7 +21,7 @@ const POOL_ANNOTATION = "metallb.io/ip-allocated-from-pool";
 
 /** MetalLB's record of which node announces a Service. Its owner is the speaker pod on that node. */
 interface ServiceL2Status {
-    readonly metadata?: ObjectMetadata;
+    readonly metadata?: V1ObjectMeta;
     readonly status?: { readonly node?: string; readonly serviceName?: string; readonly serviceNamespace?: string };
 }
 
@@ -33,7 +39,7 @@ interface Layer2 {
     readonly statuses: readonly ServiceL2Status[];
     readonly advertisements: readonly L2Advertisement[];
     /** The pods in MetalLB's namespace. */
-    readonly pods: readonly Pod[];
+    readonly pods: readonly V1Pod[];
 }
 
 /** The Services of type LoadBalancer that have an address. */
@@ -90,13 +96,13 @@ async function readLayer2(api: ApiCaller): Promise<Layer2> {
 }
 
 /** The nodes with a ready speaker that an advertisement of the Service selects. What is unknown rules out no node. */
-function mayAnnounce(nodes: readonly Node[], service: V1Service, status: ServiceL2Status, layer2: Layer2): Node[] {
+function mayAnnounce(nodes: readonly V1Node[], service: V1Service, status: ServiceL2Status, layer2: Layer2): V1Node[] {
     const speaker = layer2.pods.find(({ metadata }) => metadata?.uid === status.metadata?.ownerReferences?.[0]?.uid);
     const daemonSet = speaker && controllerOf(speaker)?.uid;
     const speakers = layer2.pods.filter((pod) => controllerOf(pod)?.uid === daemonSet && serves(pod));
     const withSpeaker = new Set(speakers.map(({ spec }) => spec?.nodeName));
     const advertisements = layer2.advertisements.filter((each) => advertises(each, service));
-    const isSelected = ({ metadata }: Node): boolean =>
+    const isSelected = ({ metadata }: V1Node): boolean =>
         advertisements.length === 0 ||
         advertisements.some(({ spec }) => selects(spec?.nodeSelectors, metadata?.labels));
     return nodes.filter(

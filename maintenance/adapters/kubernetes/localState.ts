@@ -47,7 +47,7 @@ export async function podVolumes(
         podsOnNodes(reads, [...new Set(pods.map(({ node }) => node))]),
         pods.some(({ claims }) => claims.length > 0) ? reads.list("v1/persistentvolumes") : [],
     ]);
-    const byUid = new Map(objects.map((pod) => [pod.metadata?.uid, pod as V1Pod]));
+    const byUid = new Map(objects.map((pod) => [pod.metadata?.uid, pod]));
     const bound = all.filter(({ status }) => status?.phase === "Bound");
     const byClaim = new Map(
         bound.map((each) => [`${each.spec?.claimRef?.namespace}/${each.spec?.claimRef?.name}`, each]),

@@ -1,10 +1,10 @@
+import type { V1Pod } from "@kubernetes/client-node";
 import { ownerLabel } from "../../ports/awaitedOwners";
 import type { Workload } from "../../ports/pods";
 import type { ApiCaller } from "./apiCaller";
 import { freshReads } from "./clusterReads";
 import { selectorText } from "./labelSelector";
 import { listPages } from "./listPages";
-import type { Pod } from "./pod";
 import { podPath } from "./podDeletion";
 import { readOwner, requiredPods, shortage } from "./podOwners";
 import { serves } from "./podView";
@@ -20,7 +20,7 @@ export async function missingReplicas(api: ApiCaller, pod: Workload): Promise<st
     if (reported.length > 0) return reported;
     const wanted = found.spec?.replicas ?? 1;
     const path = podPath(pod.namespace);
-    const items = await listPages<Pod>(api, { path, query: { labelSelector: selectorText(found.spec?.selector) } });
+    const items = await listPages<V1Pod>(api, { path, query: { labelSelector: selectorText(found.spec?.selector) } });
     const serving = items.filter(serves).length;
     return serving < requiredPods(wanted, pod) ? [`${ownerLabel(pod)} has ${serving} of ${wanted} pods ready`] : [];
 }

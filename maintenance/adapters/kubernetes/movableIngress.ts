@@ -1,4 +1,4 @@
-import type { V1Service } from "@kubernetes/client-node";
+import type { V1Service, V1Pod } from "@kubernetes/client-node";
 import type { ClusterInventory } from "../../../model/inventory";
 import { settableBalancers } from "../../ports/balancers";
 import type { MovableIngress } from "../../ports/services";
@@ -6,7 +6,6 @@ import type { ApiCaller } from "./apiCaller";
 import { type ClusterReads, freshReads, readEach } from "./clusterReads";
 import { labelTest } from "./labelSelector";
 import { optionalList } from "./optionalList";
-import type { Pod } from "./pod";
 import { belongsToNode, hostPorts, isFinished, isReady } from "./podView";
 
 /** The inventory's ingress backends whose servers go up and down as pods move. A DaemonSet's backend is not among them. */
@@ -31,7 +30,7 @@ export async function movableIngress(api: ApiCaller, inventory: ClusterInventory
     return found.flat();
 }
 
-async function localPods(reads: ClusterReads, { metadata, spec }: V1Service): Promise<Pod[]> {
+async function localPods(reads: ClusterReads, { metadata, spec }: V1Service): Promise<V1Pod[]> {
     if (spec?.externalTrafficPolicy !== "Local" || spec.selector === undefined) return [];
     const isSelected = labelTest({ matchLabels: spec.selector });
     const pods = await reads.list("v1/pods", { namespace: metadata?.namespace });
@@ -39,8 +38,8 @@ async function localPods(reads: ClusterReads, { metadata, spec }: V1Service): Pr
 }
 
 /** One node's pods are enough to recognize a DaemonSet, which saves listing all pods of the cluster. */
-async function hostPortPods(reads: ClusterReads, node: string, port: number): Promise<Pod[]> {
-    const hasPort = (pod: Pod): boolean => hostPorts(pod).includes(port);
+async function hostPortPods(reads: ClusterReads, node: string, port: number): Promise<V1Pod[]> {
+    const hasPort = (pod: V1Pod): boolean => hostPorts(pod).includes(port);
     const onNode = (await reads.list("v1/pods", { node })).filter(hasPort);
     return onNode.some(belongsToNode) ? onNode : (await reads.list("v1/pods")).filter(hasPort);
 }

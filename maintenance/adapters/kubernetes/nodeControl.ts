@@ -1,4 +1,4 @@
-import type { V1Node, V1Taint } from "@kubernetes/client-node";
+import type { V1Node, V1Taint, V1Pod } from "@kubernetes/client-node";
 import pLimit from "p-limit";
 import { ZONE_LABEL } from "../../../model/spread";
 import { CONTROL_PLANE_ROLE } from "../../../model/labels";
@@ -17,9 +17,8 @@ import { patchBody, readJson, writeJson } from "./apiRead";
 import { freshReads, type ClusterReads, METADATA_ONLY, type MetadataOnly } from "./clusterReads";
 import { listPages } from "./listPages";
 import { missingLocalPods, nodeLocalPods, unreadyLocalPods, localPodKey } from "./nodeWork";
-import { type Node, nodeFacts, lacksFlannel } from "./node";
+import { nodeFacts, lacksFlannel } from "./node";
 import { podsOnNodes } from "./podsOnNodes";
-import type { Pod } from "./pod";
 import { deletePod } from "./podDeletion";
 import {
     CORDON_TAINT,
@@ -145,7 +144,7 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
     };
 }
 
-function nodeView(node: Node, { requested, pods }: Load = UNKNOWN): NodeView {
+function nodeView(node: V1Node, { requested, pods }: Load = UNKNOWN): NodeView {
     const facts = nodeFacts(node);
     const taints = node.spec?.taints ?? [];
     const address = node.status?.addresses?.find(({ type }) => type === "InternalIP")?.address;
@@ -172,7 +171,7 @@ function nodeView(node: Node, { requested, pods }: Load = UNKNOWN): NodeView {
     };
 }
 
-function loadByNode(pods: readonly Pod[]): ReadonlyMap<string, Load> {
+function loadByNode(pods: readonly V1Pod[]): ReadonlyMap<string, Load> {
     const loads = new Map<string, Load>();
     for (const pod of pods) {
         if (isFinished(pod)) continue;

@@ -1,4 +1,4 @@
-import type { Node } from "./node";
+import type { V1Node } from "@kubernetes/client-node";
 
 /** Part of the refusal for a cluster that another tool manages. */
 export const NOT_KUBEADM = "quorate maintains only clusters of kubeadm and Kubespray";
@@ -19,7 +19,7 @@ const OTHER_TOOLS: readonly (readonly [name: string, mark: RegExp, next: string]
     ["Karpenter", /^key karpenter\.sh\/nodepool$/m, REPLACED],
 ];
 
-interface MarkedNode extends Pick<Node, "metadata"> {
+interface MarkedNode extends Pick<V1Node, "metadata"> {
     readonly status?: { readonly nodeInfo?: { readonly kubeletVersion: string; readonly osImage?: string } };
 }
 

@@ -1,14 +1,13 @@
-import type { V1DaemonSet, V1EndpointSlice } from "@kubernetes/client-node";
+import type { V1DaemonSet, V1EndpointSlice, V1Pod } from "@kubernetes/client-node";
 import type { OwnDaemonSet, NodeLocalPods } from "../../ports/nodes";
 import { readEach, type ClusterReads } from "./clusterReads";
-import type { Pod } from "./pod";
 import { belongsToNode, controllerOf, isFinished, isMirror, isReady } from "./podView";
 import { avoidsExcludedNodes } from "./remediation";
 
 // Checks the pods that belong to a node and that a drain does not move: DaemonSet pods and static pods.
 
 /** A node's DaemonSet pods and static pods. @param pods all pods on the node */
-export async function nodeLocalPods(reads: ClusterReads, pods: readonly Pod[]): Promise<NodeLocalPods> {
+export async function nodeLocalPods(reads: ClusterReads, pods: readonly V1Pod[]): Promise<NodeLocalPods> {
     const own = activeNodePods(pods);
     const uids = new Set(own.map((pod) => controllerOf(pod)?.uid));
     return {
@@ -25,7 +24,7 @@ export async function nodeLocalPods(reads: ClusterReads, pods: readonly Pod[]): 
  */
 export async function unreadyLocalPods(
     reads: ClusterReads,
-    pods: readonly Pod[],
+    pods: readonly V1Pod[],
     before?: NodeLocalPods,
 ): Promise<string[]> {
     const own = activeNodePods(pods);
@@ -39,7 +38,7 @@ export async function unreadyLocalPods(
 }
 
 /** Like {@link unreadyLocalPods}, without the endpoints. */
-export function unreadyPods(pods: readonly Pod[], before?: NodeLocalPods): string[] {
+export function unreadyPods(pods: readonly V1Pod[], before?: NodeLocalPods): string[] {
     const own = activeNodePods(pods);
     const staleContainerIds = new Set(before?.containers);
     return [...terminatedWithoutReplacement(pods, own), ...own.flatMap((pod) => whyUnready(pod, staleContainerIds))];
@@ -52,7 +51,7 @@ export function unreadyPods(pods: readonly Pod[], before?: NodeLocalPods): strin
  */
 export async function missingLocalPods(
     reads: ClusterReads,
-    pods: readonly Pod[],
+    pods: readonly V1Pod[],
     before: NodeLocalPods,
 ): Promise<string[]> {
     const own = activeNodePods(pods);
@@ -77,12 +76,12 @@ export async function endpointSlices(
     return (await readEach([...new Set(namespaces)], read)).flat();
 }
 
-function activeNodePods(pods: readonly Pod[]): Pod[] {
+function activeNodePods(pods: readonly V1Pod[]): V1Pod[] {
     return pods.filter((pod) => belongsToNode(pod) && !isFinished(pod));
 }
 
 /** A terminated pod counts as missing until its DaemonSet has replaced it. */
-function terminatedWithoutReplacement(pods: readonly Pod[], own: readonly Pod[]): string[] {
+function terminatedWithoutReplacement(pods: readonly V1Pod[], own: readonly V1Pod[]): string[] {
     const replaced = new Set(own.map(replacementKey));
     return pods
         .filter((pod) => belongsToNode(pod) && isFinished(pod) && !replaced.has(replacementKey(pod)))
@@ -105,26 +104,26 @@ function version({ uid, generation }: OwnDaemonSet): string {
 }
 
 /** Equal for a pod and its replacement on the same node: the DaemonSet's UID, or a static pod's name. */
-function replacementKey(pod: Pod): string | undefined {
+function replacementKey(pod: V1Pod): string | undefined {
     return isMirror(pod) ? nameOf(pod) : controllerOf(pod)?.uid;
 }
 
 /** Names a DaemonSet or static pod so that its replacement has the same key. */
-export function localPodKey(pod: Pod): string {
+export function localPodKey(pod: V1Pod): string {
     const { namespace, name } = pod.metadata ?? {};
     return isMirror(pod) ? `${namespace}/Pod/${name}` : `${namespace}/DaemonSet/${controllerOf(pod)?.name}`;
 }
 
-function nameOf({ metadata }: Pod | V1DaemonSet): string {
+function nameOf({ metadata }: V1Pod | V1DaemonSet): string {
     return `${metadata?.namespace}/${metadata?.name}`;
 }
 
-function containerIds({ status }: Pod): string[] {
+function containerIds({ status }: V1Pod): string[] {
     return (status?.containerStatuses ?? []).flatMap(({ containerID }) => containerID ?? []);
 }
 
 /** Ready is not enough: until kubelet updates its status, a pod still shows its containers from before the reboot. */
-function whyUnready(pod: Pod, staleContainerIds: ReadonlySet<string>): string[] {
+function whyUnready(pod: V1Pod, staleContainerIds: ReadonlySet<string>): string[] {
     const name = nameOf(pod);
     if (pod.metadata?.deletionTimestamp !== undefined) return [`${name} is being replaced`];
     if (containerIds(pod).some((id) => staleContainerIds.has(id)))
@@ -132,7 +131,7 @@ function whyUnready(pod: Pod, staleContainerIds: ReadonlySet<string>): string[] 
     return isReady(pod) ? [] : [`${name} is not ready`];
 }
 
-function unreadyEndpoints(slices: readonly V1EndpointSlice[], pods: readonly Pod[]): string[] {
+function unreadyEndpoints(slices: readonly V1EndpointSlice[], pods: readonly V1Pod[]): string[] {
     const uids = new Set(pods.map(({ metadata }) => metadata?.uid));
     return slices.flatMap(({ metadata, endpoints }) =>
         (endpoints ?? [])

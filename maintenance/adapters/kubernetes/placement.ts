@@ -3,10 +3,11 @@ import type {
     V1NodeSelectorRequirement,
     V1PersistentVolume,
     V1Toleration,
+    V1Node,
+    V1Taint,
+    V1Pod,
 } from "@kubernetes/client-node";
 import type { PodObstacle } from "../../ports/pods";
-import type { Node, Taint } from "./node";
-import type { Pod } from "./pod";
 
 /** Why the scheduler could place a pod's replacement on no other node, and what to do. */
 export type SchedulingProblem = Pick<PodObstacle, "why" | "next" | "isBound" | "hasLocalData">;
@@ -17,7 +18,7 @@ const CONDITION_TAINT_PREFIX = "node.kubernetes.io/";
 const DOWN_TAINTS = ["not-ready", "unreachable", "out-of-service"].map((name) => `${CONDITION_TAINT_PREFIX}${name}`);
 
 /** Whether a node is neither cordoned nor down. */
-export function isSchedulable({ spec }: Node): boolean {
+export function isSchedulable({ spec }: V1Node): boolean {
     return spec?.unschedulable !== true && !spec?.taints?.some(({ key }) => DOWN_TAINTS.includes(key));
 }
 
@@ -28,13 +29,13 @@ export function isSchedulable({ spec }: Node): boolean {
  * @param isExcluded rules out further nodes
  */
 export function schedulingProblem(
-    pod: Pod,
+    pod: V1Pod,
     volumes: readonly V1PersistentVolume[],
-    nodes: readonly Node[],
-    isExcluded: (node: Node) => boolean = () => false,
+    nodes: readonly V1Node[],
+    isExcluded: (node: V1Node) => boolean = () => false,
 ): SchedulingProblem | undefined {
-    const isOther = (node: Node) => node.metadata?.name !== pod.spec?.nodeName && !isExcluded(node);
-    const fits = (node: Node) =>
+    const isOther = (node: V1Node) => node.metadata?.name !== pod.spec?.nodeName && !isExcluded(node);
+    const fits = (node: V1Node) =>
         isOther(node) &&
         volumes.every(({ spec }) => selectsNode(spec?.nodeAffinity?.required, node)) &&
         matchesNodeAffinity(pod, node) &&
@@ -75,18 +76,19 @@ export function schedulingProblem(
 }
 
 /** Returns the names of the nodes that a pod's selector, affinity and tolerations allow. Pods that are alike share a set. */
-export function eligibleNodes(nodes: readonly Node[]): (pod: Pod) => ReadonlySet<string> {
+export function eligibleNodes(nodes: readonly V1Node[]): (pod: V1Pod) => ReadonlySet<string> {
     const known = new Map<string, ReadonlySet<string>>();
     return (pod) => {
         const key = JSON.stringify([pod.spec?.nodeSelector, pod.spec?.affinity?.nodeAffinity, pod.spec?.tolerations]);
-        const isEligible = (node: Node) => matchesNodeAffinity(pod, node) && untoleratedTaints(pod, node).length === 0;
+        const isEligible = (node: V1Node) =>
+            matchesNodeAffinity(pod, node) && untoleratedTaints(pod, node).length === 0;
         const names = known.get(key) ?? new Set(nodes.filter(isEligible).map(({ metadata }) => metadata?.name ?? ""));
         known.set(key, names);
         return names;
     };
 }
 
-function matchesNodeAffinity({ spec }: Pod, node: Node): boolean {
+function matchesNodeAffinity({ spec }: V1Pod, node: V1Node): boolean {
     const labels = node.metadata?.labels ?? {};
     return (
         Object.entries(spec?.nodeSelector ?? {}).every(([key, value]) => labels[key] === value) &&
@@ -95,7 +97,7 @@ function matchesNodeAffinity({ spec }: Pod, node: Node): boolean {
 }
 
 /** Terms are ORed, and a term without requirements matches nothing (core/v1, NodeSelectorTerm). */
-export function selectsNode(selector: V1NodeSelector | undefined, { metadata }: Node): boolean {
+export function selectsNode(selector: V1NodeSelector | undefined, { metadata }: V1Node): boolean {
     if (selector === undefined) return true;
     const fields = { "metadata.name": metadata?.name ?? "" };
     return selector.nodeSelectorTerms.some(
@@ -122,7 +124,7 @@ function isMet(
     }[operator as "In"];
 }
 
-function untoleratedTaints({ spec }: Pod, node: Node): Taint[] {
+function untoleratedTaints({ spec }: V1Pod, node: V1Node): V1Taint[] {
     return (node.spec?.taints ?? []).filter(
         (taint) =>
             taint.effect !== "PreferNoSchedule" &&
@@ -134,7 +136,7 @@ function untoleratedTaints({ spec }: Pod, node: Node): Taint[] {
 /** Whether a toleration matches a taint. An empty key or effect matches all. */
 export function tolerates(
     { key = "", operator = "Equal", value = "", effect = "" }: V1Toleration,
-    taint: Taint,
+    taint: V1Taint,
 ): boolean {
     return (
         ["", taint.key].includes(key) &&

@@ -17,7 +17,6 @@ import { evictionsAreWatched } from "./evictionWatchers";
 import { localClaims } from "./localClaims";
 import { localState, podVolumes } from "./localState";
 import { endpointSlices } from "./nodeWork";
-import type { Pod } from "./pod";
 import { deletePod, isGone } from "./podDeletion";
 import { belongsToNode, claimsOf, graceSeconds, isFinished, requestsOf, serves, toleratesCordon } from "./podView";
 import { podObstacles } from "./podObstacles";
@@ -79,10 +78,10 @@ export function openPodControl(api: ApiCaller, reads: ClusterReads = freshReads(
     };
 }
 
-function evictablePod(pod: Pod, owner: string): EvictablePod {
+function evictablePod(pod: V1Pod, owner: string): EvictablePod {
     const labels = pod.metadata?.labels ?? {};
     const claims = claimsOf(pod);
-    const { priority = 0, preemptionPolicy } = (pod as V1Pod).spec ?? {};
+    const { priority = 0, preemptionPolicy } = pod.spec ?? {};
     return {
         namespace: pod.metadata?.namespace ?? "",
         name: pod.metadata?.name ?? "",
@@ -99,11 +98,11 @@ function evictablePod(pod: Pod, owner: string): EvictablePod {
         ...terminationOf(pod),
         requests: requestsOf(pod),
         ...(priority > 0 && preemptionPolicy !== "Never" && { mayPreempt: true }),
-        ...localState(pod as V1Pod, owner),
+        ...localState(pod, owner),
     };
 }
 
-function terminationOf({ spec }: Pod): Pick<EvictablePod, "sleepSeconds" | "isTimedByKubelet"> {
+function terminationOf({ spec }: V1Pod): Pick<EvictablePod, "sleepSeconds" | "isTimedByKubelet"> {
     const hooks = (spec?.containers ?? []).map(({ lifecycle }) => lifecycle?.preStop);
     const hasSidecar = spec?.initContainers?.some(({ restartPolicy }) => isSidecarPolicy(restartPolicy)) ?? false;
     if (!hasSidecar && !hooks.some(Boolean)) return {};
@@ -142,7 +141,7 @@ async function budgets(reads: ClusterReads, within?: string): Promise<BudgetView
     });
 }
 
-function isUnready(pod: Pod): boolean {
+function isUnready(pod: V1Pod): boolean {
     const isLeaving = isFinished(pod) || pod.metadata?.deletionTimestamp !== undefined;
     return pod.spec?.nodeName !== undefined && !isLeaving && !serves(pod);
 }

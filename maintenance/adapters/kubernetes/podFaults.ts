@@ -1,9 +1,9 @@
+import type { V1Pod } from "@kubernetes/client-node";
 import { isServingOwner, kindToAwait, ownerLabel } from "../../ports/awaitedOwners";
 import { ownerKey } from "../../ports/evictionQueues";
 import type { PodFault, Workload } from "../../ports/pods";
 import { type ClusterReads, readEach } from "./clusterReads";
 import { unreadyPods, localPodKey } from "./nodeWork";
-import type { Pod } from "./pod";
 import { controlledPods, ownerNames, readOwner, shortage } from "./podOwners";
 import { podsOnNodes } from "./podsOnNodes";
 import { belongsToNode, isFinished, isReady, serves } from "./podView";
@@ -35,7 +35,7 @@ export async function podFaults(reads: ClusterReads, nodes: readonly string[]): 
 }
 
 /** @param pods of one DaemonSet on one node, or one static pod */
-function ownFault(pods: readonly Pod[]): PodFault[] {
+function ownFault(pods: readonly V1Pod[]): PodFault[] {
     const [pod] = pods;
     const [text] = [...unreadyPods(pods), ...justRestarted(pods)];
     if (pod === undefined || text === undefined) return [];
@@ -44,7 +44,7 @@ function ownFault(pods: readonly Pod[]): PodFault[] {
 
 type WorkloadFault = Omit<PodFault, "node" | "key">;
 
-async function workloadFaults(reads: ClusterReads, workload: Workload, pods: readonly Pod[]): Promise<PodFault[]> {
+async function workloadFaults(reads: ClusterReads, workload: Workload, pods: readonly V1Pod[]): Promise<PodFault[]> {
     if (!isServingOwner(workload.owner)) return [];
     const fault = await (kindToAwait(workload.owner) === undefined
         ? customFault(reads, workload)
@@ -55,7 +55,7 @@ async function workloadFaults(reads: ClusterReads, workload: Workload, pods: rea
 async function replicaFault(
     reads: ClusterReads,
     workload: Workload,
-    pods: readonly Pod[],
+    pods: readonly V1Pod[],
 ): Promise<WorkloadFault | undefined> {
     const owner = await readOwner(reads, workload);
     if (owner === undefined) return undefined;
@@ -88,23 +88,23 @@ async function customFault(reads: ClusterReads, workload: Workload): Promise<Wor
     };
 }
 
-function justRestarted(pods: readonly Pod[]): string[] {
+function justRestarted(pods: readonly V1Pod[]): string[] {
     return pods
         .filter(({ status }) => status?.containerStatuses?.some(({ restartCount = 0 }) => restartCount > 0))
         .filter((pod) => Math.abs(sinceTransition(pod)) < STABLE_MILLISECONDS)
         .map(({ metadata }) => `${metadata?.namespace}/${metadata?.name} has just restarted`);
 }
 
-function isLongUnready(pod: Pod): boolean {
+function isLongUnready(pod: V1Pod): boolean {
     return !isReady(pod) && sinceTransition(pod) > STARTING_MILLISECONDS;
 }
 
 /** Milliseconds since its Ready condition changed; NaN without one. */
-function sinceTransition({ status }: Pod): number {
+function sinceTransition({ status }: V1Pod): number {
     const ready = status?.conditions?.find(({ type }) => type === "Ready");
     return Date.now() - new Date(ready?.lastTransitionTime ?? NaN).getTime();
 }
 
-function nodeOf({ spec }: Pod): string {
+function nodeOf({ spec }: V1Pod): string {
     return spec?.nodeName ?? "";
 }

@@ -1,12 +1,10 @@
-import type { V1Job, V1Namespace, V1PersistentVolume, V1ResourceQuota } from "@kubernetes/client-node";
+import type { V1Job, V1Namespace, V1PersistentVolume, V1ResourceQuota, V1Node, V1Pod } from "@kubernetes/client-node";
 import { isServingOwner, kindToAwait } from "../../ports/awaitedOwners";
 import type { PodObstacle } from "../../ports/pods";
 import { type ClusterReads, readEach } from "./clusterReads";
 import { held, isHeld, mayBeHeld, overdue, type PartialObstacle } from "./endingPods";
-import type { Node } from "./node";
 import { CORDONED_BY } from "./nodeControl";
 import { isSchedulable, schedulingProblem } from "./placement";
-import { INDEX_FAILURES, type Pod } from "./pod";
 import { ownerNames } from "./podOwners";
 import { podsOnNodes } from "./podsOnNodes";
 import { exceededBy } from "./quotas";
@@ -21,10 +19,15 @@ import {
     toleratesCordon,
 } from "./podView";
 
+/**
+ * On pods of a Job with `backoffLimitPerIndex`: the number of failures of their index (k8s.io/api, batch/v1/types.go).
+ */
+const INDEX_FAILURES = "batch.kubernetes.io/job-index-failure-count";
+
 /** The cluster state against which pods are evaluated. */
 interface ClusterState {
     /** The schedulable nodes. */
-    readonly nodes: readonly Node[];
+    readonly nodes: readonly V1Node[];
     /** Names of the nodes that an operator has cordoned. */
     readonly cordoned: ReadonlySet<string | undefined>;
     /** By PVC, as `namespace/name`. */
@@ -36,7 +39,7 @@ interface ClusterState {
     /** By UID. */
     readonly jobs: ReadonlyMap<string | undefined, V1Job>;
     /** The running pods of each Job on each node, by {@link jobOnNode}. */
-    readonly jobPods: ReadonlyMap<string, readonly Pod[]>;
+    readonly jobPods: ReadonlyMap<string, readonly V1Pod[]>;
     /** Read only if a pod is held by a finalizer. */
     readonly namespaces: readonly V1Namespace[];
 }
@@ -54,7 +57,7 @@ export async function podObstacles(reads: ClusterReads, nodes: readonly string[]
     ];
 }
 
-async function evictionObstacles(reads: ClusterReads, pods: readonly Pod[]): Promise<PodObstacle[]> {
+async function evictionObstacles(reads: ClusterReads, pods: readonly V1Pod[]): Promise<PodObstacle[]> {
     if (pods.length === 0) return [];
     const limited = new Set(pods.filter((pod) => replicaLimits(pod).length > 0).map((pod) => pod.metadata?.namespace));
     const [owners, others, quotas, volumes, neighbors, jobs, namespaces] = await Promise.all([
@@ -85,20 +88,20 @@ async function evictionObstacles(reads: ClusterReads, pods: readonly Pod[]): Pro
     );
 }
 
-function isCordonedByOperator({ metadata, spec }: Node): boolean {
+function isCordonedByOperator({ metadata, spec }: V1Node): boolean {
     return spec?.unschedulable === true && metadata?.annotations?.[CORDONED_BY] === undefined;
 }
 
-function isTainted({ spec }: Node): boolean {
+function isTainted({ spec }: V1Node): boolean {
     return (spec?.taints ?? []).length > 0;
 }
 
-function forPod({ metadata, spec }: Pod, found: PartialObstacle): PodObstacle {
+function forPod({ metadata, spec }: V1Pod, found: PartialObstacle): PodObstacle {
     return { pod: `${metadata?.namespace}/${metadata?.name}`, node: spec?.nodeName ?? "", ...found };
 }
 
 /** Findings for a DaemonSet pod with PVCs. A drain does not evict it, so it does not wait for its volumes to detach. */
-function daemonSetVolumeFindings(pod: Pod): PodObstacle[] {
+function daemonSetVolumeFindings(pod: V1Pod): PodObstacle[] {
     const claims = claimsOf(pod);
     if (claims.length === 0 || isMirror(pod) || isFinished(pod)) return [];
     const { name, uid } = controllerOf(pod) ?? {};
@@ -116,7 +119,7 @@ function isInUse({ status }: V1PersistentVolume): boolean {
     return status?.phase !== "Released" && status?.phase !== "Failed";
 }
 
-function obstaclesOf(pod: Pod, owner: string, state: ClusterState): PartialObstacle[] {
+function obstaclesOf(pod: V1Pod, owner: string, state: ClusterState): PartialObstacle[] {
     if (isFinished(pod)) return [held(pod, state.namespaces)];
     const ended = pod.metadata?.deletionTimestamp;
     if (ended !== undefined) return overdue(pod, Date.now() - new Date(ended).getTime());
@@ -129,7 +132,7 @@ function obstaclesOf(pod: Pod, owner: string, state: ClusterState): PartialObsta
 }
 
 function placementFindings(
-    pod: Pod,
+    pod: V1Pod,
     owner: string,
     { nodes, cordoned, volumes, replicas }: ClusterState,
 ): PartialObstacle[] {
@@ -150,7 +153,7 @@ function placementFindings(
  * A quota at its limit admits the replacement once the old pod is gone. A quota that was lowered below its usage does
  * not.
  */
-function quotaFindings({ metadata }: Pod, { exceeded }: ClusterState): PartialObstacle[] {
+function quotaFindings({ metadata }: V1Pod, { exceeded }: ClusterState): PartialObstacle[] {
     return exceeded
         .filter((quota) => quota.metadata?.namespace === metadata?.namespace)
         .map((quota) => ({
@@ -160,11 +163,11 @@ function quotaFindings({ metadata }: Pod, { exceeded }: ClusterState): PartialOb
         }));
 }
 
-function isOfJob(pod: Pod): boolean {
+function isOfJob(pod: V1Pod): boolean {
     return controllerOf(pod)?.kind === "Job";
 }
 
-function jobOnNode(pod: Pod): string {
+function jobOnNode(pod: V1Pod): string {
     return `${controllerOf(pod)?.uid} ${pod.spec?.nodeName}`;
 }
 
@@ -178,7 +181,7 @@ const FAILS_JOB = {
  * An eviction counts as a failure of a Job's pod, unless its podFailurePolicy ignores disruptions
  * (kubernetes.io/docs/concepts/workloads/controllers/job).
  */
-function jobFindings(pod: Pod, { jobs, jobPods }: ClusterState): PartialObstacle[] {
+function jobFindings(pod: V1Pod, { jobs, jobPods }: ClusterState): PartialObstacle[] {
     const job = jobs.get(controllerOf(pod)?.uid);
     if (job === undefined) return [];
     const name = `Job ${job.metadata?.name}`;

@@ -1,9 +1,8 @@
-import type { V1LabelSelector } from "@kubernetes/client-node";
+import type { V1LabelSelector, V1OwnerReference, V1Pod } from "@kubernetes/client-node";
 import { kindToAwait, ownerLabel, type AwaitedKind } from "../../ports/awaitedOwners";
 import { ownerKey } from "../../ports/evictionQueues";
 import type { Workload } from "../../ports/pods";
 import { readEach, type ClusterReads, type Resources, type ListFilter } from "./clusterReads";
-import type { Owner, Pod } from "./pod";
 import { controllerOf, isFinished } from "./podView";
 
 /**
@@ -22,9 +21,9 @@ const HASH = "pod-template-hash";
  * `Deployment/shop`, and otherwise its direct controller. Empty for a bare pod. For a ReplicaSet of another controller,
  * such as an Argo Rollout, the owner is the ReplicaSet, which reports its own replicas.
  */
-export async function ownerNames(reads: ClusterReads, pods: readonly Pod[]): Promise<string[]> {
+export async function ownerNames(reads: ClusterReads, pods: readonly V1Pod[]): Promise<string[]> {
     const parents = await parentsOf(reads, pods);
-    const nameOf = (controller: Owner | undefined): string => {
+    const nameOf = (controller: V1OwnerReference | undefined): string => {
         const parent = controllerName(parents.get(controller?.uid));
         return kindToAwait(parent) === undefined ? controllerName(controller) : parent;
     };
@@ -36,10 +35,10 @@ export async function ownerNames(reads: ClusterReads, pods: readonly Pod[]): Pro
 }
 
 /** The controller of each ReplicaSet, by the ReplicaSet's UID. */
-type Parents = ReadonlyMap<string | undefined, Owner | undefined>;
+type Parents = ReadonlyMap<string | undefined, V1OwnerReference | undefined>;
 
 /** Never cached: a ReplicaSet can lose its Deployment (`kubectl delete --cascade=orphan`) and be adopted by another. */
-async function parentsOf(reads: ClusterReads, pods: readonly Pod[]): Promise<Parents> {
+async function parentsOf(reads: ClusterReads, pods: readonly V1Pod[]): Promise<Parents> {
     const ofSets = pods.filter((pod) => controllerOf(pod)?.kind === "ReplicaSet");
     const sets = new Map(ofSets.map((pod) => [controllerOf(pod)?.uid, pod]));
     if (sets.size > MAX_SINGLE_LOOKUPS) return parentsByName(reads, sets);
@@ -55,7 +54,7 @@ async function parentsOf(reads: ClusterReads, pods: readonly Pod[]): Promise<Par
  * Derives each Deployment from its ReplicaSet's name. A Deployment with that name would have adopted an orphaned
  * ReplicaSet.
  */
-async function parentsByName(reads: ClusterReads, sets: ReadonlyMap<string | undefined, Pod>): Promise<Parents> {
+async function parentsByName(reads: ClusterReads, sets: ReadonlyMap<string | undefined, V1Pod>): Promise<Parents> {
     const deployments = await reads.list("apps/v1/deployments");
     const existing = new Set(deployments.map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`));
     return new Map(
@@ -74,7 +73,7 @@ async function parentsByName(reads: ClusterReads, sets: ReadonlyMap<string | und
  * `Kind/name`, as kubectl writes it. A custom resource gets its group, which always has a dot (apiextensions'
  * validation).
  */
-function controllerName(controller: Owner | undefined): string {
+function controllerName(controller: V1OwnerReference | undefined): string {
     if (controller === undefined) return "";
     const { apiVersion, kind, name } = controller;
     const group = apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
@@ -99,7 +98,7 @@ const RESOURCES = {
 } as const satisfies Partial<Readonly<Record<AwaitedKind, keyof Resources>>>;
 
 /** The unfinished pods that an owner controls directly. */
-export async function controlledPods(reads: ClusterReads, { namespace, owner }: Workload): Promise<Pod[]> {
+export async function controlledPods(reads: ClusterReads, { namespace, owner }: Workload): Promise<V1Pod[]> {
     const all = await reads.list("v1/pods", { namespace });
     return all.filter((pod) => controllerName(controllerOf(pod)) === owner && !isFinished(pod));
 }

@@ -27,7 +27,7 @@ export async function podRisks(reads: ClusterReads, pods: readonly EvictablePod[
     const ready = all.filter(serves);
     const owners = (await ownerNames(reads, ready)).map((owner, i) => `${ready[i]?.metadata?.namespace}/${owner}`);
     const replicas = Map.groupBy(owners, (key) => key);
-    const byUid = new Map(all.map((pod) => [pod.metadata?.uid, pod as V1Pod]));
+    const byUid = new Map(all.map((pod) => [pod.metadata?.uid, pod]));
     const readyOf = ({ namespace, owner }: EvictablePod): number => replicas.get(`${namespace}/${owner}`)?.length ?? 0;
     const unprobed = unprobedByPod(pods, byUid, services, readyOf);
     const fragile = Map.groupBy([...byUid.values()].filter(restartsAfterOneTimeout), ({ spec }) => spec?.nodeName);

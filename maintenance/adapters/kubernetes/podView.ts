@@ -1,33 +1,35 @@
+import type { V1Container, V1OwnerReference, V1Pod, V1Node, V1PodSpec } from "@kubernetes/client-node";
 import type { Resources } from "../../ports/nodes";
 import type { MetadataOnly } from "./clusterReads";
-import { MIRROR_ANNOTATION, type Container, type Owner, type Pod } from "./pod";
 import { tolerates } from "./placement";
 import { parseQuantity } from "../../../model/quantity";
 
+/** Marks a mirror pod: the API's copy of a static pod. */
+export const MIRROR_ANNOTATION = "kubernetes.io/config.mirror";
 /** The taint of a cordoned node. It has no value (kubernetes.io/docs/reference/labels-annotations-taints). */
 export const CORDON_TAINT = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
 
 /** The controller of a pod or another object, if it has one. */
-export function controllerOf({ metadata }: MetadataOnly): Owner | undefined {
+export function controllerOf({ metadata }: MetadataOnly): V1OwnerReference | undefined {
     return metadata?.ownerReferences?.find(isController);
 }
 
-function isController({ controller }: Owner): boolean {
+function isController({ controller }: V1OwnerReference): boolean {
     return controller === true;
 }
 
 /** Whether it is a DaemonSet pod or a static pod, which a drain does not evict (TRAPS 35). */
-export function belongsToNode(pod: Pod): boolean {
+export function belongsToNode(pod: V1Pod): boolean {
     return isMirror(pod) || controllerOf(pod)?.kind === "DaemonSet";
 }
 
 /** Whether it is the mirror of a static pod. */
-export function isMirror(pod: Pod): boolean {
+export function isMirror(pod: V1Pod): boolean {
     return MIRROR_ANNOTATION in (pod.metadata?.annotations ?? {});
 }
 
 /** Whether the pod can be scheduled on a cordoned node. */
-export function toleratesCordon({ spec }: Pod): boolean {
+export function toleratesCordon({ spec }: V1Pod): boolean {
     return (spec?.tolerations ?? []).some((toleration) => tolerates(toleration, CORDON_TAINT));
 }
 
@@ -35,21 +37,17 @@ export function toleratesCordon({ spec }: Pod): boolean {
  * Whether kubelet has terminated or rejected the pod because its node was shutting down
  * (kubernetes.io/docs/concepts/cluster-administration/node-shutdown).
  */
-export function isEndedByShutdown({ status }: Pod): boolean {
+export function isEndedByShutdown({ status }: V1Pod): boolean {
     return status?.phase === "Failed" && ["Terminated", "NodeShutdown"].includes(status.reason ?? "");
 }
 
 /** Whether the pod is in a terminal phase, and so holds no resources. */
-export function isFinished({ status }: Pod): boolean {
+export function isFinished({ status }: V1Pod): boolean {
     return status?.phase === "Succeeded" || status?.phase === "Failed";
 }
 
-interface WithConditions {
-    readonly status?: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
-}
-
 /** Whether a pod's or a node's Ready condition is true. */
-export function isReady({ status }: WithConditions): boolean {
+export function isReady({ status }: V1Pod | V1Node): boolean {
     return status?.conditions?.some(({ type, status: value }) => type === "Ready" && value === "True") === true;
 }
 
@@ -57,7 +55,7 @@ export function isReady({ status }: WithConditions): boolean {
  * The pod's PVCs as `namespace/name`, including those of generic ephemeral volumes
  * (kubernetes.io/docs/concepts/storage/ephemeral-volumes, PersistentVolumeClaim naming).
  */
-export function claimsOf({ metadata, spec }: Pod): string[] {
+export function claimsOf({ metadata, spec }: V1Pod): string[] {
     if (spec?.volumes === undefined) return [];
     return spec.volumes.flatMap(({ name, persistentVolumeClaim, ephemeral }) => {
         const claim = ephemeral === undefined ? persistentVolumeClaim?.claimName : `${metadata?.name}-${name}`;
@@ -66,14 +64,14 @@ export function claimsOf({ metadata, spec }: Pod): string[] {
 }
 
 /** The pod's PVCs without those of ephemeral volumes, which are deleted with it and recreated for its replacement. */
-export function lastingClaimsOf(pod: Pod): string[] {
+export function lastingClaimsOf(pod: V1Pod): string[] {
     if (pod.spec?.volumes === undefined) return [];
     const volumes = pod.spec.volumes.filter(({ ephemeral }) => ephemeral === undefined);
     return volumes.length === 0 ? [] : claimsOf({ ...pod, spec: { ...pod.spec, volumes } });
 }
 
 /** The host ports that a pod uses. */
-export function hostPorts({ spec }: Pod): number[] {
+export function hostPorts({ spec }: V1Pod): number[] {
     const taken: number[] = [];
     for (const { ports = [] } of spec?.containers ?? []) {
         for (const { hostPort, containerPort } of ports)
@@ -83,7 +81,7 @@ export function hostPorts({ spec }: Pod): number[] {
 }
 
 /** Whether it counts as a ready replica: ready and not terminating. A terminating pod can still be Ready. */
-export function serves(pod: Pod): boolean {
+export function serves(pod: V1Pod): boolean {
     return isReady(pod) && pod.metadata?.deletionTimestamp === undefined;
 }
 
@@ -92,27 +90,34 @@ export function serves(pod: Pod): boolean {
  * container if that is more, plus the runtime's overhead (kubernetes.io/docs/concepts/workloads/pods/init-containers,
  * resource sharing). Pod-level requests replace those of the containers (KEP-2837).
  */
-export function requestsOf({ spec = {} }: Pod): Resources {
-    const { containers = [], initContainers, resources, overhead } = spec;
-    let requests = NOTHING;
-    for (const container of containers) requests = sum(requests, readResources(container.resources?.requests));
-    if (initContainers !== undefined) requests = withInitContainers(requests, initContainers);
-    if (resources?.requests !== undefined) requests = withPodLevelRequests(requests, resources.requests);
-    return overhead === undefined ? requests : sum(requests, readResources(overhead));
+export function requestsOf({ spec }: V1Pod): Resources {
+    return effectiveResources(spec, "requests");
 }
 
-function withInitContainers(running: Resources, initContainers: readonly Container[]): Resources {
+type Bound = "requests" | "limits";
+
+/** A pod's requests as in {@link requestsOf}, or its limits, which are summed in the same way. */
+export function effectiveResources(spec: V1PodSpec | undefined, bound: Bound): Resources {
+    const { containers = [], initContainers, resources, overhead } = spec ?? {};
+    let amounts = NOTHING;
+    for (const container of containers) amounts = sum(amounts, readResources(container.resources?.[bound]));
+    if (initContainers !== undefined) amounts = withInitContainers(amounts, initContainers, bound);
+    if (resources?.[bound] !== undefined) amounts = withPodLevel(amounts, resources[bound]);
+    return overhead === undefined ? amounts : sum(amounts, readResources(overhead));
+}
+
+function withInitContainers(running: Resources, initContainers: readonly V1Container[], bound: Bound): Resources {
     let sidecars = NOTHING;
     let starting = NOTHING;
     for (const container of initContainers) {
-        const requests = readResources(container.resources?.requests);
-        if (container.restartPolicy === "Always") sidecars = sum(sidecars, requests);
-        starting = maxOf(starting, container.restartPolicy === "Always" ? sidecars : sum(sidecars, requests));
+        const amounts = readResources(container.resources?.[bound]);
+        if (container.restartPolicy === "Always") sidecars = sum(sidecars, amounts);
+        starting = maxOf(starting, container.restartPolicy === "Always" ? sidecars : sum(sidecars, amounts));
     }
     return maxOf(sum(running, sidecars), starting);
 }
 
-function withPodLevelRequests(ofContainers: Resources, podLevel: Readonly<Record<string, string>>): Resources {
+function withPodLevel(ofContainers: Resources, podLevel: Readonly<Record<string, string>>): Resources {
     const whole = readResources(podLevel);
     return {
         ...ofContainers,
@@ -155,6 +160,6 @@ function combine(one: Resources, other: Resources, of: (a: number, b: number) =>
 }
 
 /** How long the pod's containers have between SIGTERM and SIGKILL. */
-export function graceSeconds({ spec }: Pod): number {
+export function graceSeconds({ spec }: V1Pod): number {
     return spec?.terminationGracePeriodSeconds ?? 30;
 }

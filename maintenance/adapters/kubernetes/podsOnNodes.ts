@@ -1,9 +1,9 @@
-import type { Pod } from "./pod";
+import type { V1Pod } from "@kubernetes/client-node";
 import type { ClusterReads } from "./clusterReads";
 import { isProbePod } from "./probePod";
 
 /** All pods on these nodes except probe pods, by one request. */
-export async function podsOnNodes(reads: ClusterReads, nodes: readonly string[]): Promise<readonly Pod[]> {
+export async function podsOnNodes(reads: ClusterReads, nodes: readonly string[]): Promise<readonly V1Pod[]> {
     const [only, ...others] = nodes;
     if (only === undefined) return [];
     if (others.length === 0) return (await reads.list("v1/pods", { node: only })).filter((pod) => !isProbePod(pod));

@@ -15,7 +15,7 @@ export async function preemptions(api: ApiCaller): Promise<Preemption[]> {
     const reads = freshReads(api);
     const query = { fieldSelector: "reason=Preempted" };
     const events = await orEmpty(listPages<CoreV1Event>(api, { path: "/api/v1/events", query }));
-    const pods = (events.length === 0 ? [] : await reads.list("v1/pods")) as readonly V1Pod[];
+    const pods = events.length === 0 ? [] : await reads.list("v1/pods");
     const byUid = new Map(pods.map((pod) => [pod.metadata?.uid, pod]));
     const found = await readEach(events, async ({ metadata, involvedObject: victim, related, message = "" }) => {
         // The scheduler of Kubernetes 1.36 names the new pod only in the message.

@@ -1,5 +1,4 @@
 import type { V1Pod } from "@kubernetes/client-node";
-import type { Pod } from "./pod";
 
 /** Marks the pods of the network check. Its value identifies the node that is verified. */
 export const PROBE_LABEL = "quorate.dev/network-probe";
@@ -8,7 +7,7 @@ export const PROBE_LABEL = "quorate.dev/network-probe";
 const LIFETIME_SECONDS = 3600;
 
 /** Whether the network check has created the pod. It is not a workload. */
-export function isProbePod({ metadata }: Pick<Pod, "metadata">): boolean {
+export function isProbePod({ metadata }: Pick<V1Pod, "metadata">): boolean {
     return metadata?.labels?.[PROBE_LABEL] !== undefined;
 }
 

@@ -1,10 +1,9 @@
-import type { V1ResourceQuota } from "@kubernetes/client-node";
+import type { V1ResourceQuota, V1PodSpec } from "@kubernetes/client-node";
 import { parseQuantity } from "../../../model/quantity";
 import type { EvictablePod } from "../../ports/pods";
 import type { ClusterReads } from "./clusterReads";
-import type { LimitedContainer, TemplateSpec } from "./deployment";
 import { orEmpty } from "./optionalList";
-import { requestsOf } from "./podView";
+import { effectiveResources } from "./podView";
 
 /** The quota resources that a pod consumes. A quota that is exceeded in any other resource does not block pods. */
 const POD_RESOURCES = [
@@ -37,7 +36,7 @@ export function exceededBy(
  * Why the namespace's quotas would reject a second pod like this one; empty if they would not.
  * @param template the template of the second pod
  */
-export async function quotaObstacle(reads: ClusterReads, pod: EvictablePod, template: TemplateSpec): Promise<string> {
+export async function quotaObstacle(reads: ClusterReads, pod: EvictablePod, template: V1PodSpec): Promise<string> {
     const amounts = amountsOf(pod, template);
     for (const quota of await reads.list("v1/resourcequotas", { namespace: pod.namespace })) {
         const lacks = exceededBy(quota, amounts);
@@ -56,8 +55,8 @@ export async function hasTightQuota(reads: ClusterReads, namespace: string): Pro
 }
 
 /** One pod's usage, by the resource names of a quota (kubernetes.io/docs/concepts/policy/resource-quotas). */
-function amountsOf({ requests }: EvictablePod, template: TemplateSpec): Readonly<Record<string, number>> {
-    const [cpu, limits] = [requests.cpu / 1000, limitsOf(template)];
+function amountsOf({ requests }: EvictablePod, template: V1PodSpec): Readonly<Record<string, number>> {
+    const [cpu, limits] = [requests.cpu / 1000, effectiveResources(template, "limits")];
     return {
         pods: 1,
         "count/pods": 1,
@@ -68,25 +67,4 @@ function amountsOf({ requests }: EvictablePod, template: TemplateSpec): Readonly
         "requests.memory": requests.memory,
         "limits.memory": limits.memory,
     };
-}
-
-/** A pod's effective limits, which are summed in the same way as its requests. */
-function limitsOf({
-    containers = [],
-    initContainers = [],
-    overhead = {},
-    resources,
-}: TemplateSpec): EvictablePod["requests"] {
-    const asRequests = ({ resources, restartPolicy = "" }: LimitedContainer) => ({
-        restartPolicy,
-        resources: { requests: resources?.limits ?? {} },
-    });
-    return requestsOf({
-        spec: {
-            containers: containers.map(asRequests),
-            initContainers: initContainers.map(asRequests),
-            overhead,
-            resources: { requests: resources?.limits ?? {} },
-        },
-    });
 }

@@ -1,11 +1,10 @@
-import type { V1DaemonSet, V1LabelSelector } from "@kubernetes/client-node";
+import type { V1DaemonSet, V1LabelSelector, V1Node } from "@kubernetes/client-node";
 import { type NodeHealthCheck, REMEDIATION_EXCLUSION, type Remediators } from "../../ports/nodes";
 import { ApiError, type ApiCaller, orUndefined } from "./apiCaller";
 import { readJson } from "./apiRead";
 import type { ClusterReads } from "./clusterReads";
 import { labelTest } from "./labelSelector";
 import { listPages } from "./listPages";
-import type { Node } from "./node";
 
 const MEDIK8S = "/apis/remediation.medik8s.io/v1alpha1";
 const FORBIDDEN = 403;
@@ -64,7 +63,7 @@ function isActive({ spec, status }: NodeHealthCheckObject): boolean {
     return (spec?.pauseRequests ?? []).length === 0 && status?.phase !== "Disabled";
 }
 
-function view({ metadata, spec, status }: NodeHealthCheckObject, nodes: readonly Node[]): NodeHealthCheck {
+function view({ metadata, spec, status }: NodeHealthCheckObject, nodes: readonly V1Node[]): NodeHealthCheck {
     const selects = labelTest(spec?.selector ?? {});
     return {
         name: metadata.name,

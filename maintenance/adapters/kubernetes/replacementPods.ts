@@ -5,7 +5,6 @@ import type { ReplacementPodReadings, UnschedulablePod, WorkloadEvidence } from 
 import type { ApiCaller } from "./apiCaller";
 import { type ClusterReads, freshReads, type MetadataOnly, readEach } from "./clusterReads";
 import { listPages } from "./listPages";
-import type { Pod } from "./pod";
 import { ownerNames, readOwner } from "./podOwners";
 import { controllerOf, isFinished } from "./podView";
 import { preemptions } from "./preemptions";
@@ -49,7 +48,7 @@ async function unschedulable(reads: ClusterReads, pending: readonly V1Pod[]): Pr
 }
 
 /** A pod that is long past its grace period, as on a node that is down, frees nothing soon. */
-function isTerminating({ metadata }: Pod): boolean {
+function isTerminating({ metadata }: V1Pod): boolean {
     return new Date(metadata?.deletionTimestamp ?? 0).getTime() > Date.now() - 60_000;
 }
 

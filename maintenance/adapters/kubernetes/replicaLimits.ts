@@ -1,8 +1,6 @@
-import type { V1LabelSelector, V1PersistentVolume } from "@kubernetes/client-node";
+import type { V1LabelSelector, V1PersistentVolume, V1Node, V1Pod } from "@kubernetes/client-node";
 import { labelTest } from "./labelSelector";
-import type { Node } from "./node";
 import { schedulingProblem, type SchedulingProblem } from "./placement";
-import type { Pod } from "./pod";
 import { controllerOf, hostPorts, isFinished } from "./podView";
 
 const HOSTNAME = "kubernetes.io/hostname";
@@ -28,7 +26,7 @@ interface ReplicaLimit {
  * have more than `maxSkew` pods (kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints,
  * `nodeTaintsPolicy`).
  */
-export function replicaLimits(pod: Pod): ReplicaLimit[] {
+export function replicaLimits(pod: V1Pod): ReplicaLimit[] {
     const limits: ReplicaLimit[] = [];
     for (const term of pod.spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []) {
         const { topologyKey, namespaces, namespaceSelector, labelSelector } = term;
@@ -52,10 +50,10 @@ export function replicaLimits(pod: Pod): ReplicaLimit[] {
 }
 
 /** Pods by controller and node. */
-export type Replicas = ReadonlyMap<string, readonly Pod[]>;
+export type Replicas = ReadonlyMap<string, readonly V1Pod[]>;
 
 /** Indexes the pods that are neither terminating nor finished. */
-export function replicasOf(pods: readonly Pod[]): Replicas {
+export function replicasOf(pods: readonly V1Pod[]): Replicas {
     const staying = pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined && !isFinished(pod));
     return Map.groupBy(staying, (pod) => ownerNodeKey(pod, pod.spec?.nodeName));
 }
@@ -65,14 +63,14 @@ export function replicasOf(pods: readonly Pod[]): Replicas {
  * @param volumes the PersistentVolumes of its PVCs
  */
 export function replicaLimitProblem(
-    pod: Pod,
+    pod: V1Pod,
     volumes: readonly V1PersistentVolume[],
-    nodes: readonly Node[],
+    nodes: readonly V1Node[],
     replicas: Replicas,
 ): SchedulingProblem | undefined {
     const eligible = (): number => nodes.filter((node) => schedulingProblem(pod, [], [node]) === undefined).length;
     const limits = replicaLimits(pod).filter(({ minDomains }) => minDomains === undefined || eligible() < minDomains);
-    const reached = ({ metadata }: Node) => {
+    const reached = ({ metadata }: V1Node) => {
         const onNode = replicas.get(ownerNodeKey(pod, metadata?.name)) ?? [];
         return limits.filter((limit) => isReached(limit, onNode));
     };
@@ -91,11 +89,11 @@ export function replicaLimitProblem(
     };
 }
 
-function ownerNodeKey(pod: Pod, node: string | undefined): string {
+function ownerNodeKey(pod: V1Pod, node: string | undefined): string {
     return `${controllerOf(pod)?.uid} ${node}`;
 }
 
-function isReached({ most, labelSelector }: ReplicaLimit, replicas: readonly Pod[]): boolean {
+function isReached({ most, labelSelector }: ReplicaLimit, replicas: readonly V1Pod[]): boolean {
     if (labelSelector === undefined || replicas.length < most) return false;
     const isSelected = labelTest(labelSelector);
     return replicas.filter(({ metadata }) => isSelected(metadata?.labels ?? {})).length >= most;

@@ -1,10 +1,11 @@
+import type { V1Deployment } from "@kubernetes/client-node";
 import { createHash } from "node:crypto";
 import { ownerKey } from "../../ports/evictionQueues";
 import type { RolloutChanges } from "../../ports/rollouts";
 import { type ApiCaller, ApiError, CONFLICT, NoAnswerError, orUndefined } from "./apiCaller";
 import { patchBody } from "./apiRead";
 import { freshReads } from "./clusterReads";
-import { type Deployment, RESTARTED_AT, restartedAt } from "./deployment";
+import { RESTARTED_AT, restartedAt } from "./deployment";
 import { listPages } from "./listPages";
 import { retryOnConflict } from "./retryOnConflict";
 import { deploymentOf, isStaying, lacking } from "./rolloutStatus";
@@ -58,10 +59,10 @@ export function rolloutChanges(api: ApiCaller): RolloutChanges {
 }
 
 /** The Deployments with a hold on a pod of this node, by default of any node. */
-export async function heldDeployments(api: ApiCaller, node?: string): Promise<Deployment[]> {
+export async function heldDeployments(api: ApiCaller, node?: string): Promise<V1Deployment[]> {
     const value = node === undefined ? undefined : labelValue(node);
     const query = { labelSelector: value === undefined ? HELD_ON : `${HELD_ON}=${value}` };
-    const listed = await listPages<Deployment>(api, { path: "/apis/apps/v1/deployments", query });
+    const listed = await listPages<V1Deployment>(api, { path: "/apis/apps/v1/deployments", query });
     return listed.filter(({ metadata }) => {
         const found = metadata?.labels?.[HELD_ON];
         return found !== undefined && found === (value ?? found);
@@ -69,14 +70,14 @@ export async function heldDeployments(api: ApiCaller, node?: string): Promise<De
 }
 
 /** Tries a restart in a server-side dry run. @returns why RBAC or admission denies it; undefined if neither does */
-export function restartDenial(api: ApiCaller, deployment: Deployment, node: string): Promise<string | undefined> {
+export function restartDenial(api: ApiCaller, deployment: V1Deployment, node: string): Promise<string | undefined> {
     const change = restartPatch(deployment, node, new Date().toISOString());
     // Any other failure says nothing about the real request, which is retried.
     return orDenial(() => patch(api, deployment, change, { dryRun: true })).catch(() => undefined);
 }
 
 /** A `minReadySeconds` of the Deployment's own is left alone: a change would take the field from its manager. */
-function restartPatch(deployment: Deployment, node: string, at: string): Patch {
+function restartPatch(deployment: V1Deployment, node: string, at: string): Patch {
     const template = restartTemplate(at);
     if (deployment.spec?.minReadySeconds && !isHeld(deployment)) return { spec: { template } };
     return { labels: { [HELD_ON]: labelValue(node) }, spec: { template, minReadySeconds: holdSeconds(deployment) } };
@@ -87,7 +88,7 @@ function labelValue(node: string): string {
     return node.length <= 63 ? node : node.slice(0, 53) + createHash("sha256").update(node).digest("hex").slice(0, 10);
 }
 
-function releasePatch(deployment: Deployment): Patch {
+function releasePatch(deployment: V1Deployment): Patch {
     if (deployment.metadata?.labels?.[HELD_ON] === undefined) return {};
     return { labels: { [HELD_ON]: null }, ...(isHeld(deployment) && { spec: { minReadySeconds: null } }) };
 }
@@ -96,19 +97,19 @@ function restartTemplate(at: string | null): object {
     return { metadata: { annotations: { [RESTARTED_AT]: at } } };
 }
 
-function isHeld(deployment: Deployment): boolean {
+function isHeld(deployment: V1Deployment): boolean {
     const { metadata, spec } = deployment;
     return metadata?.labels?.[HELD_ON] !== undefined && spec?.minReadySeconds === holdSeconds(deployment);
 }
 
 /** The API server requires less than the progress deadline. */
-function holdSeconds({ spec }: Deployment): number {
+function holdSeconds({ spec }: V1Deployment): number {
     return Math.min(HOLD_SECONDS, (spec?.progressDeadlineSeconds ?? DEFAULT_PROGRESS_DEADLINE) - 1);
 }
 
 async function patch(
     api: ApiCaller,
-    { metadata }: Deployment,
+    { metadata }: V1Deployment,
     { labels, spec }: Patch,
     { dryRun = false } = {},
 ): Promise<void> {

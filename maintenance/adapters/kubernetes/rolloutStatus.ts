@@ -1,6 +1,6 @@
+import type { V1Deployment, V1DeploymentStatus } from "@kubernetes/client-node";
 import type { EvictedPod, PodIdentity } from "../../ports/pods";
 import type { ClusterReads } from "./clusterReads";
-import type { Deployment, DeploymentStatus } from "./deployment";
 import { redact } from "../../base/redact";
 
 const DEPLOYMENT = "Deployment/";
@@ -17,7 +17,7 @@ export async function isStaying(reads: ClusterReads, { namespace, name, uid }: P
 export async function deploymentOf(
     reads: ClusterReads,
     { namespace, owner }: EvictedPod,
-): Promise<Deployment | undefined> {
+): Promise<V1Deployment | undefined> {
     if (!owner.startsWith(DEPLOYMENT)) return undefined;
     const name = owner.slice(DEPLOYMENT.length);
     return reads.read("apps/v1/deployments", name, namespace);
@@ -27,7 +27,7 @@ export async function deploymentOf(
  * What `kubectl rollout status` would wait for, with anything that keeps the controller from creating pods, such as a
  * quota.
  */
-export function lacking({ metadata, spec, status }: Deployment): string[] {
+export function lacking({ metadata, spec, status }: V1Deployment): string[] {
     const name = `Deployment ${metadata?.namespace}/${metadata?.name}`;
     if ((status?.observedGeneration ?? 0) < (metadata?.generation ?? 0)) return [`${name} is being updated`];
     const wanted = spec?.replicas ?? 1;
@@ -42,13 +42,13 @@ export function lacking({ metadata, spec, status }: Deployment): string[] {
 }
 
 /** Why the controller cannot create a pod; empty if it can. */
-export function replicaFailure(status: DeploymentStatus | undefined): string {
+export function replicaFailure(status: V1DeploymentStatus | undefined): string {
     const failure = status?.conditions?.find(({ type, status }) => type === "ReplicaFailure" && status === "True");
     return redact(failure?.message ?? "");
 }
 
 /** Whether a rollout waits for its new pod, and will keep the old one for some seconds after the new one is ready. */
-export function isStarting(deployment: Deployment): boolean {
+export function isStarting(deployment: V1Deployment): boolean {
     const { metadata, spec, status } = deployment;
     if ((spec?.minReadySeconds ?? 0) < NOTICE_SECONDS || lacking(deployment).length === 0) return false;
     const { observedGeneration = 0, replicas = 0, updatedReplicas = 0, readyReplicas = 0 } = status ?? {};

@@ -1,8 +1,8 @@
+import type { V1Pod } from "@kubernetes/client-node";
 import type { BudgetView, StorageLayout } from "../../ports/pods";
 import { ApiError, type ApiCaller } from "./apiCaller";
 import type { ClusterReads } from "./clusterReads";
 import { listPages } from "./listPages";
-import type { Pod } from "./pod";
 
 const NOT_FOUND = 404;
 const OSD = "rook-ceph-osd";
@@ -47,7 +47,7 @@ export async function rookLayout(
 }
 
 /** Equal for OSDs that share their place at every level. An OSD whose place is unknown shares it with no other. */
-function domainOf({ metadata }: Pod, levels: readonly string[]): string {
+function domainOf({ metadata }: V1Pod, levels: readonly string[]): string {
     return levels.map((level) => metadata?.labels?.[`topology-location-${level}`] ?? metadata?.uid).join("/");
 }
 

@@ -1,4 +1,4 @@
-import type { Pod } from "./pod";
+import type { V1Pod } from "@kubernetes/client-node";
 import type { ClusterReads, MetadataOnly, Resources, ListFilter } from "./clusterReads";
 import { Duration } from "../../../model/duration";
 import type { Clock } from "../../base/clock";
@@ -63,7 +63,7 @@ export function sharedReads(fresh: ClusterReads, clock: Clock): ClusterReads {
 /** The field that each key of a {@link ListFilter} is compared with. */
 const VALUES = {
     name: ({ metadata }: MetadataOnly) => metadata?.name,
-    node: (pod: MetadataOnly) => (pod as Pod).spec?.nodeName,
+    node: (pod: MetadataOnly) => (pod as V1Pod).spec?.nodeName,
     namespace: ({ metadata }: MetadataOnly) => metadata?.namespace,
 } as const;
 type Key = keyof typeof VALUES;

@@ -1,3 +1,4 @@
+import type { V1Pod } from "@kubernetes/client-node";
 import { rolloutLimit, usesRecreate } from "../../../policies/graph/rollouts";
 import type { Value } from "../../../policies/graph/value";
 import { kindToAwait } from "../../ports/awaitedOwners";
@@ -6,7 +7,6 @@ import type { ApiCaller } from "./apiCaller";
 import { freshReads } from "./clusterReads";
 import { labelTest, selectorText } from "./labelSelector";
 import { listPages } from "./listPages";
-import type { Pod } from "./pod";
 import { podPath } from "./podDeletion";
 import { readOwner } from "./podOwners";
 import { serves } from "./podView";
@@ -23,7 +23,7 @@ export async function spareReplicas(api: ApiCaller, pod: EvictablePod): Promise<
     // Of two replicas, only one can be missing anyway.
     if (wanted <= 2 || (status?.observedGeneration ?? 0) < (metadata?.generation ?? 0)) return 0;
     const [pods, budgets] = await Promise.all([
-        listPages<Pod>(api, { path: podPath(namespace), query: { labelSelector: selectorText(spec?.selector) } }),
+        listPages<V1Pod>(api, { path: podPath(namespace), query: { labelSelector: selectorText(spec?.selector) } }),
         reads.list("policy/v1/poddisruptionbudgets", { namespace }),
     ]);
     const own = pods.find((each) => each.metadata?.uid === uid);

@@ -1,21 +1,19 @@
-import type { V1LabelSelector, V1Pod, V1Service, V1TopologySpreadConstraint } from "@kubernetes/client-node";
+import type { V1LabelSelector, V1Service, V1TopologySpreadConstraint, V1Node, V1Pod } from "@kubernetes/client-node";
 import { ownerKey } from "../../ports/evictionQueues";
 import type { EvictablePod, Workload } from "../../ports/pods";
 import type { Spread, SpreadWorkload } from "../../ports/spread";
 import type { ClusterReads } from "./clusterReads";
 import { labelSearch, labelTest } from "./labelSelector";
-import type { Node } from "./node";
 import { orEmpty } from "./optionalList";
 import { eligibleNodes } from "./placement";
-import type { Pod } from "./pod";
 import { ownerNames } from "./podOwners";
 import { belongsToNode, controllerOf, hostPorts, isFinished, toleratesCordon } from "./podView";
 
 /** What all workloads are evaluated against. */
 interface Cluster {
-    readonly nodes: readonly Node[];
-    readonly eligible: (pod: Pod) => ReadonlySet<string>;
-    readonly selected: (selector: V1LabelSelector) => readonly Pod[];
+    readonly nodes: readonly V1Node[];
+    readonly eligible: (pod: V1Pod) => ReadonlySet<string>;
+    readonly selected: (selector: V1LabelSelector) => readonly V1Pod[];
     readonly localServices: readonly V1Service[];
     /** The selectors of all pods' required anti-affinity, in any namespace. */
     readonly repelled: readonly V1LabelSelector[];
@@ -25,7 +23,7 @@ interface Cluster {
 export async function spreadWorkloads(
     reads: ClusterReads,
     wanted: readonly Workload[],
-    view: (pod: Pod, owner: string) => EvictablePod,
+    view: (pod: V1Pod, owner: string) => EvictablePod,
 ): Promise<SpreadWorkload[]> {
     const keys = new Set(wanted.map(ownerKey));
     const active = (await reads.list("v1/pods")).filter((pod) => !isFinished(pod) && !pod.metadata?.deletionTimestamp);
@@ -62,7 +60,7 @@ export async function spreadWorkloads(
     });
 }
 
-function placementOf(pod: Pod, cluster: Cluster): Omit<SpreadWorkload, keyof Workload | "pods"> {
+function placementOf(pod: V1Pod, cluster: Cluster): Omit<SpreadWorkload, keyof Workload | "pods"> {
     const { namespace, labels = {} } = pod.metadata ?? {};
     const eligible = cluster.eligible(pod);
     const nodes = cluster.nodes.filter((node) => isOpen(node) && eligible.has(nameOf(node))).map(nameOf);
@@ -80,8 +78,8 @@ function placementOf(pod: Pod, cluster: Cluster): Omit<SpreadWorkload, keyof Wor
 }
 
 /** Rules that only the scheduler evaluates. */
-function hasOtherRules(pod: Pod, { repelled }: Cluster): boolean {
-    const { affinity, resourceClaims = [], topologySpreadConstraints = [] } = (pod as V1Pod).spec ?? {};
+function hasOtherRules(pod: V1Pod, { repelled }: Cluster): boolean {
+    const { affinity, resourceClaims = [], topologySpreadConstraints = [] } = pod.spec ?? {};
     const together = affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
     const ofOthers = topologySpreadConstraints.filter((each) => isStrict(each) && !selectsOwn(each, pod));
     return (
@@ -90,13 +88,13 @@ function hasOtherRules(pod: Pod, { repelled }: Cluster): boolean {
     );
 }
 
-function requiredAntiAffinity({ spec }: Pod) {
+function requiredAntiAffinity({ spec }: V1Pod) {
     return spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
 }
 
 /** A preferred anti-affinity to its own replicas counts as a preferred spread with a skew of 1. */
-function constraintsOf(pod: Pod): V1TopologySpreadConstraint[] {
-    const { affinity, topologySpreadConstraints = [] } = (pod as V1Pod).spec ?? {};
+function constraintsOf(pod: V1Pod): V1TopologySpreadConstraint[] {
+    const { affinity, topologySpreadConstraints = [] } = pod.spec ?? {};
     const apart = (affinity?.podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [])
         .map(({ podAffinityTerm }) => podAffinityTerm)
         .filter((term) => term.namespaceSelector || (term.namespaces?.includes(pod.metadata?.namespace ?? "") ?? true))
@@ -107,7 +105,7 @@ function constraintsOf(pod: Pod): V1TopologySpreadConstraint[] {
     return [...declared, ...apart.filter((each) => selectsOwn(each, pod) && isNew(each))];
 }
 
-function selectsOwn({ labelSelector }: V1TopologySpreadConstraint, { metadata }: Pod): boolean {
+function selectsOwn({ labelSelector }: V1TopologySpreadConstraint, { metadata }: V1Pod): boolean {
     return labelSelector !== undefined && labelTest(labelSelector)(metadata?.labels ?? {});
 }
 
@@ -116,13 +114,19 @@ function isStrict({ whenUnsatisfiable }: V1TopologySpreadConstraint): boolean {
 }
 
 /** As in kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints. @param open the nodes that can take the pod */
-function spreadOf(constraint: V1TopologySpreadConstraint, pod: Pod, open: readonly string[], cluster: Cluster): Spread {
+function spreadOf(
+    constraint: V1TopologySpreadConstraint,
+    pod: V1Pod,
+    open: readonly string[],
+    cluster: Cluster,
+): Spread {
     const { topologyKey, maxSkew, minDomains = 1, labelSelector, matchLabelKeys = [] } = constraint;
     const { namespace, labels = {} } = pod.metadata ?? {};
     const own = Object.entries(labels).filter(([key]) => matchLabelKeys.includes(key));
     const selector = { ...labelSelector, matchLabels: { ...labelSelector?.matchLabels, ...Object.fromEntries(own) } };
     const honorsTaints = constraint.nodeTaintsPolicy === "Honor";
     const spec = {
+        containers: [],
         ...(constraint.nodeAffinityPolicy !== "Ignore" && pod.spec),
         tolerations: honorsTaints ? (pod.spec?.tolerations ?? []) : [{ operator: "Exists" }],
     };
@@ -144,10 +148,10 @@ function spreadOf(constraint: V1TopologySpreadConstraint, pod: Pod, open: readon
 }
 
 /** Neither cordoned, nor tainted for a condition such as disk pressure. */
-function isOpen({ spec }: Node): boolean {
+function isOpen({ spec }: V1Node): boolean {
     return spec?.unschedulable !== true && !spec?.taints?.some(({ key }) => key.startsWith("node.kubernetes.io/"));
 }
 
-function nameOf({ metadata }: Node): string {
+function nameOf({ metadata }: V1Node): string {
     return metadata?.name ?? "";
 }

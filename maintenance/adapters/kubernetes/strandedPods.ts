@@ -1,20 +1,20 @@
+import type { V1Pod } from "@kubernetes/client-node";
 import { OUT_OF_SERVICE_TAINT, type StrandedPods } from "../../ports/nodes";
 import { localPodKey } from "./nodeWork";
 import { tolerates } from "./placement";
-import type { Pod } from "./pod";
 import { belongsToNode, claimsOf, isFinished } from "./podView";
 
 /** Sorts the pods of a dead node by what the out-of-service taint does to them. Pure. */
-export function strandedPods(pods: readonly Pod[]): StrandedPods {
+export function strandedPods(pods: readonly V1Pod[]): StrandedPods {
     const running = pods.filter((pod) => !isFinished(pod));
     const movable = running.filter((pod) => !belongsToNode(pod));
     // Garbage collection deletes a terminating pod whatever it tolerates.
-    const stays = ({ metadata, spec }: Pod): boolean =>
+    const stays = ({ metadata, spec }: V1Pod): boolean =>
         metadata?.deletionTimestamp === undefined &&
         (spec?.tolerations ?? []).some((toleration) => tolerates(toleration, OUT_OF_SERVICE_TAINT));
     const leaving = movable.filter((pod) => !stays(pod));
     // The node controller changes only the condition Ready, so this one is as kubelet last reported it.
-    const wasReady = ({ status }: Pod): boolean =>
+    const wasReady = ({ status }: V1Pod): boolean =>
         status?.conditions?.some((each) => each.type === "ContainersReady" && each.status === "True") === true;
     return {
         leaving: leaving.map(nameOf),
@@ -24,6 +24,6 @@ export function strandedPods(pods: readonly Pod[]): StrandedPods {
     };
 }
 
-function nameOf({ metadata }: Pod): string {
+function nameOf({ metadata }: V1Pod): string {
     return `${metadata?.namespace}/${metadata?.name}`;
 }

@@ -1,8 +1,8 @@
+import type { V1Deployment, V1DeploymentSpec } from "@kubernetes/client-node";
 import { specSurgeObstacle, writableSharedVolumes } from "../../../policies/graph/rollouts";
 import type { Value } from "../../../policies/graph/value";
 import type { EvictablePod } from "../../ports/pods";
 import type { ClusterReads } from "./clusterReads";
-import type { Deployment, DeploymentSpec } from "./deployment";
 import { labelTest } from "./labelSelector";
 import { quotaObstacle } from "./quotas";
 
@@ -12,13 +12,13 @@ import { quotaObstacle } from "./quotas";
  */
 export async function surgeObstacle(
     reads: ClusterReads,
-    { spec, status }: Deployment,
+    { spec, status }: V1Deployment,
     pod: EvictablePod,
     mayShare: boolean,
 ): Promise<string> {
     const template = spec?.template?.spec;
     if (spec === undefined || template === undefined) return "has no template";
-    const found = specSurgeObstacle(spec as Value);
+    const found = specSurgeObstacle(spec as unknown as Value);
     if (found !== undefined) return found;
     if (status?.conditions?.some(({ type, status }) => type === "Progressing" && status === "False"))
         return "has a rollout that makes no progress";
@@ -32,7 +32,7 @@ export async function surgeObstacle(
     );
     const [claim] = exclusive.flat();
     if (claim !== undefined) return `has the PVC ${claim}, which only one node at a time can use`;
-    const [shared] = mayShare ? [] : writableSharedVolumes(template as Value);
+    const [shared] = mayShare ? [] : writableSharedVolumes(template as unknown as Value);
     if (shared !== undefined)
         return `writes to the volume ${shared}, which a second pod could corrupt (--surge allows that)`;
     // A rollout in progress has already created the new pod.
@@ -40,7 +40,7 @@ export async function surgeObstacle(
 }
 
 /** The topology key, wider than a node, in which the old pod keeps the new one from being scheduled. */
-function exclusiveDomain({ template }: DeploymentSpec, namespace: string): string | undefined {
+function exclusiveDomain({ template }: V1DeploymentSpec, namespace: string): string | undefined {
     const terms = template?.spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
     return terms.find(
         ({ topologyKey, labelSelector, namespaces = [namespace], matchLabelKeys = [] }) =>

@@ -1,4 +1,4 @@
-import type { V1Pod, V1PodSpec, V1StatefulSet } from "@kubernetes/client-node";
+import type { V1PodSpec, V1StatefulSet } from "@kubernetes/client-node";
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
 import { errorLine } from "../../base/errorLine";
@@ -90,7 +90,7 @@ async function replacementOf(
     evicted: EvictablePod,
 ): Promise<{ spec: Partial<V1PodSpec> } | undefined> {
     const { namespace, name, owner } = evicted;
-    const pod = (await reads.read("v1/pods", name, namespace)) as V1Pod | undefined;
+    const pod = await reads.read("v1/pods", name, namespace);
     if (pod === undefined) return undefined;
     const controller = (await (owner.startsWith("Job/")
         ? reads.read("batch/v1/jobs", owner.slice("Job/".length), namespace)

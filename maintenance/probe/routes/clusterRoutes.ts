@@ -1,4 +1,4 @@
-import type { V1Service } from "@kubernetes/client-node";
+import type { V1Service, V1Pod } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { type ApiCaller, openApiCaller } from "../../adapters/kubernetes/apiCaller";
@@ -7,7 +7,6 @@ import type { ClusterAccess } from "../../adapters/kubernetes/kubeconfig";
 import { freshReads } from "../../adapters/kubernetes/clusterReads";
 import { selectorText } from "../../adapters/kubernetes/labelSelector";
 import { listPages } from "../../adapters/kubernetes/listPages";
-import type { Pod } from "../../adapters/kubernetes/pod";
 import { ownerNames } from "../../adapters/kubernetes/podOwners";
 import { serves } from "../../adapters/kubernetes/podView";
 import { declaredHttpRoutes } from "../../adapters/proofs/httpRoutes";
@@ -104,7 +103,7 @@ export async function workloadBehind(api: ApiCaller, { metadata, spec }: V1Servi
     const namespace = metadata?.namespace ?? "";
     const query = { labelSelector: selectorText({ matchLabels: spec?.selector ?? {} }) };
     const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods`;
-    const pod = (await listPages<Pod>(api, { path, query })).find(serves);
+    const pod = (await listPages<V1Pod>(api, { path, query })).find(serves);
     if (pod === undefined) return undefined;
     const [owner] = await ownerNames(freshReads(api), [pod]);
     return ownerLabel({ namespace, owner: owner || `Pod/${pod.metadata?.name}` });
