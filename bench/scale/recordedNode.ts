@@ -1,4 +1,4 @@
-import { CORDONED_BY } from "../../maintenance/adapters/kubernetes/nodeControl";
+import { CORDONED_BY } from "../../maintenance/ports/nodes";
 import { CORDON_TAINT } from "../../maintenance/adapters/kubernetes/podView";
 import { recordedObject, uidOf, type RecordedObject } from "./recordedObject";
 import { addressOf, CONTROL_PLANES, DRAINED, numbered, RUN_ID } from "./size";

@@ -4,8 +4,13 @@ import { ConfigError } from "../../model/configError";
 import { privateKeyProblem } from "../../model/privateKey";
 import { KUBEADM_REMEDIES } from "../../model/remedies";
 import { combinedKubeconfig } from "../adapters/kubernetes/combinedKubeconfig";
-import type { KubeconfigSource } from "../adapters/kubernetes/kubeconfig";
-import { entriesOf, KUBECONFIG_MAX_MIB, kubeconfigPaths, parseKubeconfig } from "../adapters/kubernetes/kubeconfigFile";
+import {
+    entriesOf,
+    KUBECONFIG_MAX_MIB,
+    kubeconfigPaths,
+    parseKubeconfig,
+    type KubeconfigSource,
+} from "../adapters/kubernetes/kubeconfigFile";
 import type { SshIdentity } from "../adapters/ssh/sshDial";
 import type { OutputsSource, StackOutputs } from "../adapters/pulumi/stackOutputs";
 import { readTextFile } from "../base/textFile";

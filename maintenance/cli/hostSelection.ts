@@ -1,6 +1,6 @@
 import { ConfigError } from "../../model/configError";
 import { type ClusterInventory, inService, inventoryHosts } from "../../model/inventory";
-import { ApiError } from "../adapters/kubernetes/apiCaller";
+import { ApiError } from "../ports/apiErrors";
 import { errorLine } from "../base/errorLine";
 import { shortList } from "../base/shortList";
 import { markDrained } from "../ports/drains";

@@ -3,7 +3,8 @@ import type { V1ConfigMap, V1Namespace, V1Node, V1Service } from "@kubernetes/cl
 import { parse } from "yaml";
 import { z } from "zod";
 import { INVENTORY_RECORD } from "../../model/inventory";
-import { type ApiCaller, orUndefined } from "../adapters/kubernetes/apiCaller";
+import { orUndefined } from "../ports/apiErrors";
+import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { readJson } from "../adapters/kubernetes/apiRead";
 import { listPages } from "../adapters/kubernetes/listPages";
 import { nodeManagerOf, NOT_KUBEADM } from "../adapters/kubernetes/nodeManagers";

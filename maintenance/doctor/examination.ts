@@ -21,6 +21,7 @@ import { warningEvents } from "../adapters/kubernetes/warningEvents";
 import { execOk, type Remote } from "../adapters/ssh/remote";
 import { errorLine } from "../base/errorLine";
 import { type PodQuery, queryFromPods } from "./podNetwork";
+import { freshReads } from "../adapters/kubernetes/clusterReads";
 
 /** What a host has printed, by the keys of steps/doctor/examine.sh. */
 export interface HostState {
@@ -104,7 +105,7 @@ async function readObjects(api: ApiCaller): Promise<ApiObjects> {
         listPages<V1Pod>(api, { path: "/api/v1/pods" }),
         listPages<V1Service>(api, { path: "/api/v1/services" }),
         listPages<V1NetworkPolicy>(api, { path: "/apis/networking.k8s.io/v1/networkpolicies" }),
-        warningEvents(api),
+        warningEvents(freshReads(api)),
         ...["replicaset", "statefulset", "daemonset"].map((kind) => readWorkloads(api, kind)),
     ]);
     return { nodes, pods, services, workloads: controllers.flat(), networkPolicies, events };

@@ -1,6 +1,7 @@
-import { type ApiCaller, orUndefined } from "../adapters/kubernetes/apiCaller";
+import { orUndefined } from "../ports/apiErrors";
+import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { readBody } from "../adapters/kubernetes/apiRead";
-import type { ClusterReads, Resources } from "../adapters/kubernetes/clusterReads";
+import type { ClusterReads, Resources } from "../ports/clusterReads";
 
 /** The kind of each resource that the workload rules read. */
 export const RULE_INPUTS: ReadonlyMap<keyof Resources, string> = new Map([

@@ -1,12 +1,14 @@
 import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { readBody, readJson } from "../adapters/kubernetes/apiRead";
 import { budgetRefusals } from "../adapters/kubernetes/budgetRefusals";
-import { freshReads, METADATA_ONLY, type Resources } from "../adapters/kubernetes/clusterReads";
+import type { Resources } from "../ports/clusterReads";
+import { freshReads, METADATA_ONLY } from "../adapters/kubernetes/clusterReads";
 import { readInventoryRecord } from "../adapters/kubernetes/inventoryRecord";
 import { listedIn } from "../adapters/kubernetes/listResponse";
 import { openNodeControl } from "../adapters/kubernetes/nodeControl";
 import { nodeManagerOf } from "../adapters/kubernetes/nodeManagers";
-import { isForbidden, partialReads } from "../adapters/kubernetes/partialReads";
+import { isForbidden } from "../ports/apiErrors";
+import { partialReads } from "../adapters/kubernetes/partialReads";
 import { openPodControl } from "../adapters/kubernetes/podControl";
 import { openRolloutControl } from "../adapters/kubernetes/rolloutControl";
 import { sharedReads } from "../adapters/kubernetes/sharedReads";
@@ -73,7 +75,7 @@ export async function gatherWorkloadFacts(api: ApiCaller, scope: WorkloadScope):
     const blocked = await budgetRefusals(reads, pods, budgets);
     const [objects, replacements, inventory] = await Promise.all([
         liveObjects(api, reads),
-        scope.dryRun ? control.tryReplacements(pods) : checkReferences(api, reads, pods),
+        scope.dryRun ? control.tryReplacements(pods) : checkReferences(reads, pods),
         readInventoryRecord(api).catch(() => undefined),
     ]);
     return {

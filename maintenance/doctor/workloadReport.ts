@@ -1,7 +1,7 @@
-import type { Resources } from "../adapters/kubernetes/clusterReads";
+import type { Resources } from "../ports/clusterReads";
 import { NO_PERMISSION } from "../adapters/kubernetes/partialReads";
 import { liveFactsOf } from "../checks/disruption/liveFacts";
-import { ownerKey } from "../ports/evictionQueues";
+import { ownerKey } from "../ports/awaitedOwners";
 import { RULE_INPUTS } from "./liveObjects";
 import type { WorkloadFacts } from "./workloadFacts";
 import { type Exemptions, type NotChecked, type WorkloadVerdict, workloadVerdict } from "./workloadVerdict";

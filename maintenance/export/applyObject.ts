@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { ApiError, CONFLICT, orUndefined, type ApiCaller, type ApiCause } from "../adapters/kubernetes/apiCaller";
+import { ApiError, CONFLICT, orUndefined, type ApiCause } from "../ports/apiErrors";
+import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { applyBody, createBody, patchBody, readBody } from "../adapters/kubernetes/apiRead";
 import { collectionPath, type ApiResource } from "../adapters/kubernetes/apiResources";
 import { parseExact } from "../adapters/kubernetes/exactJson";

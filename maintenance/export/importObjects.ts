@@ -1,7 +1,8 @@
 import { Duration } from "../../model/duration";
-import { ApiError, NOT_FOUND, NoAnswerError, type ApiCaller } from "../adapters/kubernetes/apiCaller";
+import { ApiError, NOT_FOUND, NoAnswerError } from "../ports/apiErrors";
+import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { readApis, type ApiResource } from "../adapters/kubernetes/apiResources";
-import { readEach } from "../adapters/kubernetes/clusterReads";
+import { readEach } from "../base/readEach";
 import type { Clock } from "../base/clock";
 import { untilOrLast } from "../base/until";
 import { DEFINITION, groupKind, objectLabel, type ApiObject, type Definition } from "./apiObject";

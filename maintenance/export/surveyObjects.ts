@@ -1,6 +1,8 @@
-import { ApiError, type ApiCaller, NoAnswerError } from "../adapters/kubernetes/apiCaller";
+import { ApiError, NoAnswerError } from "../ports/apiErrors";
+import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
 import { type ApiResource, collectionPath } from "../adapters/kubernetes/apiResources";
-import { METADATA_ONLY, type MetadataOnly } from "../adapters/kubernetes/clusterReads";
+import type { MetadataOnly } from "../ports/clusterReads";
+import { METADATA_ONLY } from "../adapters/kubernetes/clusterReads";
 import { listPages } from "../adapters/kubernetes/listPages";
 import type { ApiObject } from "./apiObject";
 import { isUnchanged, type Listed } from "./applyObject";

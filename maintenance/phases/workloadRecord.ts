@@ -1,5 +1,4 @@
-import { isServingOwner, kindToAwait, ownerLabel } from "../ports/awaitedOwners";
-import { ownerKey } from "../ports/evictionQueues";
+import { isServingOwner, kindToAwait, ownerLabel, ownerKey } from "../ports/awaitedOwners";
 import { boundTest, type EvictablePod, type PodIdentity, settledDisruptions, type Workload } from "../ports/pods";
 import { primaryBudgets } from "../ports/primaries";
 import { baselineOf, type RunBaseline } from "../ports/runBaseline";

@@ -1,4 +1,4 @@
-import type { EvictablePod } from "./pods";
+import type { EvictablePod, Workload } from "./pods";
 
 const AWAITED_KINDS = ["Deployment", "ReplicaSet", "StatefulSet", "ReplicationController"] as const;
 
@@ -22,4 +22,9 @@ export function ownerLabel({ namespace, owner }: Pick<EvictablePod, "namespace" 
  */
 export function isServingOwner(owner: string): boolean {
     return owner !== "" && !owner.startsWith("Job/");
+}
+
+/** A key that is equal for pods of the same owner. Each bare pod has its own key. */
+export function ownerKey({ namespace, owner, uid = "" }: Workload & { readonly uid?: string }): string {
+    return owner === "" ? uid : `${namespace}/${owner}`;
 }

@@ -1,5 +1,6 @@
 import pLimit, { type LimitFunction } from "p-limit";
 import type { EvictablePod, Workload } from "./pods";
+import { ownerKey } from "./awaitedOwners";
 
 /**
  * A queue of evictions for each pod owner. Hosts that drain in parallel share it, so that a workload's limit holds for
@@ -54,9 +55,4 @@ export class EvictionQueues {
     leftBefore(pod: Workload): ReadonlySet<string> {
         return this.leaving.get(ownerKey(pod)) ?? new Set();
     }
-}
-
-/** A key that is equal for pods of the same owner. Each bare pod has its own key. */
-export function ownerKey({ namespace, owner, uid = "" }: Workload & { readonly uid?: string }): string {
-    return owner === "" ? uid : `${namespace}/${owner}`;
 }

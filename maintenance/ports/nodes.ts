@@ -1,5 +1,8 @@
 import { EXCLUSION_LABEL } from "../../model/drainLabel";
 
+/** The annotation with the ID of the run that cordoned a node (TRAPS 36). */
+export const CORDONED_BY = "quorate.dev/cordoned-by-run";
+
 /**
  * The label that excludes a node from Service load balancers. The value distinguishes quorate's label from a user's.
  */

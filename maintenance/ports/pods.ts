@@ -1,8 +1,10 @@
+import type { V1Pod } from "@kubernetes/client-node";
 import type { Duration } from "../../model/duration";
 import { shortList } from "../base/shortList";
 import type { LocalState, PodRisks, PodVolume, ReplacementResult } from "./impact";
 import type { Resources } from "./nodes";
 import type { SpreadWorkload } from "./spread";
+import { ApiError } from "./apiErrors";
 
 /** A pod that a drain must evict: not a DaemonSet pod, a static pod or a finished pod. */
 export interface EvictablePod extends LocalState {
@@ -245,4 +247,11 @@ export interface PodChanges {
 }
 
 /** Pods of the Kubernetes API. */
-export interface PodControl extends PodReadings, PodChanges {}
+export interface PodControl extends PodReadings, PodChanges {
+    /**
+     * Creates the pod in a server-side dry run.
+     * @returns the API server's refusal; undefined if it admits the pod
+     * @throws if no API server responds
+     */
+    tryCreate(pod: V1Pod): Promise<ApiError | undefined>;
+}

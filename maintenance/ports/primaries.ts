@@ -1,4 +1,4 @@
-import { ownerKey } from "./evictionQueues";
+import { ownerKey } from "./awaitedOwners";
 import { type BudgetView, type EvictablePod, settledDisruptions } from "./pods";
 
 interface PodsAndBudgets {

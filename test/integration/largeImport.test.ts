@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ApiError } from "../../maintenance/adapters/kubernetes/apiCaller";
+import { ApiError } from "../../maintenance/ports/apiErrors";
 import { createBody, patchBody, readJson } from "../../maintenance/adapters/kubernetes/apiRead";
 import { systemClock } from "../../maintenance/base/clock";
 import { importObjects } from "../../maintenance/export/importObjects";

@@ -13,6 +13,7 @@ import { until } from "../../maintenance/base/until";
 import { Duration } from "../../model/duration";
 import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
 import { etcdTools } from "../contract/steps/etcdTools";
+import { freshReads } from "../../maintenance/adapters/kubernetes/clusterReads";
 
 const container = { name: "app", image: "app:1" };
 const labels = { app: "app" };
@@ -135,7 +136,7 @@ describe("a plan's server-side dry runs, on a real API server", function () {
         const flags = ["--kubeconfig", server.kubeconfig, "--leader-elect=false", "--secure-port=0"];
         const scheduler = spawn(path.join(programs, "kube-scheduler"), flags, { stdio: "ignore" });
         const found = await eventually(
-            () => preemptions(server.api),
+            () => preemptions(freshReads(server.api)),
             ({ length }) => length > 0,
         ).finally(() => scheduler.kill());
         assert.deepEqual(

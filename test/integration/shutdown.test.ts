@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { readPodOrder } from "../../maintenance/actions/shutdown/podOrder";
 import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/apiRead";
-import { infrastructurePods, workloadFaults } from "../../maintenance/adapters/kubernetes/clusterWorkloads";
+import { workloadFaults } from "../../maintenance/adapters/kubernetes/clusterFaults";
+import { infrastructurePods } from "../../maintenance/adapters/kubernetes/clusterWorkloads";
 import { openNodeControl } from "../../maintenance/adapters/kubernetes/nodeControl";
 import { openPodControl } from "../../maintenance/adapters/kubernetes/podControl";
 import { exemptFromWebhooks, restoreWebhooks } from "../../maintenance/adapters/kubernetes/webhookExemptions";
@@ -9,6 +10,7 @@ import { systemClock } from "../../maintenance/base/clock";
 import { until } from "../../maintenance/base/until";
 import { Duration } from "../../model/duration";
 import { startApiServer } from "./startApiServer";
+import { freshReads } from "../../maintenance/adapters/kubernetes/clusterReads";
 
 const HOOKS = "/apis/admissionregistration.k8s.io/v1";
 const PODS = "/api/v1/namespaces/default/pods";
@@ -101,7 +103,7 @@ describe("what a shutdown and a start ask of a real API server", function () {
         await patchBody(server.api, "merge", { path: `${deployments}/web/status`, query: {}, object });
         await create(PODS, pod("db-3", DATABASE, { nodeName: undefined }));
         assert.deepEqual(
-            (await workloadFaults(server.api, [])).map(({ text }) => text),
+            (await workloadFaults({ reads: freshReads(server.api), clock: systemClock }, [])).map(({ text }) => text),
             ["Deployment default/web has 0 of 1 pods available", "default/db-3 is not scheduled"],
         );
     });

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { StoredFormatError } from "../../../model/storedFormat";
-import { ApiError } from "../../adapters/kubernetes/apiCaller";
+import { ApiError } from "../../ports/apiErrors";
 import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errorLine";
 import { LockLostError } from "../../base/lockErrors";

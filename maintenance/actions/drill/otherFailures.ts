@@ -3,7 +3,7 @@ import { errorLine } from "../../base/errorLine";
 import { shortList } from "../../base/shortList";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import { isHealthyVoter } from "../../ports/etcd";
-import { queryEach } from "../../checks/facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../../base/queryEach";
 import { hostsOf } from "./plan";
 import type { Trial } from "./verdict";
 

@@ -1,7 +1,7 @@
 import pLimit from "p-limit";
 import { isNode } from "../../../model/hosts";
 import type { EndRemovalsRequest, HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
-import { NoAnswerError } from "../../adapters/kubernetes/apiCaller";
+import { NoAnswerError } from "../../ports/apiErrors";
 import { EXIT } from "../../base/exitCodes";
 import { parseHolder } from "../../ports/lockHolder";
 import type { RunLease } from "../../ports/runStore";

@@ -5,7 +5,7 @@ import { shortList } from "../../base/shortList";
 import { blocker, type Finding, findingsOf } from "../../checks/check";
 import { canReplace } from "../../checks/disruption/drainedPeers";
 import { drainedText } from "../../ports/drains";
-import { queryEach } from "../../checks/facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../../base/queryEach";
 import { lackOfQuorumWithout } from "../../phases/etcd/preflight";
 import { isOtherApiServerReady } from "../../phases/lastChecks";
 import type { PreflightCheck } from "../../rolling/preflight/check";

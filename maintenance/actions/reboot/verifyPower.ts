@@ -11,7 +11,7 @@ import type { HostSequence } from "../../engine/action";
 import { runState } from "../../engine/journal/runState";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
-import { queryEach } from "../../checks/facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../../base/queryEach";
 import { awaitNewBoot, rebootHost, requestRebootOnce } from "../../phases/host/rebootHost";
 import type { HostScope, RollingContext } from "../../phases/hostScope";
 import { retryUntilAccepted } from "../../phases/retryUntilAccepted";

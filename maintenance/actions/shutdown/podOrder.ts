@@ -1,6 +1,6 @@
 import { type Consent, isAccepted, type LossFinding } from "../../checks/disruption/losses";
 import { allLosses } from "../../phases/pods/losses";
-import { ownerKey } from "../../ports/evictionQueues";
+import { ownerKey } from "../../ports/awaitedOwners";
 import type { BudgetView, EvictablePod } from "../../ports/pods";
 import { primaryBudgets } from "../../ports/primaries";
 import type { InfrastructurePods, RunningCluster } from "../../ports/wholeCluster";

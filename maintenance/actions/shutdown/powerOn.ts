@@ -7,7 +7,7 @@ import { RefusedError } from "../../base/refusedError";
 import { servingHosts } from "../../ports/recoveryPorts";
 import { remediesFor } from "../../ports/distributions/distribution";
 import { firstLock, heldBy, isUnfinished } from "../../engine/lock/hostLock";
-import { queryEach } from "../../checks/facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../../base/queryEach";
 import { summary } from "../../phases/awaitNonePending";
 import { noQuorumAdvice } from "../../phases/etcd/preflight";
 import { hasAgent, lackingAfter, missingAfter, NAME_FENCED, PARALLEL, startCommand } from "./shared";

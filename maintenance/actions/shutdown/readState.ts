@@ -12,7 +12,7 @@ import { distributionOf } from "../../ports/distributions/distribution";
 import { seemsLive } from "../../engine/lock/lease";
 import { findingLines } from "../../checks/check";
 import { type Consent, consentAdvice, type LossFinding } from "../../checks/disruption/losses";
-import { queryEach } from "../../checks/facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../../base/queryEach";
 import { readDownServers } from "../../checks/facts/disruption/readDownServers";
 import { summary } from "../../phases/awaitNonePending";
 import { runningNodes } from "./deletePods";

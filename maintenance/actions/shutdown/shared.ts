@@ -13,7 +13,7 @@ import {
     START_COMMAND,
     type WholeCluster,
 } from "../../ports/wholeCluster";
-import { queryEach } from "../../checks/facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../../base/queryEach";
 import { summary } from "../../phases/awaitNonePending";
 import type { HostProgress } from "../../phases/hostScope";
 

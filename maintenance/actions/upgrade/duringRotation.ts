@@ -1,7 +1,7 @@
 import { inventoryHosts } from "../../../model/inventory";
 import { blocker, type Finding } from "../../checks/check";
 import { FINISH_ROTATION } from "../../ports/rotation";
-import { queryEach } from "../../checks/facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../../base/queryEach";
 import type { RollingContext } from "../../phases/hostScope";
 import type { UpgradeSettings } from "./settings";
 

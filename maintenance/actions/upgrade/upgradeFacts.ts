@@ -14,7 +14,7 @@ import type { ManualEdit, NodePreview } from "../../ports/kubeadm";
 import type { PackageOffer } from "../../ports/kubernetesPackages";
 import type { ClusterRelease, HostReleases } from "../../ports/releases";
 import type { Report } from "../../ports/report";
-import { queryEach } from "../../checks/facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../../base/queryEach";
 import type { KubeadmWork, RebootMode } from "./settings";
 
 /** How many hosts are queried concurrently. */

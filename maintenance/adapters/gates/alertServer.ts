@@ -5,9 +5,9 @@ import type { AlertServer } from "../../../model/gates";
 import { errorLine } from "../../base/errorLine";
 import { readTextFile } from "../../base/textFile";
 import { trusting } from "../../base/trust";
-import { type ApiCaller, NoAnswerError } from "../kubernetes/apiCaller";
+import { NoAnswerError, isForbidden } from "../../ports/apiErrors";
+import type { ApiCaller } from "../kubernetes/apiCaller";
 import { readBody } from "../kubernetes/apiRead";
-import { isForbidden } from "../kubernetes/partialReads";
 import { withHint } from "./hints";
 import { proxyPath, type Replica, replicasOf } from "./replicas";
 

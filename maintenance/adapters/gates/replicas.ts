@@ -1,5 +1,6 @@
 import type { V1EndpointSlice, V1Service } from "@kubernetes/client-node";
-import { type ApiCaller, orUndefined } from "../kubernetes/apiCaller";
+import { orUndefined } from "../../ports/apiErrors";
+import type { ApiCaller } from "../kubernetes/apiCaller";
 import { readJson } from "../kubernetes/apiRead";
 import { listPages } from "../kubernetes/listPages";
 

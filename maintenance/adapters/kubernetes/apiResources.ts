@@ -1,6 +1,7 @@
-import { ApiError, NoAnswerError, type ApiCaller } from "./apiCaller";
+import { ApiError, NoAnswerError } from "../../ports/apiErrors";
+import type { ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
-import { readEach } from "./clusterReads";
+import { readEach } from "../../base/readEach";
 import { listedIn } from "./listResponse";
 
 /** A resource that the API serves, in one of its versions. */

@@ -3,7 +3,8 @@ import { checkServerIdentity, type PeerCertificate, type TLSSocket } from "node:
 import type { Duration } from "../../../model/duration";
 import { API_SERVER_NAME, checkApiServerIdentity, trusting } from "../../base/trust";
 import type { ApiServerPath, Readiness } from "../../ports/components";
-import { ApiError, openApiCaller } from "./apiCaller";
+import { ApiError } from "../../ports/apiErrors";
+import { openApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
 import { useDial } from "./dial";
 import type { ClusterAccess } from "./kubeconfig";

@@ -1,4 +1,5 @@
-import { readEach, type ClusterReads } from "./clusterReads";
+import { readEach } from "../../base/readEach";
+import type { ClusterReads } from "../../ports/clusterReads";
 import { podsOnNodes } from "./podsOnNodes";
 import { claimsOf, isFinished } from "./podView";
 

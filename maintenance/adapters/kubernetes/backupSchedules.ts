@@ -1,7 +1,8 @@
 import type { V1LabelSelector, V1PersistentVolumeClaim } from "@kubernetes/client-node";
 import { matchesWildcard } from "../../../model/matchesWildcard";
 import type { BackupSchedule, EndedBackup } from "../../ports/components";
-import { orUndefined, type ApiCaller } from "./apiCaller";
+import { orUndefined } from "../../ports/apiErrors";
+import type { ApiCaller } from "./apiCaller";
 import { freshReads } from "./clusterReads";
 import { labelTest } from "./labelSelector";
 import { listPages } from "./listPages";

@@ -1,6 +1,6 @@
 import type { V1PodDisruptionBudget } from "@kubernetes/client-node";
 import { type BudgetView, type EvictablePod, settledDisruptions } from "../../ports/pods";
-import type { ClusterReads } from "./clusterReads";
+import type { ClusterReads } from "../../ports/clusterReads";
 
 /** An eviction that a PodDisruptionBudget would refuse. */
 export interface BudgetRefusal {

@@ -1,13 +1,8 @@
 import type { V1Pod } from "@kubernetes/client-node";
-import { isServingOwner, kindToAwait } from "../../ports/awaitedOwners";
-import type { PodFault } from "../../ports/pods";
 import type { InfrastructurePods } from "../../ports/wholeCluster";
 import type { ApiCaller } from "./apiCaller";
-import { freshReads, readEach } from "./clusterReads";
-import { podFaults } from "./podFaults";
-import { ownerNames, shortage } from "./podOwners";
-import { podsOnNodes } from "./podsOnNodes";
-import { isFinished } from "./podView";
+import { readEach } from "../../base/readEach";
+import { freshReads } from "./clusterReads";
 import { failClosedWebhooks } from "./webhookBackends";
 
 /** NFS and iSCSI. */
@@ -38,29 +33,4 @@ function registersDriver(pod: V1Pod): boolean {
 function servesStorage({ spec }: V1Pod): boolean {
     const ports = (spec?.containers ?? []).flatMap((container) => container.ports ?? []);
     return ports.some(({ containerPort }) => STORAGE_PORTS.includes(containerPort));
-}
-
-/** The faults of the pods on these nodes, and of the workloads whose pods are not scheduled, or not even created. */
-export async function workloadFaults(api: ApiCaller, nodes: readonly string[]): Promise<PodFault[]> {
-    const reads = freshReads(api);
-    const [onNodes, unscheduled, deployments, statefulSets] = await Promise.all([
-        podFaults(reads, nodes),
-        podsOnNodes(reads, [""]).then((pods) => pods.filter((pod) => !isFinished(pod))),
-        reads.list("apps/v1/deployments"),
-        reads.list("apps/v1/statefulsets"),
-    ]);
-    const fault = (key: string, ready: number, text: string) => ({ node: "", key, ready, text, isRecent: false });
-    const short = Object.entries({ Deployment: deployments, StatefulSet: statefulSets }).flatMap(([kind, owners]) =>
-        owners.flatMap((each) => {
-            const [namespace, owner] = [each.metadata?.namespace ?? "", `${kind}/${each.metadata?.name}`];
-            const ready = each.status?.availableReplicas ?? 0;
-            return shortage(each, { namespace, owner }).map((text) => fault(`${namespace}/${owner}`, ready, text));
-        }),
-    );
-    const ofOperators = (await ownerNames(reads, unscheduled)).flatMap((owner, index) => {
-        const { namespace, name } = unscheduled[index]?.metadata ?? {};
-        if (!isServingOwner(owner) || kindToAwait(owner) !== undefined || owner.startsWith("DaemonSet/")) return [];
-        return fault(`${namespace}/${owner}`, 0, `${namespace}/${name} is not scheduled`);
-    });
-    return [...short, ...onNodes.filter(({ ready, isDegraded }) => ready === undefined || isDegraded), ...ofOperators];
 }

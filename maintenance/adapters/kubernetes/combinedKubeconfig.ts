@@ -1,6 +1,5 @@
 import { resolve } from "node:path";
-import type { KubeconfigSource } from "./kubeconfig";
-import { entriesOf, type KubeconfigEntry, LISTS, parseKubeconfig } from "./kubeconfigFile";
+import { entriesOf, type KubeconfigEntry, LISTS, parseKubeconfig, type KubeconfigSource } from "./kubeconfigFile";
 
 const FILE_KEYS = ["certificate-authority", "client-certificate", "client-key", "tokenFile"];
 

@@ -3,7 +3,8 @@ import type { ReplicaCount, ComponentReadings } from "../../ports/components";
 import type { ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
 import { readBackupSchedules } from "./backupSchedules";
-import { freshReads, readEach } from "./clusterReads";
+import { readEach } from "../../base/readEach";
+import { freshReads } from "./clusterReads";
 import { componentCrashes } from "./componentCrashes";
 import { sandboxFailures } from "./sandboxFailures";
 

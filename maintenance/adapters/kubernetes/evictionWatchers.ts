@@ -1,23 +1,19 @@
-import type { V1RuleWithOperations, V1ValidatingAdmissionPolicy } from "@kubernetes/client-node";
-import { orUndefined, type ApiCaller } from "./apiCaller";
-import { listPages } from "./listPages";
+import type { V1RuleWithOperations } from "@kubernetes/client-node";
+import { orUndefined } from "../../ports/apiErrors";
+import type { ClusterReads } from "../../ports/clusterReads";
 
-const GROUP = "/apis/admissionregistration.k8s.io/v1";
-
-interface WebhookConfiguration {
-    readonly webhooks?: readonly { readonly rules?: readonly Rule[] }[];
-}
+const GROUP = "admissionregistration.k8s.io/v1";
 
 /**
  * Whether an admission webhook or policy matches evictions. Only then can an eviction be rejected for a reason that the
  * API objects do not show.
  */
-export async function evictionsAreWatched(api: ApiCaller): Promise<boolean> {
+export async function evictionsAreWatched(reads: ClusterReads): Promise<boolean> {
     const [validating, mutating, policies] = await Promise.all([
-        listPages<WebhookConfiguration>(api, { path: `${GROUP}/validatingwebhookconfigurations` }),
-        listPages<WebhookConfiguration>(api, { path: `${GROUP}/mutatingwebhookconfigurations` }),
+        reads.list(`${GROUP}/validatingwebhookconfigurations`),
+        reads.list(`${GROUP}/mutatingwebhookconfigurations`),
         // Since Kubernetes 1.30.
-        orUndefined(listPages<V1ValidatingAdmissionPolicy>(api, { path: `${GROUP}/validatingadmissionpolicies` })),
+        orUndefined(reads.list(`${GROUP}/validatingadmissionpolicies`)),
     ]);
     const hooks = [...validating, ...mutating].flatMap(({ webhooks = [] }) => webhooks);
     const rules = [
@@ -27,10 +23,8 @@ export async function evictionsAreWatched(api: ApiCaller): Promise<boolean> {
     return rules.some(matchesEvictions);
 }
 
-type Rule = Pick<V1RuleWithOperations, "apiGroups" | "operations" | "resources">;
-
 /** An eviction is a subresource of a pod, and `*` alone matches no subresource (admissionregistration/v1, Rule). */
-function matchesEvictions({ apiGroups = [], operations = [], resources = [] }: Rule): boolean {
+function matchesEvictions({ apiGroups = [], operations = [], resources = [] }: V1RuleWithOperations): boolean {
     const hasOne = (given: readonly string[], wanted: readonly string[]) => wanted.some((one) => given.includes(one));
     return (
         hasOne(apiGroups, ["*", ""]) &&

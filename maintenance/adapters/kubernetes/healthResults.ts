@@ -2,9 +2,11 @@ import { compileCondition, type Fields, fieldText } from "../../../model/express
 import type { ClusterInventory } from "../../../model/inventory";
 import { type ResourceCheck, resourceChecks } from "../../../model/resourceChecks";
 import type { HealthResult } from "../../ports/health";
-import { type ApiCaller, orUndefined } from "./apiCaller";
+import { orUndefined } from "../../ports/apiErrors";
+import type { ApiCaller } from "./apiCaller";
 import { collectionPath, orUnreadable, resourcesOf } from "./apiResources";
-import { type MetadataOnly, readEach } from "./clusterReads";
+import type { MetadataOnly } from "../../ports/clusterReads";
+import { readEach } from "../../base/readEach";
 import { selectorText } from "./labelSelector";
 import { listPages } from "./listPages";
 

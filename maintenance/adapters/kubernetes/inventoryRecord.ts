@@ -1,6 +1,7 @@
 import type { V1ConfigMap } from "@kubernetes/client-node";
 import { type ClusterInventory, INVENTORY_RECORD, parseInventory } from "../../../model/inventory";
-import { orUndefined, type ApiCaller } from "./apiCaller";
+import { orUndefined } from "../../ports/apiErrors";
+import type { ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
 
 /**

@@ -2,7 +2,8 @@ import type { V1ConfigMap } from "@kubernetes/client-node";
 import { parse } from "yaml";
 import { z } from "zod";
 import type { KubeadmSettings } from "../../../steps/certificates/certificateScripts";
-import { orUndefined, type ApiCaller } from "./apiCaller";
+import { orUndefined } from "../../ports/apiErrors";
+import type { ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
 
 /** Drops every other field: the extra arguments of components may contain secrets. */

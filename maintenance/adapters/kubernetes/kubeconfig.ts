@@ -1,21 +1,9 @@
-import type { Remedies } from "../../../model/remedies";
 import { InterruptedError } from "../../base/interruptedError";
 import { type Dial, dialDirectly, proxyDial } from "./dial";
 import { type ClusterSettings, invalid, pemOf, selectContext } from "./kubeconfigContext";
 import { type KubeconfigUser, openUser } from "./kubeconfigUser";
 import { systemAuthorities } from "./systemAuthorities";
-
-/** A kubeconfig's text, and the directory against which its relative file names are resolved. */
-export interface KubeconfigSource {
-    /** Where it came from, for messages. */
-    readonly subject: string;
-    readonly text: string;
-    readonly directory?: string | undefined;
-    /** The context to use instead of its current one. */
-    readonly context?: string | undefined;
-    /** How to get another; by default, from the stack. */
-    readonly remedies?: Remedies | undefined;
-}
+import type { KubeconfigSource } from "./kubeconfigFile";
 
 /** Credentials and trust of one cluster, usable against any of its API servers. */
 export interface ClusterAccess extends KubeconfigUser, Pick<KubeconfigSource, "remedies"> {

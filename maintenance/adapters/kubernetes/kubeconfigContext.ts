@@ -3,8 +3,14 @@ import { ConfigError } from "../../../model/configError";
 import { QUORATE_REMEDIES } from "../../../model/remedies";
 import { readTextFile } from "../../base/textFile";
 import { withAbsolutePaths } from "./combinedKubeconfig";
-import type { KubeconfigSource } from "./kubeconfig";
-import { entriesOf, KUBECONFIG_MAX_MIB, type KubeconfigData, type LISTS, parseKubeconfig } from "./kubeconfigFile";
+import {
+    entriesOf,
+    KUBECONFIG_MAX_MIB,
+    type KubeconfigData,
+    type LISTS,
+    parseKubeconfig,
+    type KubeconfigSource,
+} from "./kubeconfigFile";
 
 // The settings of kubernetes.io/docs/reference/config-api/kubeconfig.v1. As in Go, null and "" mean unset.
 

@@ -3,7 +3,19 @@ import { delimiter, join } from "node:path";
 import { parseDocument } from "yaml";
 import { ConfigError } from "../../../model/configError";
 import { QUORATE_REMEDIES } from "../../../model/remedies";
-import type { KubeconfigSource } from "./kubeconfig";
+import type { Remedies } from "../../../model/remedies";
+
+/** A kubeconfig's text, and the directory against which its relative file names are resolved. */
+export interface KubeconfigSource {
+    /** Where it came from, for messages. */
+    readonly subject: string;
+    readonly text: string;
+    readonly directory?: string | undefined;
+    /** The context to use instead of its current one. */
+    readonly context?: string | undefined;
+    /** How to get another; by default, from the stack. */
+    readonly remedies?: Remedies | undefined;
+}
 
 /** Size limit of a kubeconfig file. */
 export const KUBECONFIG_MAX_MIB = 16;

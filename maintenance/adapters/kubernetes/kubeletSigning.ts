@@ -4,7 +4,8 @@ import { Duration } from "../../../model/duration";
 import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
 import { until } from "../../base/until";
-import { ApiError, CONFLICT, NoAnswerError, type ApiCaller } from "./apiCaller";
+import { ApiError, CONFLICT, NoAnswerError } from "../../ports/apiErrors";
+import type { ApiCaller } from "./apiCaller";
 import { readJson, writeJson } from "./apiRead";
 import { retryOnConflict } from "./retryOnConflict";
 

@@ -1,4 +1,5 @@
-import { ApiError, type ApiCaller } from "./apiCaller";
+import { ApiError } from "../../ports/apiErrors";
+import type { ApiCaller } from "./apiCaller";
 import { readBody, type GetRequest } from "./apiRead";
 import { parseLean } from "./leanJson";
 import { listedIn } from "./listResponse";

@@ -10,11 +10,13 @@ import type {
 import { EXCLUSION } from "../../ports/nodes";
 import type { LoadBalancedService } from "../../ports/services";
 import type { ApiCaller } from "./apiCaller";
-import { freshReads, readEach } from "./clusterReads";
+import { readEach } from "../../base/readEach";
+import { freshReads } from "./clusterReads";
 import { labelTest } from "./labelSelector";
-import { endpointSlices } from "./nodeWork";
-import { optionalList } from "./optionalList";
+import { endpointSlices } from "./endpoints";
 import { controllerOf, isReady, serves } from "./podView";
+import { orEmpty } from "../../ports/apiErrors";
+import { listPages } from "./listPages";
 
 const METALLB = "/apis/metallb.io/v1beta1";
 const POOL_ANNOTATION = "metallb.io/ip-allocated-from-pool";
@@ -44,11 +46,11 @@ interface Layer2 {
 
 /** The Services of type LoadBalancer that have an address. */
 export async function loadBalancedServices(api: ApiCaller): Promise<LoadBalancedService[]> {
-    const services = (await optionalList<V1Service>(api, "/api/v1/services")).filter(
+    const reads = freshReads(api);
+    const services = (await orEmpty(reads.list("v1/services"))).filter(
         ({ spec, status }) => spec?.type === "LoadBalancer" && (status?.loadBalancer?.ingress ?? []).length > 0,
     );
     if (services.length === 0) return [];
-    const reads = freshReads(api);
     const namespaces = services.filter(isLocal).map(({ metadata }) => metadata?.namespace ?? "");
     const [nodes, slices, layer2] = await Promise.all([
         reads.list("v1/nodes"),
@@ -86,10 +88,10 @@ function readyEndpoints({ metadata: service }: V1Service, slices: readonly V1End
 }
 
 async function readLayer2(api: ApiCaller): Promise<Layer2> {
-    const statuses = await optionalList<ServiceL2Status>(api, `${METALLB}/servicel2statuses`);
+    const statuses = await orEmpty(listPages<ServiceL2Status>(api, { path: `${METALLB}/servicel2statuses` }));
     const namespaces = [...new Set(statuses.map(({ metadata }) => metadata?.namespace))];
     const [advertisements, pods] = await Promise.all([
-        statuses.length === 0 ? [] : optionalList<L2Advertisement>(api, `${METALLB}/l2advertisements`),
+        statuses.length === 0 ? [] : orEmpty(listPages<L2Advertisement>(api, { path: `${METALLB}/l2advertisements` })),
         readEach(namespaces, (namespace) => freshReads(api).list("v1/pods", { namespace })),
     ]);
     return { statuses, advertisements, pods: pods.flat() };

@@ -1,5 +1,5 @@
 import type { V1PersistentVolume } from "@kubernetes/client-node";
-import type { ClusterReads } from "./clusterReads";
+import type { ClusterReads } from "../../ports/clusterReads";
 import { selectsNode } from "./placement";
 import { claimsOf, lastingClaimsOf } from "./podView";
 

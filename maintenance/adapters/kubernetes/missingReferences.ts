@@ -1,14 +1,13 @@
 import type { V1PodSpec } from "@kubernetes/client-node";
 import type { ReplacementResult } from "../../ports/impact";
-import type { ApiCaller } from "./apiCaller";
-import { METADATA_ONLY, type MetadataOnly } from "./clusterReads";
-import { listPages } from "./listPages";
+import type { MetadataOnly, ClusterReads } from "../../ports/clusterReads";
 
 /** Kubernetes keeps this ConfigMap in every namespace. */
 const ROOT_CA = "kube-root-ca.crt";
+const RESOURCES = { Secret: "v1/secrets", ConfigMap: "v1/configmaps", ServiceAccount: "v1/serviceaccounts" } as const;
 
 interface Reference {
-    readonly kind: "Secret" | "ConfigMap" | "ServiceAccount";
+    readonly kind: keyof typeof RESOURCES;
     readonly name?: string | undefined;
     readonly optional?: boolean | undefined;
 }
@@ -19,17 +18,14 @@ interface Reference {
  * @param withAccount also its ServiceAccount, for callers that make no dry run
  */
 export function missingReferences(
-    api: ApiCaller,
+    reads: ClusterReads,
     { withAccount = false } = {},
 ): (namespace: string, spec: Partial<V1PodSpec>) => Promise<Omit<ReplacementResult, "workload"> | undefined> {
-    const lists = new Map<string, Promise<ReadonlySet<string | undefined>>>();
-    const namesAt = async (path: string) =>
-        new Set((await listPages<MetadataOnly>(api, { path, accept: METADATA_ONLY })).map((one) => one.metadata?.name));
+    const lists = new Map<string, Promise<readonly MetadataOnly[]>>();
     const exists = async (namespace: string, { kind, name }: Reference): Promise<boolean> => {
-        const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/${kind.toLowerCase()}s`;
-        const list = lists.get(path) ?? namesAt(path);
-        lists.set(path, list);
-        return (await list).has(name);
+        const list = lists.get(`${kind} ${namespace}`) ?? reads.listMetadata(RESOURCES[kind], { namespace });
+        lists.set(`${kind} ${namespace}`, list);
+        return (await list).some(({ metadata }) => metadata?.name === name);
     };
     return async (namespace, spec) => {
         const required = [...referencesOf(spec), ...(withAccount ? accountOf(spec) : [])].filter(

@@ -3,10 +3,12 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { settableBalancers } from "../../ports/balancers";
 import type { MovableIngress } from "../../ports/services";
 import type { ApiCaller } from "./apiCaller";
-import { type ClusterReads, freshReads, readEach } from "./clusterReads";
+import type { ClusterReads } from "../../ports/clusterReads";
+import { readEach } from "../../base/readEach";
+import { freshReads } from "./clusterReads";
 import { labelTest } from "./labelSelector";
-import { optionalList } from "./optionalList";
 import { belongsToNode, hostPorts, isFinished, isReady } from "./podView";
+import { orEmpty } from "../../ports/apiErrors";
 
 /** The inventory's ingress backends whose servers go up and down as pods move. A DaemonSet's backend is not among them. */
 export async function movableIngress(api: ApiCaller, inventory: ClusterInventory): Promise<MovableIngress[]> {
@@ -17,7 +19,7 @@ export async function movableIngress(api: ApiCaller, inventory: ClusterInventory
     );
     if (firstServers.size === 0) return [];
     const reads = freshReads(api);
-    const services = await optionalList<V1Service>(api, "/api/v1/services");
+    const services = await orEmpty(reads.list("v1/services"));
     const found = await readEach([...firstServers], async ([backend, { name, port }]) => {
         const service = services.find(({ spec }) => spec?.ports?.some(({ nodePort }) => nodePort === port));
         const all = await (service ? localPods(reads, service) : hostPortPods(reads, name, port));

@@ -9,12 +9,15 @@ import {
     OUT_OF_SERVICE_TAINT,
     REMEDIATION_EXCLUSION,
     type Resources,
+    CORDONED_BY,
 } from "../../ports/nodes";
-import { orUndefined, type ApiCaller } from "./apiCaller";
+import { orUndefined } from "../../ports/apiErrors";
+import type { ApiCaller } from "./apiCaller";
 import { attachedVolumes } from "./attachedVolumes";
 import { retryOnConflict } from "./retryOnConflict";
 import { patchBody, readJson, writeJson } from "./apiRead";
-import { freshReads, type ClusterReads, METADATA_ONLY, type MetadataOnly } from "./clusterReads";
+import type { ClusterReads, MetadataOnly } from "../../ports/clusterReads";
+import { freshReads, METADATA_ONLY } from "./clusterReads";
 import { listPages } from "./listPages";
 import { missingLocalPods, nodeLocalPods, unreadyLocalPods, localPodKey } from "./nodeWork";
 import { nodeFacts, lacksFlannel } from "./node";
@@ -34,9 +37,6 @@ import {
 import { readRebooters } from "./rebooters";
 import { readRemediators } from "./remediation";
 import { strandedPods } from "./strandedPods";
-
-/** The annotation with the ID of the run that cordoned a node (TRAPS 36). */
-export const CORDONED_BY = "quorate.dev/cordoned-by-run";
 
 /** Taints nodes that are still to be rebooted, so that the scheduler prefers the others. */
 export const AVOIDED_TAINT = "quorate.dev/reboot-pending";

@@ -1,8 +1,8 @@
 import type { V1DaemonSet, V1EndpointSlice, V1Pod } from "@kubernetes/client-node";
-import type { OwnDaemonSet, NodeLocalPods } from "../../ports/nodes";
-import { readEach, type ClusterReads } from "./clusterReads";
+import { type OwnDaemonSet, type NodeLocalPods, REMEDIATION_EXCLUSION } from "../../ports/nodes";
+import type { ClusterReads } from "../../ports/clusterReads";
 import { belongsToNode, controllerOf, isFinished, isMirror, isReady } from "./podView";
-import { avoidsExcludedNodes } from "./remediation";
+import { endpointSlices } from "./endpoints";
 
 // Checks the pods that belong to a node and that a drain does not move: DaemonSet pods and static pods.
 
@@ -67,15 +67,6 @@ export async function missingLocalPods(
     ];
 }
 
-/** The EndpointSlices of these namespaces. Duplicate names are read once. */
-export async function endpointSlices(
-    reads: ClusterReads,
-    namespaces: readonly string[],
-): Promise<readonly V1EndpointSlice[]> {
-    const read = (namespace: string) => reads.list("discovery.k8s.io/v1/endpointslices", { namespace });
-    return (await readEach([...new Set(namespaces)], read)).flat();
-}
-
 function activeNodePods(pods: readonly V1Pod[]): V1Pod[] {
     return pods.filter((pod) => belongsToNode(pod) && !isFinished(pod));
 }
@@ -138,4 +129,12 @@ function unreadyEndpoints(slices: readonly V1EndpointSlice[], pods: readonly V1P
             .filter(({ targetRef, conditions }) => conditions?.ready === false && uids.has(targetRef?.uid))
             .map(({ targetRef }) => `${metadata?.namespace}/${targetRef?.name} is not a ready endpoint yet`),
     );
+}
+
+/** Whether the exclusion label removes this DaemonSet's pod from a node, as it does the agent of Self Node Remediation. */
+function avoidsExcludedNodes({ spec }: V1DaemonSet): boolean {
+    const required = spec?.template.spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+    return (required?.nodeSelectorTerms ?? [])
+        .flatMap(({ matchExpressions = [] }) => matchExpressions)
+        .some(({ key }) => key === REMEDIATION_EXCLUSION.label);
 }

@@ -2,7 +2,8 @@ import { setTimeout } from "node:timers/promises";
 import type { Duration } from "../../../model/duration";
 import { errorLine } from "../../base/errorLine";
 import { OVERLOAD, type Overload } from "../../ports/faults";
-import { type ApiCaller, ApiError } from "./apiCaller";
+import { ApiError } from "../../ports/apiErrors";
+import type { ApiCaller } from "./apiCaller";
 import { readBody } from "./apiRead";
 
 /** The server scans every pod, and returns none, so the load is on its CPU, and neither on its memory nor on the network. */

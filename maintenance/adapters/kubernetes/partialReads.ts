@@ -1,22 +1,18 @@
 import { errorLine } from "../../base/errorLine";
-import { ApiError } from "./apiCaller";
-import type { ClusterReads, Resources, ListFilter } from "./clusterReads";
+import type { ClusterReads, Resources, ListFilter } from "../../ports/clusterReads";
+import { isForbidden } from "../../ports/apiErrors";
 
-const FORBIDDEN = 403;
 const CLUSTER_SCOPED: readonly (keyof Resources)[] = [
     "v1/namespaces",
     "v1/nodes",
     "v1/persistentvolumes",
     "storage.k8s.io/v1/volumeattachments",
 ];
+/** An empty list of these would say that a pod lacks what it refers to, so a failure is thrown. */
+const REFERENCED: readonly (keyof Resources)[] = ["v1/configmaps", "v1/secrets", "v1/serviceaccounts"];
 
 /** How the reason for a forbidden read starts. */
 export const NO_PERMISSION = "no permission";
-
-/** Whether the credentials lack the permission for a request. */
-export function isForbidden(error: unknown): boolean {
-    return error instanceof ApiError && error.code === FORBIDDEN;
-}
 
 /** Reads that continue without the resources that cannot be read. */
 export interface PartialReads extends ClusterReads {
@@ -31,6 +27,7 @@ export function partialReads(reads: ClusterReads, namespace?: string): PartialRe
         CLUSTER_SCOPED.includes(resource) ? where : { ...where, namespace: where.namespace ?? namespace };
     const attempt = <T>(resource: keyof Resources, verb: string, read: Promise<T>, empty: T): Promise<T> =>
         read.catch((error: unknown) => {
+            if (REFERENCED.includes(resource)) throw error;
             const name = resource.split("/").at(-1);
             const reason = isForbidden(error)
                 ? `${NO_PERMISSION} to ${verb} ${name}`

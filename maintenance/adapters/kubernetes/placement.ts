@@ -2,12 +2,12 @@ import type {
     V1NodeSelector,
     V1NodeSelectorRequirement,
     V1PersistentVolume,
-    V1Toleration,
     V1Node,
     V1Taint,
     V1Pod,
 } from "@kubernetes/client-node";
 import type { PodObstacle } from "../../ports/pods";
+import { tolerates } from "./podView";
 
 /** Why the scheduler could place a pod's replacement on no other node, and what to do. */
 export type SchedulingProblem = Pick<PodObstacle, "why" | "next" | "isBound" | "hasLocalData">;
@@ -130,17 +130,5 @@ function untoleratedTaints({ spec }: V1Pod, node: V1Node): V1Taint[] {
             taint.effect !== "PreferNoSchedule" &&
             !taint.key.startsWith(CONDITION_TAINT_PREFIX) &&
             !(spec?.tolerations ?? []).some((toleration) => tolerates(toleration, taint)),
-    );
-}
-
-/** Whether a toleration matches a taint. An empty key or effect matches all. */
-export function tolerates(
-    { key = "", operator = "Equal", value = "", effect = "" }: V1Toleration,
-    taint: V1Taint,
-): boolean {
-    return (
-        ["", taint.key].includes(key) &&
-        ["", taint.effect].includes(effect) &&
-        (operator === "Exists" || (operator === "Equal" && value === (taint.value ?? "")))
     );
 }

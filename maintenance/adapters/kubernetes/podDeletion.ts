@@ -1,12 +1,7 @@
-import { ApiError, CONFLICT, NOT_FOUND, type ApiCaller } from "./apiCaller";
+import { ApiError, CONFLICT, NOT_FOUND } from "../../ports/apiErrors";
+import type { ApiCaller } from "./apiCaller";
 import { writeJson } from "./apiRead";
-
-/** Distinguishes a pod from a later one with the same name. */
-export interface PodIdentity {
-    readonly namespace: string;
-    readonly name: string;
-    readonly uid: string;
-}
+import type { PodIdentity } from "../../ports/pods";
 
 /** The API path of a pod, or without a name, of a namespace's pods. */
 export function podPath(namespace: string, name?: string): string {

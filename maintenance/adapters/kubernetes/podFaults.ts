@@ -1,12 +1,13 @@
 import type { V1Pod } from "@kubernetes/client-node";
-import { isServingOwner, kindToAwait, ownerLabel } from "../../ports/awaitedOwners";
-import { ownerKey } from "../../ports/evictionQueues";
+import { isServingOwner, kindToAwait, ownerLabel, ownerKey } from "../../ports/awaitedOwners";
 import type { PodFault, Workload } from "../../ports/pods";
-import { type ClusterReads, readEach } from "./clusterReads";
+import { readEach } from "../../base/readEach";
 import { unreadyPods, localPodKey } from "./nodeWork";
 import { controlledPods, ownerNames, readOwner, shortage } from "./podOwners";
 import { podsOnNodes } from "./podsOnNodes";
 import { belongsToNode, isFinished, isReady, serves } from "./podView";
+import type { TimedReads } from "../../ports/clusterReads";
+import type { Clock } from "../../base/clock";
 
 /** A crash-looping pod without a readiness probe is ready for a moment after each restart. */
 const STABLE_MILLISECONDS = 10_000;
@@ -14,7 +15,8 @@ const STABLE_MILLISECONDS = 10_000;
 const STARTING_MILLISECONDS = 30_000;
 
 /** The unhealthy DaemonSet and static pods of these nodes, and the workloads on them that lack pods. */
-export async function podFaults(reads: ClusterReads, nodes: readonly string[]): Promise<PodFault[]> {
+export async function podFaults(ports: TimedReads, nodes: readonly string[]): Promise<PodFault[]> {
+    const { reads, clock } = ports;
     const all = await podsOnNodes(reads, nodes);
     const own = Map.groupBy(all.filter(belongsToNode), (pod) => `${nodeOf(pod)} ${localPodKey(pod)}`);
     const others = all.filter((pod) => !belongsToNode(pod) && !isFinished(pod));
@@ -26,34 +28,34 @@ export async function podFaults(reads: ClusterReads, nodes: readonly string[]): 
     }));
     const ofWorkloads = await readEach([...Map.groupBy(owned, ownerKey).values()], (group) =>
         workloadFaults(
-            reads,
+            ports,
             group[0] as Workload,
             group.map(({ pod }) => pod),
         ),
     );
-    return [...[...own.values()].flatMap(ownFault), ...ofWorkloads.flat()];
+    return [...[...own.values()].flatMap((pods) => ownFault(pods, clock)), ...ofWorkloads.flat()];
 }
 
 /** @param pods of one DaemonSet on one node, or one static pod */
-function ownFault(pods: readonly V1Pod[]): PodFault[] {
+function ownFault(pods: readonly V1Pod[], clock: Clock): PodFault[] {
     const [pod] = pods;
-    const [text] = [...unreadyPods(pods), ...justRestarted(pods)];
+    const [text] = [...unreadyPods(pods), ...justRestarted(pods, clock)];
     if (pod === undefined || text === undefined) return [];
-    return [{ node: nodeOf(pod), key: localPodKey(pod), text, isRecent: !pods.some(isLongUnready) }];
+    return [{ node: nodeOf(pod), key: localPodKey(pod), text, isRecent: mayBeStarting(pods, clock) }];
 }
 
 type WorkloadFault = Omit<PodFault, "node" | "key">;
 
-async function workloadFaults(reads: ClusterReads, workload: Workload, pods: readonly V1Pod[]): Promise<PodFault[]> {
+async function workloadFaults(ports: TimedReads, workload: Workload, pods: readonly V1Pod[]): Promise<PodFault[]> {
     if (!isServingOwner(workload.owner)) return [];
     const fault = await (kindToAwait(workload.owner) === undefined
-        ? customFault(reads, workload)
-        : replicaFault(reads, workload, pods));
+        ? customFault(ports, workload)
+        : replicaFault(ports, workload, pods));
     return fault ? [...new Set(pods.map(nodeOf))].map((node) => ({ node, key: ownerKey(workload), ...fault })) : [];
 }
 
 async function replicaFault(
-    reads: ClusterReads,
+    { reads, clock }: TimedReads,
     workload: Workload,
     pods: readonly V1Pod[],
 ): Promise<WorkloadFault | undefined> {
@@ -61,10 +63,10 @@ async function replicaFault(
     if (owner === undefined) return undefined;
     const short = shortage(owner, workload);
     // The owner's status may not show the latest crash yet.
-    const restarted = justRestarted(short.length === 0 ? pods : pods.filter(isReady));
+    const restarted = justRestarted(short.length === 0 ? pods : pods.filter(isReady), clock);
     const ready = Math.max(0, (owner.status?.availableReplicas ?? 0) - restarted.length);
     const [text] = [...short, ...restarted];
-    if (text !== undefined) return { ready, text, isDegraded: true, isRecent: !pods.some(isLongUnready) };
+    if (text !== undefined) return { ready, text, isDegraded: true, isRecent: mayBeStarting(pods, clock) };
     const node = owner.spec?.template?.spec?.nodeName;
     if (node === undefined) return undefined;
     return {
@@ -75,10 +77,10 @@ async function replicaFault(
 }
 
 /** A custom resource does not say how many pods it wants. One whose first pods are only starting has no fault. */
-async function customFault(reads: ClusterReads, workload: Workload): Promise<WorkloadFault | undefined> {
+async function customFault({ reads, clock }: TimedReads, workload: Workload): Promise<WorkloadFault | undefined> {
     const pods = await controlledPods(reads, workload);
     const ready = pods.filter(serves).length;
-    const isRecent = !pods.some(isLongUnready);
+    const isRecent = mayBeStarting(pods, clock);
     if (ready === pods.length || (ready === 0 && isRecent)) return undefined;
     return {
         ready,
@@ -88,21 +90,21 @@ async function customFault(reads: ClusterReads, workload: Workload): Promise<Wor
     };
 }
 
-function justRestarted(pods: readonly V1Pod[]): string[] {
+function justRestarted(pods: readonly V1Pod[], clock: Clock): string[] {
     return pods
         .filter(({ status }) => status?.containerStatuses?.some(({ restartCount = 0 }) => restartCount > 0))
-        .filter((pod) => Math.abs(sinceTransition(pod)) < STABLE_MILLISECONDS)
+        .filter((pod) => Math.abs(sinceTransition(pod, clock)) < STABLE_MILLISECONDS)
         .map(({ metadata }) => `${metadata?.namespace}/${metadata?.name} has just restarted`);
 }
 
-function isLongUnready(pod: V1Pod): boolean {
-    return !isReady(pod) && sinceTransition(pod) > STARTING_MILLISECONDS;
+function mayBeStarting(pods: readonly V1Pod[], clock: Clock): boolean {
+    return !pods.some((pod) => !isReady(pod) && sinceTransition(pod, clock) > STARTING_MILLISECONDS);
 }
 
 /** Milliseconds since its Ready condition changed; NaN without one. */
-function sinceTransition({ status }: V1Pod): number {
+function sinceTransition({ status }: V1Pod, clock: Clock): number {
     const ready = status?.conditions?.find(({ type }) => type === "Ready");
-    return Date.now() - new Date(ready?.lastTransitionTime ?? NaN).getTime();
+    return clock.now().getTime() - new Date(ready?.lastTransitionTime ?? NaN).getTime();
 }
 
 function nodeOf({ spec }: V1Pod): string {

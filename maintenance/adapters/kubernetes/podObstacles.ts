@@ -1,9 +1,9 @@
 import type { V1Job, V1Namespace, V1PersistentVolume, V1ResourceQuota, V1Node, V1Pod } from "@kubernetes/client-node";
 import { isServingOwner, kindToAwait } from "../../ports/awaitedOwners";
 import type { PodObstacle } from "../../ports/pods";
-import { type ClusterReads, readEach } from "./clusterReads";
+import { readEach } from "../../base/readEach";
 import { held, isHeld, mayBeHeld, overdue, type PartialObstacle } from "./endingPods";
-import { CORDONED_BY } from "./nodeControl";
+import { CORDONED_BY } from "../../ports/nodes";
 import { isSchedulable, schedulingProblem } from "./placement";
 import { ownerNames } from "./podOwners";
 import { podsOnNodes } from "./podsOnNodes";
@@ -18,6 +18,7 @@ import {
     lastingClaimsOf,
     toleratesCordon,
 } from "./podView";
+import type { TimedReads } from "../../ports/clusterReads";
 
 /**
  * On pods of a Job with `backoffLimitPerIndex`: the number of failures of their index (k8s.io/api, batch/v1/types.go).
@@ -42,22 +43,23 @@ interface ClusterState {
     readonly jobPods: ReadonlyMap<string, readonly V1Pod[]>;
     /** Read only if a pod is held by a finalizer. */
     readonly namespaces: readonly V1Namespace[];
+    readonly now: Date;
 }
 
 /**
  * Finds what would block or be lost by evicting the pods on these nodes. Each resource is listed only if a pod needs
  * it.
  */
-export async function podObstacles(reads: ClusterReads, nodes: readonly string[]): Promise<PodObstacle[]> {
-    const all = await podsOnNodes(reads, nodes);
+export async function podObstacles(ports: TimedReads, nodes: readonly string[]): Promise<PodObstacle[]> {
+    const all = await podsOnNodes(ports.reads, nodes);
     const evicted = all.filter((pod) => !belongsToNode(pod) && (!isFinished(pod) || isHeld(pod)));
     return [
-        ...(await evictionObstacles(reads, evicted)),
+        ...(await evictionObstacles(ports, evicted)),
         ...all.filter(belongsToNode).flatMap(daemonSetVolumeFindings),
     ];
 }
 
-async function evictionObstacles(reads: ClusterReads, pods: readonly V1Pod[]): Promise<PodObstacle[]> {
+async function evictionObstacles({ reads, clock }: TimedReads, pods: readonly V1Pod[]): Promise<PodObstacle[]> {
     if (pods.length === 0) return [];
     const limited = new Set(pods.filter((pod) => replicaLimits(pod).length > 0).map((pod) => pod.metadata?.namespace));
     const [owners, others, quotas, volumes, neighbors, jobs, namespaces] = await Promise.all([
@@ -82,6 +84,7 @@ async function evictionObstacles(reads: ClusterReads, pods: readonly V1Pod[]): P
             jobOnNode,
         ),
         namespaces,
+        now: clock.now(),
     };
     return pods.flatMap((pod, index) =>
         obstaclesOf(pod, owners[index] ?? "", state).map((found) => forPod(pod, found)),
@@ -122,7 +125,7 @@ function isInUse({ status }: V1PersistentVolume): boolean {
 function obstaclesOf(pod: V1Pod, owner: string, state: ClusterState): PartialObstacle[] {
     if (isFinished(pod)) return [held(pod, state.namespaces)];
     const ended = pod.metadata?.deletionTimestamp;
-    if (ended !== undefined) return overdue(pod, Date.now() - new Date(ended).getTime());
+    if (ended !== undefined) return overdue(pod, state.now.getTime() - new Date(ended).getTime());
     return [
         ...mayBeHeld(pod),
         ...placementFindings(pod, owner, state),

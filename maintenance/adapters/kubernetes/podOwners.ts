@@ -1,8 +1,8 @@
 import type { V1LabelSelector, V1OwnerReference, V1Pod } from "@kubernetes/client-node";
 import { kindToAwait, ownerLabel, type AwaitedKind } from "../../ports/awaitedOwners";
-import { ownerKey } from "../../ports/evictionQueues";
 import type { Workload } from "../../ports/pods";
-import { readEach, type ClusterReads, type Resources, type ListFilter } from "./clusterReads";
+import { readEach } from "../../base/readEach";
+import type { ClusterReads, Resources, ListFilter } from "../../ports/clusterReads";
 import { controllerOf, isFinished } from "./podView";
 
 /**
@@ -107,16 +107,6 @@ export async function controlledPods(reads: ClusterReads, { namespace, owner }: 
 export async function wantedPods(reads: ClusterReads, owner: Workload): Promise<number> {
     const found = await readOwner(reads, owner);
     return found === undefined ? 0 : (found.spec?.replicas ?? 1);
-}
-
-/** Describes the owners of evicted pods that have too few available pods (TRAPS 32). A deleted owner needs none. */
-export async function shortOwners(reads: ClusterReads, evicted: readonly Workload[]): Promise<string[]> {
-    const owners = new Map(evicted.map((workload) => [ownerKey(workload), workload]));
-    const seen = await readEach([...owners.values()], async (owner) => {
-        const found = await readOwner(reads, owner);
-        return found === undefined ? [] : shortage(found, owner);
-    });
-    return seen.flat();
 }
 
 /** Reads a workload's object; undefined if it is gone, or of a kind that does not report its replicas. */

@@ -1,7 +1,14 @@
-import type { V1Container, V1OwnerReference, V1Pod, V1Node, V1PodSpec } from "@kubernetes/client-node";
+import type {
+    V1Container,
+    V1OwnerReference,
+    V1Pod,
+    V1Node,
+    V1PodSpec,
+    V1Toleration,
+    V1Taint,
+} from "@kubernetes/client-node";
 import type { Resources } from "../../ports/nodes";
-import type { MetadataOnly } from "./clusterReads";
-import { tolerates } from "./placement";
+import type { MetadataOnly } from "../../ports/clusterReads";
 import { parseQuantity } from "../../../model/quantity";
 
 /** Marks a mirror pod: the API's copy of a static pod. */
@@ -162,4 +169,24 @@ function combine(one: Resources, other: Resources, of: (a: number, b: number) =>
 /** How long the pod's containers have between SIGTERM and SIGKILL. */
 export function graceSeconds({ spec }: V1Pod): number {
     return spec?.terminationGracePeriodSeconds ?? 30;
+}
+
+/** Whether a toleration matches a taint. An empty key or effect matches all. */
+export function tolerates(
+    { key = "", operator = "Equal", value = "", effect = "" }: V1Toleration,
+    taint: V1Taint,
+): boolean {
+    return (
+        ["", taint.key].includes(key) &&
+        ["", taint.effect].includes(effect) &&
+        (operator === "Exists" || (operator === "Equal" && value === (taint.value ?? "")))
+    );
+}
+
+/** Marks the pods of the network check. Its value identifies the node that is verified. */
+export const PROBE_LABEL = "quorate.dev/network-probe";
+
+/** Whether the network check has created the pod. It is not a workload. */
+export function isProbePod({ metadata }: V1Pod): boolean {
+    return metadata?.labels?.[PROBE_LABEL] !== undefined;
 }

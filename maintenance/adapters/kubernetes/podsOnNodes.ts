@@ -1,6 +1,6 @@
 import type { V1Pod } from "@kubernetes/client-node";
-import type { ClusterReads } from "./clusterReads";
-import { isProbePod } from "./probePod";
+import type { ClusterReads } from "../../ports/clusterReads";
+import { isProbePod } from "./podView";
 
 /** All pods on these nodes except probe pods, by one request. */
 export async function podsOnNodes(reads: ClusterReads, nodes: readonly string[]): Promise<readonly V1Pod[]> {

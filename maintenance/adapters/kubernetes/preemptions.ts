@@ -1,20 +1,17 @@
-import type { CoreV1Event, V1ObjectReference, V1Pod } from "@kubernetes/client-node";
+import type { V1ObjectReference, V1Pod } from "@kubernetes/client-node";
 import { isServingOwner } from "../../ports/awaitedOwners";
 import type { Preemption } from "../../ports/replacementPods";
-import type { ApiCaller } from "./apiCaller";
-import { freshReads, readEach } from "./clusterReads";
-import { listPages } from "./listPages";
-import { orEmpty } from "./optionalList";
+import { readEach } from "../../base/readEach";
+import { orEmpty } from "../../ports/apiErrors";
 import { ownerNames } from "./podOwners";
+import type { ClusterReads } from "../../ports/clusterReads";
 
 /**
  * The preemptions of which the API still has the scheduler's event, and whose new pod still exists. Victims with a
  * negative priority are left out, because they only hold a place for others.
  */
-export async function preemptions(api: ApiCaller): Promise<Preemption[]> {
-    const reads = freshReads(api);
-    const query = { fieldSelector: "reason=Preempted" };
-    const events = await orEmpty(listPages<CoreV1Event>(api, { path: "/api/v1/events", query }));
+export async function preemptions(reads: ClusterReads): Promise<Preemption[]> {
+    const events = await orEmpty(reads.list("v1/events", { fields: { reason: "Preempted" } }));
     const pods = events.length === 0 ? [] : await reads.list("v1/pods");
     const byUid = new Map(pods.map((pod) => [pod.metadata?.uid, pod]));
     const found = await readEach(events, async ({ metadata, involvedObject: victim, related, message = "" }) => {

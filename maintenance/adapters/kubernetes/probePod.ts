@@ -1,15 +1,8 @@
 import type { V1Pod } from "@kubernetes/client-node";
-
-/** Marks the pods of the network check. Its value identifies the node that is verified. */
-export const PROBE_LABEL = "quorate.dev/network-probe";
+import { PROBE_LABEL, isProbePod } from "./podView";
 
 /** kubelet stops a pod that a failed check or a killed run has left. */
 const LIFETIME_SECONDS = 3600;
-
-/** Whether the network check has created the pod. It is not a workload. */
-export function isProbePod({ metadata }: Pick<V1Pod, "metadata">): boolean {
-    return metadata?.labels?.[PROBE_LABEL] !== undefined;
-}
 
 /**
  * A pod that runs on a cordoned node, and meets the restricted Pod Security Standard. Only its sandbox is used, which gets its

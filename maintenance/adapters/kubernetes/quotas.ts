@@ -1,8 +1,8 @@
 import type { V1ResourceQuota, V1PodSpec } from "@kubernetes/client-node";
 import { parseQuantity } from "../../../model/quantity";
 import type { EvictablePod } from "../../ports/pods";
-import type { ClusterReads } from "./clusterReads";
-import { orEmpty } from "./optionalList";
+import type { ClusterReads } from "../../ports/clusterReads";
+import { orEmpty } from "../../ports/apiErrors";
 import { effectiveResources } from "./podView";
 
 /** The quota resources that a pod consumes. A quota that is exceeded in any other resource does not block pods. */

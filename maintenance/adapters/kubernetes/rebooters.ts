@@ -1,14 +1,14 @@
 import type { V1Container, V1DaemonSet } from "@kubernetes/client-node";
 import type { Rebooter } from "../../ports/nodes";
-import { ApiError, type ApiCaller, NOT_FOUND, orUndefined } from "./apiCaller";
+import { ApiError, NOT_FOUND, orUndefined, FORBIDDEN } from "../../ports/apiErrors";
+import type { ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
-import type { ClusterReads } from "./clusterReads";
+import type { ClusterReads } from "../../ports/clusterReads";
 import { listedIn } from "./listResponse";
 
 const UPGRADE_API = "/apis/upgrade.cattle.io/v1";
 const PLANS = `${UPGRADE_API}/plans`;
 /** Authorization comes first, so a restricted user also gets this where the resource does not exist. */
-const FORBIDDEN = 403;
 
 /** A Plan of system-upgrade-controller. */
 interface UpgradePlan {

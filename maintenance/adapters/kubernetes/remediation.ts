@@ -1,13 +1,13 @@
-import type { V1DaemonSet, V1LabelSelector, V1Node } from "@kubernetes/client-node";
+import type { V1LabelSelector, V1Node } from "@kubernetes/client-node";
 import { type NodeHealthCheck, REMEDIATION_EXCLUSION, type Remediators } from "../../ports/nodes";
-import { ApiError, type ApiCaller, orUndefined } from "./apiCaller";
+import { orUndefined, isForbidden } from "../../ports/apiErrors";
+import type { ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
-import type { ClusterReads } from "./clusterReads";
+import type { ClusterReads } from "../../ports/clusterReads";
 import { labelTest } from "./labelSelector";
 import { listPages } from "./listPages";
 
 const MEDIK8S = "/apis/remediation.medik8s.io/v1alpha1";
-const FORBIDDEN = 403;
 /** Cluster API sets these on the Node of each Machine. */
 const MACHINE = { name: "cluster.x-k8s.io/machine", namespace: "cluster.x-k8s.io/cluster-namespace" } as const;
 
@@ -37,14 +37,6 @@ export async function readRemediators(api: ApiCaller, reads: Pick<ClusterReads, 
     };
 }
 
-/** Whether the exclusion label removes this DaemonSet's pod from a node, as it does the agent of Self Node Remediation. */
-export function avoidsExcludedNodes({ spec }: V1DaemonSet): boolean {
-    const required = spec?.template.spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
-    return (required?.nodeSelectorTerms ?? [])
-        .flatMap(({ matchExpressions = [] }) => matchExpressions)
-        .some(({ key }) => key === REMEDIATION_EXCLUSION.label);
-}
-
 /** Discovery comes first: it is open to every user, while a list is forbidden even if its resource does not exist. */
 async function listHealthChecks(api: ApiCaller): Promise<readonly NodeHealthCheckObject[] | "forbidden"> {
     try {
@@ -53,7 +45,7 @@ async function listHealthChecks(api: ApiCaller): Promise<readonly NodeHealthChec
             (await orUndefined(listPages<NodeHealthCheckObject>(api, { path: `${MEDIK8S}/nodehealthchecks` }))) ?? []
         );
     } catch (error) {
-        if (error instanceof ApiError && error.code === FORBIDDEN) return "forbidden";
+        if (isForbidden(error)) return "forbidden";
         throw error;
     }
 }

@@ -1,26 +1,13 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import { kindToAwait } from "../../ports/awaitedOwners";
 import type { Workload } from "../../ports/pods";
-import type { ReplacementPodReadings, UnschedulablePod, WorkloadEvidence } from "../../ports/replacementPods";
-import type { ApiCaller } from "./apiCaller";
-import { type ClusterReads, freshReads, type MetadataOnly, readEach } from "./clusterReads";
-import { listPages } from "./listPages";
+import type { UnschedulablePod, WorkloadEvidence } from "../../ports/replacementPods";
+import type { ClusterReads, MetadataOnly, TimedReads } from "../../ports/clusterReads";
+import { readEach } from "../../base/readEach";
 import { ownerNames, readOwner } from "./podOwners";
 import { controllerOf, isFinished } from "./podView";
-import { preemptions } from "./preemptions";
 import { warningEvents } from "./warningEvents";
-
-/** Replacement pods over the Kubernetes API. */
-export function openReplacementPods(api: ApiCaller): ReplacementPodReadings {
-    const unscheduled = () =>
-        listPages<V1Pod>(api, { path: "/api/v1/pods", query: { fieldSelector: "spec.nodeName=" } });
-    return {
-        unscheduled: async () => (await unscheduled()).flatMap(({ metadata }) => metadata?.uid ?? []),
-        unschedulable: async () => unschedulable(freshReads(api), await unscheduled()),
-        preemptions: () => preemptions(api),
-        evidence: (workload) => evidence(api, workload),
-    };
-}
+import type { Clock } from "../../base/clock";
 
 /**
  * The scheduler's message if it had to skip a cordoned node. A pod that is rejected before any node is considered, as
@@ -33,11 +20,18 @@ function verdictOf({ status }: V1Pod): string {
     return condition?.reason === "Unschedulable" ? (condition.message?.split(" preemption:")[0] ?? "") : "";
 }
 
-async function unschedulable(reads: ClusterReads, pending: readonly V1Pod[]): Promise<UnschedulablePod[]> {
+/** UIDs of all pods that have no node. */
+export async function unscheduledPods(reads: ClusterReads): Promise<string[]> {
+    return (await reads.list("v1/pods", { node: "" })).flatMap(({ metadata }) => metadata?.uid ?? []);
+}
+
+/** Leaves out pods that may soon fit: those that preempt others, and those with a terminating sibling. */
+export async function unschedulablePods({ reads, clock }: TimedReads): Promise<UnschedulablePod[]> {
+    const pending = await reads.list("v1/pods", { node: "" });
     const rejected = pending.filter((pod) => CORDONED.test(verdictOf(pod)) && !pod.status?.nominatedNodeName);
     const namespaces = [...new Set(rejected.map(({ metadata }) => metadata?.namespace))];
     const neighbors = (await readEach(namespaces, (namespace) => reads.list("v1/pods", { namespace }))).flat();
-    const terminating = neighbors.filter((pod) => isTerminating(pod) && !isFinished(pod));
+    const terminating = neighbors.filter((pod) => isTerminating(pod, clock) && !isFinished(pod));
     const busy = new Set(terminating.map((pod) => controllerOf(pod)?.uid));
     const pods = rejected.filter((pod) => !busy.has(controllerOf(pod)?.uid));
     const owners = await ownerNames(reads, pods);
@@ -48,8 +42,8 @@ async function unschedulable(reads: ClusterReads, pending: readonly V1Pod[]): Pr
 }
 
 /** A pod that is long past its grace period, as on a node that is down, frees nothing soon. */
-function isTerminating({ metadata }: V1Pod): boolean {
-    return new Date(metadata?.deletionTimestamp ?? 0).getTime() > Date.now() - 60_000;
+function isTerminating({ metadata }: V1Pod, clock: Clock): boolean {
+    return new Date(metadata?.deletionTimestamp ?? 0).getTime() > clock.now().getTime() - 60_000;
 }
 
 interface Controller extends MetadataOnly {
@@ -57,12 +51,9 @@ interface Controller extends MetadataOnly {
     readonly status?: { readonly replicas?: number };
 }
 
-async function evidence(api: ApiCaller, { namespace, owner }: Workload): Promise<WorkloadEvidence> {
-    const reads = freshReads(api);
-    const [all, events] = await Promise.all([
-        listPages<V1Pod>(api, { path: `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods` }),
-        warningEvents(api, namespace),
-    ]);
+/** Gathers what may explain why a workload lacks pods. */
+export async function workloadEvidence(reads: ClusterReads, { namespace, owner }: Workload): Promise<WorkloadEvidence> {
+    const [all, events] = await Promise.all([reads.list("v1/pods", { namespace }), warningEvents(reads, namespace)]);
     const owners = await ownerNames(reads, all);
     const { kind, controllers } = await controllersOf(reads, { namespace, owner });
     const refusals = controllers

@@ -1,4 +1,4 @@
-import { ApiError, CONFLICT } from "./apiCaller";
+import { ApiError, CONFLICT } from "../../ports/apiErrors";
 
 /** kubelet and controllers write the same objects, so conflicts are normal. */
 const ATTEMPTS = 10;

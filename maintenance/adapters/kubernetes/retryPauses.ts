@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import type { ApiError } from "./apiCaller";
+import { type ApiError, SERVER_ERROR } from "../../ports/apiErrors";
 
 /** Whether a caller waits as long as a server's `Retry-After` asks, or only briefly, to observe that server. */
 export type Patience = "as asked" | "brief";
@@ -8,7 +8,6 @@ export type Patience = "as asked" | "brief";
 const ASKED = { retries: 10, longestSeconds: 32 };
 /** Without `Retry-After`. This outlasts an etcd election. */
 const BRIEF = { retries: 4, pause: Duration.seconds(1) };
-const SERVER_ERROR = 500;
 
 /** Decides whether, and after how long, one request is sent again to a server that has responded with an error. */
 export class RetryPauses {

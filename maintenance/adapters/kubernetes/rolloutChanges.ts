@@ -1,8 +1,9 @@
 import type { V1Deployment } from "@kubernetes/client-node";
 import { createHash } from "node:crypto";
-import { ownerKey } from "../../ports/evictionQueues";
+import { ownerKey } from "../../ports/awaitedOwners";
 import type { RolloutChanges } from "../../ports/rollouts";
-import { type ApiCaller, ApiError, CONFLICT, NoAnswerError, orUndefined } from "./apiCaller";
+import { ApiError, CONFLICT, NoAnswerError, orUndefined } from "../../ports/apiErrors";
+import type { ApiCaller } from "./apiCaller";
 import { patchBody } from "./apiRead";
 import { freshReads } from "./clusterReads";
 import { RESTARTED_AT, restartedAt } from "./deployment";

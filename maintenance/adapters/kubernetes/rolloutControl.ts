@@ -1,11 +1,12 @@
 import pLimit from "p-limit";
-import { ownerKey } from "../../ports/evictionQueues";
+import { ownerKey } from "../../ports/awaitedOwners";
 import type { EvictablePod } from "../../ports/pods";
 import type { AbandonedPod, MovingPod, RolloutControl, SinglePod, SurgeSettings } from "../../ports/rollouts";
 import type { ApiCaller } from "./apiCaller";
-import { freshReads, type ClusterReads } from "./clusterReads";
+import type { ClusterReads } from "../../ports/clusterReads";
+import { freshReads } from "./clusterReads";
 import { restartedAt } from "./deployment";
-import { orEmpty } from "./optionalList";
+import { orEmpty } from "../../ports/apiErrors";
 import { wantedPods } from "./podOwners";
 import { heldDeployments, restartDenial, rolloutChanges } from "./rolloutChanges";
 import { deploymentOf, isStarting, isStaying, lacking, replicaFailure } from "./rolloutStatus";

@@ -1,6 +1,6 @@
 import type { V1Deployment, V1DeploymentStatus } from "@kubernetes/client-node";
 import type { EvictedPod, PodIdentity } from "../../ports/pods";
-import type { ClusterReads } from "./clusterReads";
+import type { ClusterReads } from "../../ports/clusterReads";
 import { redact } from "../../base/redact";
 
 const DEPLOYMENT = "Deployment/";

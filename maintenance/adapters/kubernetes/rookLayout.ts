@@ -1,14 +1,12 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import type { BudgetView, StorageLayout } from "../../ports/pods";
-import { ApiError, type ApiCaller } from "./apiCaller";
-import type { ClusterReads } from "./clusterReads";
-import { listPages } from "./listPages";
+import type { ClusterReads } from "../../ports/clusterReads";
+import { orUndefined } from "../../ports/apiErrors";
 
-const NOT_FOUND = 404;
 const OSD = "rook-ceph-osd";
 /** Rook pins one pod of each of these to every node that has a Ceph daemon. */
 const NODE_DAEMONS = ["rook-ceph-crashcollector", "rook-ceph-exporter"];
-const POOL_RESOURCES = ["cephblockpools", "cephfilesystems", "cephobjectstores", "cephobjectzones"];
+const POOL_RESOURCES = ["cephblockpools", "cephfilesystems", "cephobjectstores", "cephobjectzones"] as const;
 
 interface Pool {
     readonly failureDomain?: string;
@@ -27,16 +25,12 @@ interface PoolOwner {
  * (rook/rook, design/ceph/ceph-managed-disruptionbudgets.md).
  * @throws when the pools cannot be read
  */
-export async function rookLayout(
-    api: ApiCaller,
-    reads: ClusterReads,
-    budgets: readonly BudgetView[],
-): Promise<StorageLayout> {
+export async function rookLayout(reads: ClusterReads, budgets: readonly BudgetView[]): Promise<StorageLayout> {
     const managed = budgets.filter(({ name, isManaged }) => isManaged && (name === OSD || name.startsWith(`${OSD}-`)));
     const domains: Record<string, string> = {};
     const dataless: string[] = [];
     for (const namespace of new Set(managed.map((budget) => budget.namespace))) {
-        const [levels, pods] = await Promise.all([poolLevels(api, namespace), reads.list("v1/pods", { namespace })]);
+        const [levels, pods] = await Promise.all([poolLevels(reads, namespace), reads.list("v1/pods", { namespace })]);
         for (const pod of pods) {
             const { uid = "", labels: { app = "" } = {} } = pod.metadata ?? {};
             if (app === OSD) domains[uid] = `${namespace}/${domainOf(pod, levels)}`;
@@ -52,15 +46,11 @@ function domainOf({ metadata }: V1Pod, levels: readonly string[]): string {
 }
 
 /** Such as `zone` or `rack`. The default is `host`. */
-async function poolLevels(api: ApiCaller, namespace: string): Promise<string[]> {
-    const list = (resource: string) =>
-        listPages<PoolOwner>(api, { path: `/apis/ceph.rook.io/v1/namespaces/${namespace}/${resource}` }).catch(
-            (error: unknown) => {
-                if (error instanceof ApiError && error.code === NOT_FOUND) return [];
-                throw error;
-            },
-        );
-    const owners = (await Promise.all(POOL_RESOURCES.map(list))).flat();
+async function poolLevels(reads: ClusterReads, namespace: string): Promise<string[]> {
+    const lists = POOL_RESOURCES.map((resource) =>
+        orUndefined(reads.list(`ceph.rook.io/v1/${resource}`, { namespace })),
+    );
+    const owners = (await Promise.all(lists)).flatMap((list) => list ?? []) as PoolOwner[];
     // Skip empty pools, which an object store has if it uses the pools of another resource.
     const levels = owners
         .flatMap(({ spec = {} }) => [spec, spec.metadataPool, spec.dataPool, ...(spec.dataPools ?? [])])

@@ -1,16 +1,13 @@
 import type { V1Endpoint, V1EndpointSlice, V1Service } from "@kubernetes/client-node";
 import { isServingPort } from "../../../model/containers";
-import type { PodIdentity, ServingPod } from "../../ports/pods";
-import { type ApiCaller, ApiError } from "./apiCaller";
-import { patchBody } from "./apiRead";
-import { type ClusterReads, readEach } from "./clusterReads";
-import { endpointSlices, localPodKey } from "./nodeWork";
-import { orEmpty } from "./optionalList";
-import { isGone } from "./podDeletion";
+import type { ServingPod } from "../../ports/pods";
+import type { ClusterReads } from "../../ports/clusterReads";
+import { readEach } from "../../base/readEach";
+import { endpointSlices } from "./endpoints";
+import { localPodKey } from "./nodeWork";
+import { orEmpty } from "../../ports/apiErrors";
 import { podsOnNodes } from "./podsOnNodes";
 import { belongsToNode } from "./podView";
-
-const FORBIDDEN = 403;
 
 /** What one Service means for one of its endpoints. */
 interface Membership extends Pick<ServingPod, "isReplaceable" | "servesUdp" | "hasLocalNodePort"> {
@@ -74,26 +71,4 @@ function membersOf(slices: readonly V1EndpointSlice[], { spec = {} }: V1Service 
                 hasLocalNodePort: isLocal && !spec.healthCheckNodePort,
             };
         });
-}
-
-/** Sets the Ready condition to false; the other conditions stay. If another pod has the name by now, its kubelet corrects that. */
-export async function markUnready(api: ApiCaller, { namespace, name }: PodIdentity, dryRun: boolean): Promise<string> {
-    const ready = {
-        type: "Ready",
-        status: "False",
-        reason: "NodeMaintenance",
-        message: "quorate has taken the pod out of its Services before it stops",
-    };
-    try {
-        await patchBody(api, "strategic", {
-            path: `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(name)}/status`,
-            query: dryRun ? { dryRun: "All" } : {},
-            object: { status: { conditions: [ready] } },
-        });
-        return "";
-    } catch (error) {
-        if (isGone(error)) return "";
-        if (error instanceof ApiError && (error.code === FORBIDDEN || error.isDenial)) return error.reason;
-        throw error;
-    }
 }

@@ -1,5 +1,5 @@
 import type { V1Pod } from "@kubernetes/client-node";
-import type { ClusterReads, MetadataOnly, Resources, ListFilter } from "./clusterReads";
+import type { ClusterReads, MetadataOnly, Resources, ListFilter } from "../../ports/clusterReads";
 import { Duration } from "../../../model/duration";
 import type { Clock } from "../../base/clock";
 
@@ -14,6 +14,8 @@ const READ_UNCACHED: readonly (keyof Resources)[] = ["apps/v1/replicasets"];
  * Every Service has at least one, but only those of DaemonSet and static pods are read, which are in few namespaces.
  */
 const CACHED_BY_NAMESPACE: readonly (keyof Resources)[] = ["discovery.k8s.io/v1/endpointslices"];
+/** Read once, or in few namespaces by credentials that often may not list them in all. */
+const NEVER_CACHED = /^(v1\/(configmaps|secrets|serviceaccounts)$|admissionregistration\.|ceph\.rook\.io\/)/;
 
 interface CachedList {
     readonly all: readonly MetadataOnly[];
@@ -44,6 +46,7 @@ export function sharedReads(fresh: ClusterReads, clock: Clock): ClusterReads {
     const whole = (resource: keyof Resources) => listed(resource, () => fresh.list(resource));
     return {
         async list<R extends keyof Resources>(resource: R, where: ListFilter = {}) {
+            if (isUncached(resource, where)) return fresh.list(resource, where);
             const { namespace } = where;
             const isWhole = namespace === undefined || !CACHED_BY_NAMESPACE.includes(resource);
             const list = isWhole
@@ -52,12 +55,18 @@ export function sharedReads(fresh: ClusterReads, clock: Clock): ClusterReads {
             return select(await list, where) as readonly Resources[R][];
         },
         listMetadata: async (resource, where = {}) =>
-            select(await listed(`${resource} metadata`, () => fresh.listMetadata(resource)), where),
+            isUncached(resource, where)
+                ? fresh.listMetadata(resource, where)
+                : select(await listed(`${resource} metadata`, () => fresh.listMetadata(resource)), where),
         async read<R extends keyof Resources>(resource: R, name: string, namespace?: string) {
             if (READ_UNCACHED.includes(resource)) return fresh.read(resource, name, namespace);
             return select(await whole(resource), { name, namespace })[0] as Resources[R] | undefined;
         },
     };
+}
+
+function isUncached(resource: keyof Resources, { labels, fields }: ListFilter): boolean {
+    return NEVER_CACHED.test(resource) || labels !== undefined || fields !== undefined;
 }
 
 /** The field that each key of a {@link ListFilter} is compared with. */

@@ -1,29 +1,24 @@
-import type { V1Pod } from "@kubernetes/client-node";
 import { rolloutLimit, usesRecreate } from "../../../policies/graph/rollouts";
 import type { Value } from "../../../policies/graph/value";
 import { kindToAwait } from "../../ports/awaitedOwners";
 import type { EvictablePod } from "../../ports/pods";
-import type { ApiCaller } from "./apiCaller";
-import { freshReads } from "./clusterReads";
-import { labelTest, selectorText } from "./labelSelector";
-import { listPages } from "./listPages";
-import { podPath } from "./podDeletion";
+import { labelTest } from "./labelSelector";
 import { readOwner } from "./podOwners";
 import { serves } from "./podView";
+import type { ClusterReads } from "../../ports/clusterReads";
 
 /**
  * How many more pods of this pod's owner may be missing now: what its PDB allows, or without one, its Deployment's
  * `maxUnavailable`. The last ready pod is never spare. The owner's status may lag behind, so its pods are also counted.
  */
-export async function spareReplicas(api: ApiCaller, pod: EvictablePod): Promise<number> {
+export async function spareReplicas(reads: ClusterReads, pod: EvictablePod): Promise<number> {
     const { namespace, owner, uid } = pod;
-    const reads = freshReads(api);
     const { spec, status, metadata } = (await readOwner(reads, pod)) ?? {};
     const wanted = spec?.replicas ?? 1;
     // Of two replicas, only one can be missing anyway.
     if (wanted <= 2 || (status?.observedGeneration ?? 0) < (metadata?.generation ?? 0)) return 0;
     const [pods, budgets] = await Promise.all([
-        listPages<V1Pod>(api, { path: podPath(namespace), query: { labelSelector: selectorText(spec?.selector) } }),
+        reads.list("v1/pods", { namespace, labels: spec?.selector ?? {} }),
         reads.list("policy/v1/poddisruptionbudgets", { namespace }),
     ]);
     const own = pods.find((each) => each.metadata?.uid === uid);

@@ -1,13 +1,14 @@
 import type { V1LabelSelector, V1Service, V1TopologySpreadConstraint, V1Node, V1Pod } from "@kubernetes/client-node";
-import { ownerKey } from "../../ports/evictionQueues";
-import type { EvictablePod, Workload } from "../../ports/pods";
+import { ownerKey } from "../../ports/awaitedOwners";
+import type { Workload } from "../../ports/pods";
 import type { Spread, SpreadWorkload } from "../../ports/spread";
-import type { ClusterReads } from "./clusterReads";
+import type { ClusterReads } from "../../ports/clusterReads";
 import { labelSearch, labelTest } from "./labelSelector";
-import { orEmpty } from "./optionalList";
+import { orEmpty } from "../../ports/apiErrors";
 import { eligibleNodes } from "./placement";
 import { ownerNames } from "./podOwners";
 import { belongsToNode, controllerOf, hostPorts, isFinished, toleratesCordon } from "./podView";
+import { evictablePod } from "./evictablePods";
 
 /** What all workloads are evaluated against. */
 interface Cluster {
@@ -20,11 +21,7 @@ interface Cluster {
 }
 
 /** Those of these workloads that declare a spread, and where their pods run. Lists all pods of the cluster. */
-export async function spreadWorkloads(
-    reads: ClusterReads,
-    wanted: readonly Workload[],
-    view: (pod: V1Pod, owner: string) => EvictablePod,
-): Promise<SpreadWorkload[]> {
+export async function spreadWorkloads(reads: ClusterReads, wanted: readonly Workload[]): Promise<SpreadWorkload[]> {
     const keys = new Set(wanted.map(ownerKey));
     const active = (await reads.list("v1/pods")).filter((pod) => !isFinished(pod) && !pod.metadata?.deletionTimestamp);
     const declaring = active.filter((pod) => !belongsToNode(pod) && constraintsOf(pod).length > 0);
@@ -44,7 +41,7 @@ export async function spreadWorkloads(
         ),
         repelled: [...new Map(repelled.map((selector) => [JSON.stringify(selector), selector])).values()],
     };
-    const owned = declaring.map((object, index) => ({ object, pod: view(object, owners[index] ?? "") }));
+    const owned = declaring.map((object, index) => ({ object, pod: evictablePod(object, owners[index] ?? "") }));
     return [...Map.groupBy(owned, ({ pod }) => ownerKey(pod))].flatMap(([key, own]) => {
         const [first] = own;
         if (first === undefined || !keys.has(key)) return [];

@@ -1,8 +1,7 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import { OUT_OF_SERVICE_TAINT, type StrandedPods } from "../../ports/nodes";
 import { localPodKey } from "./nodeWork";
-import { tolerates } from "./placement";
-import { belongsToNode, claimsOf, isFinished } from "./podView";
+import { belongsToNode, claimsOf, isFinished, tolerates } from "./podView";
 
 /** Sorts the pods of a dead node by what the out-of-service taint does to them. Pure. */
 export function strandedPods(pods: readonly V1Pod[]): StrandedPods {

@@ -2,7 +2,7 @@ import type { V1Deployment, V1DeploymentSpec } from "@kubernetes/client-node";
 import { specSurgeObstacle, writableSharedVolumes } from "../../../policies/graph/rollouts";
 import type { Value } from "../../../policies/graph/value";
 import type { EvictablePod } from "../../ports/pods";
-import type { ClusterReads } from "./clusterReads";
+import type { ClusterReads } from "../../ports/clusterReads";
 import { labelTest } from "./labelSelector";
 import { quotaObstacle } from "./quotas";
 

@@ -1,13 +1,13 @@
-import type { V1PodSpec, V1StatefulSet } from "@kubernetes/client-node";
+import type { V1PodSpec, V1StatefulSet, V1Pod } from "@kubernetes/client-node";
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
 import { errorLine } from "../../base/errorLine";
 import type { ReplacementResult } from "../../ports/impact";
-import { ownerKey } from "../../ports/evictionQueues";
-import type { EvictablePod } from "../../ports/pods";
-import { type ApiCaller, ApiError, NoAnswerError } from "./apiCaller";
-import { createBody } from "./apiRead";
-import { type ClusterReads, readEach } from "./clusterReads";
+import { ownerKey } from "../../ports/awaitedOwners";
+import type { EvictablePod, PodControl } from "../../ports/pods";
+import { ApiError, FORBIDDEN, SERVER_ERROR, TOO_MANY_REQUESTS } from "../../ports/apiErrors";
+import type { ClusterReads, TimedReads } from "../../ports/clusterReads";
+import { readEach } from "../../base/readEach";
 import { missingReferences } from "./missingReferences";
 import { readOwner } from "./podOwners";
 
@@ -16,36 +16,31 @@ import { readOwner } from "./podOwners";
  */
 const LIMITS = { workloads: 200, time: Duration.seconds(15) };
 const PARALLEL = 4;
-const FORBIDDEN = 403;
-const TOO_MANY_REQUESTS = 429;
-const SERVER_ERROR = 500;
 
 type Verdict = Omit<ReplacementResult, "workload">;
 
 /** Creates one replacement pod for each workload in a server-side dry run, and returns those that could not start. */
 export async function tryReplacements(
-    api: ApiCaller,
-    reads: ClusterReads,
+    ports: TimedReads & { readonly pods: Pick<PodControl, "tryCreate"> },
     pods: readonly EvictablePod[],
     limits: typeof LIMITS = LIMITS,
 ): Promise<ReplacementResult[]> {
+    const { reads, clock } = ports;
     const samples = oneOfEachWorkload(pods);
     const objects = await readEach(samples.slice(0, limits.workloads), (pod) => replacementOf(reads, pod));
-    const deadline = performance.now() + limits.time.milliseconds;
+    const deadline = clock.monotonic() + limits.time.milliseconds;
     const reason = `dry runs are limited to ${limits.workloads} workloads and ${limits.time}`;
     const limit = pLimit(PARALLEL);
-    const missing = missingReferences(api);
+    const missing = missingReferences(reads);
     const tryOne = async (pod: EvictablePod, index: number): Promise<ReplacementResult[]> => {
         const workload = ownerKey(pod);
-        if (index >= objects.length || performance.now() > deadline)
+        if (index >= objects.length || clock.monotonic() > deadline)
             return [{ workload, kind: "unchecked", reason, cause: "limit" }];
         const object = objects[index];
         if (object === undefined) return [];
-        const path = `/api/v1/namespaces/${encodeURIComponent(pod.namespace)}/pods`;
-        const admission = await createBody(api, { path, query: { dryRun: "All" }, object }).then(
-            () => undefined,
-            verdictOf,
-        );
+        const admission = await ports.pods
+            .tryCreate(object)
+            .then((refusal) => refusal && verdictOf(refusal), unchecked);
         const lacking =
             admission?.kind === "rejected" ? undefined : await missing(pod.namespace, object.spec).catch(unchecked);
         const verdict = lacking?.kind === "rejected" ? lacking : (admission ?? lacking);
@@ -56,11 +51,10 @@ export async function tryReplacements(
 
 /** Like {@link tryReplacements} with only GET requests: finds missing Secrets, ConfigMaps and ServiceAccounts. */
 export async function checkReferences(
-    api: ApiCaller,
     reads: ClusterReads,
     pods: readonly EvictablePod[],
 ): Promise<ReplacementResult[]> {
-    const missing = missingReferences(api, { withAccount: true });
+    const missing = missingReferences(reads, { withAccount: true });
     const results = await readEach(oneOfEachWorkload(pods), async (pod) => {
         const object = await replacementOf(reads, pod);
         const verdict = object && (await missing(pod.namespace, object.spec).catch(notListed));
@@ -88,7 +82,7 @@ function oneOfEachWorkload(pods: readonly EvictablePod[]): EvictablePod[] {
 async function replacementOf(
     reads: ClusterReads,
     evicted: EvictablePod,
-): Promise<{ spec: Partial<V1PodSpec> } | undefined> {
+): Promise<(V1Pod & { spec: V1PodSpec }) | undefined> {
     const { namespace, name, owner } = evicted;
     const pod = await reads.read("v1/pods", name, namespace);
     if (pod === undefined) return undefined;
@@ -109,20 +103,17 @@ async function replacementOf(
         annotations: (template ?? pod).metadata?.annotations ?? {},
         ownerReferences: pod.metadata?.ownerReferences ?? [],
     };
-    const object = { apiVersion: "v1", kind: "Pod", metadata, spec: { ...spec, volumes } };
-    return object;
+    return { apiVersion: "v1", kind: "Pod", metadata, spec: { ...spec, volumes } };
 }
 
 /** Fields of a pod that the scheduler, admission or `kubectl debug` sets, and that a new pod must not have. */
 const ASSIGNED = ["nodeName", "priority", "preemptionPolicy", "overhead", "ephemeralContainers"];
 
-function withoutAssigned(spec: V1PodSpec | undefined): Partial<V1PodSpec> {
-    return Object.fromEntries(Object.entries(spec ?? {}).filter(([key]) => !ASSIGNED.includes(key)));
+function withoutAssigned(spec: V1PodSpec | undefined): V1PodSpec {
+    return Object.fromEntries(Object.entries(spec ?? {}).filter(([key]) => !ASSIGNED.includes(key))) as V1PodSpec;
 }
 
-function verdictOf(error: unknown): Verdict | undefined {
-    const refusal = error instanceof NoAnswerError ? error.refusals.at(-1) : error;
-    if (!(refusal instanceof ApiError)) return unchecked(error);
+function verdictOf(refusal: ApiError): Verdict | undefined {
     const reason = refusal.reason.replace(/^(pods "[^"]*" is forbidden|Internal error occurred): /, "");
     // The old pod still counts against the quota, which is the last admission plugin.
     if (reason.startsWith("exceeded quota")) return undefined;

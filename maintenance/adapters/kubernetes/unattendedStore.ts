@@ -2,7 +2,8 @@ import { isDeepStrictEqual } from "node:util";
 import type { V1ConfigMap } from "@kubernetes/client-node";
 import { refuseNewerFormat, STORED_FORMATS, StoredFormatError } from "../../../model/storedFormat";
 import { unattendedSchema, type UnattendedState, type UnattendedStore } from "../../ports/unattended";
-import { type ApiCaller, ApiError, CONFLICT, orUndefined } from "./apiCaller";
+import { ApiError, CONFLICT, orUndefined } from "../../ports/apiErrors";
+import type { ApiCaller } from "./apiCaller";
 import { readJson, writeJson } from "./apiRead";
 
 /** The ConfigMap with the state of unattended runs. */

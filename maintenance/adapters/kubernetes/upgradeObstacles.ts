@@ -1,8 +1,10 @@
 import type { V1APIGroup, V1APIResourceList, V1ObjectMeta } from "@kubernetes/client-node";
 import { Version } from "../../../model/version";
-import { orUndefined, type ApiCaller } from "./apiCaller";
+import { orUndefined } from "../../ports/apiErrors";
+import type { ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
-import { METADATA_ONLY, readEach } from "./clusterReads";
+import { readEach } from "../../base/readEach";
+import { METADATA_ONLY } from "./clusterReads";
 import { listPages } from "./listPages";
 
 /** A resource in an API version that Kubernetes stops serving. */

@@ -1,11 +1,9 @@
 import type { CoreV1Event } from "@kubernetes/client-node";
-import type { ApiCaller } from "./apiCaller";
-import { listPages } from "./listPages";
+import type { ClusterReads } from "../../ports/clusterReads";
 
 /** The warnings of the cluster, or of one namespace, the newest first. */
-export async function warningEvents(api: ApiCaller, namespace?: string): Promise<CoreV1Event[]> {
-    const path = `/api/v1/${namespace === undefined ? "" : `namespaces/${encodeURIComponent(namespace)}/`}events`;
-    const events = await listPages<CoreV1Event>(api, { path, query: { fieldSelector: "type=Warning" } });
+export async function warningEvents(reads: ClusterReads, namespace?: string): Promise<CoreV1Event[]> {
+    const events = await reads.list("v1/events", { namespace, fields: { type: "Warning" } });
     return events.toSorted((a, b) => timeOf(b) - timeOf(a));
 }
 

@@ -4,9 +4,10 @@ import type {
     V1Service,
     V1ValidatingWebhookConfiguration,
 } from "@kubernetes/client-node";
-import { orUndefined, type ApiCaller } from "./apiCaller";
+import { orUndefined } from "../../ports/apiErrors";
+import type { ApiCaller } from "./apiCaller";
 import { readJson } from "./apiRead";
-import { readEach } from "./clusterReads";
+import { readEach } from "../../base/readEach";
 import { parseLean } from "./leanJson";
 import { listPages } from "./listPages";
 import { listedIn } from "./listResponse";

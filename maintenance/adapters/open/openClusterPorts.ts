@@ -24,7 +24,7 @@ import { openNodeControl } from "../kubernetes/nodeControl";
 import { openPodControl } from "../kubernetes/podControl";
 import { openPowerControl } from "../power/powerControl";
 import type { Remote } from "../ssh/remote";
-import { openReplacementPods } from "../kubernetes/replacementPods";
+import { openReplacementPods } from "../kubernetes/replacementPodReadings";
 import { openRolloutControl } from "../kubernetes/rolloutControl";
 import { openDrainStore, openFaultStore, openPowerStore, openRunLease, openRunMirror } from "../kubernetes/runRecords";
 import { openUnattendedStore } from "../kubernetes/unattendedStore";

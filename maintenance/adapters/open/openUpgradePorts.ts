@@ -6,7 +6,8 @@ import type { SnapshotCallerOptions } from "../host/snapshotCaller";
 import type { ReadObject } from "../kubeadm/clusterObjects";
 import { openKubeadmControl } from "../kubeadm/kubeadmControl";
 import { kubeadmAddons, kubeadmReleases } from "../kubeadm/kubeadmReleases";
-import { type ApiCaller, orUndefined } from "../kubernetes/apiCaller";
+import { orUndefined } from "../../ports/apiErrors";
+import type { ApiCaller } from "../kubernetes/apiCaller";
 import { readJson } from "../kubernetes/apiRead";
 import type { Remote } from "../ssh/remote";
 

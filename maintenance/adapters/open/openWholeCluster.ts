@@ -4,7 +4,8 @@ import { openMachines } from "../power/machineControl";
 import { readAdminAccess } from "../kubernetes/accessOverSsh";
 import { openApiCaller } from "../kubernetes/apiCaller";
 import { apiServers } from "../kubernetes/apiUrls";
-import { infrastructurePods, workloadFaults } from "../kubernetes/clusterWorkloads";
+import { workloadFaults } from "../kubernetes/clusterFaults";
+import { infrastructurePods } from "../kubernetes/clusterWorkloads";
 import { withSshFallback } from "../kubernetes/sshFallback";
 import { exemptFromWebhooks, restoreWebhooks } from "../kubernetes/webhookExemptions";
 import { inventoryHost } from "../ssh/inventoryHost";
@@ -14,6 +15,7 @@ import { servingHosts } from "../../ports/recoveryPorts";
 import type { ShutdownStore, WholeCluster } from "../../ports/wholeCluster";
 import { openClusterPorts } from "./openClusterPorts";
 import { openRecoveryPorts } from "./openRecoveryPorts";
+import { freshReads } from "../kubernetes/clusterReads";
 
 /** Opens the real ports for a shutdown and a start. @param timeout for each request */
 export function openWholeCluster(
@@ -45,7 +47,7 @@ export function openWholeCluster(
                     api,
                 ),
                 infrastructurePods: () => infrastructurePods(api),
-                workloadFaults: (nodes) => workloadFaults(api, nodes),
+                workloadFaults: (nodes) => workloadFaults({ reads: freshReads(api), clock: systemClock }, nodes),
                 exemptFromWebhooks: (node) => exemptFromWebhooks(api, node),
                 restoreWebhooks: () => restoreWebhooks(api),
             });

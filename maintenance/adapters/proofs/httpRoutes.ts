@@ -1,5 +1,6 @@
 import type { IngressRoute } from "../../ports/hosts";
-import { type ApiCaller, ApiError } from "../kubernetes/apiCaller";
+import { ApiError } from "../../ports/apiErrors";
+import type { ApiCaller } from "../kubernetes/apiCaller";
 import { listPages } from "../kubernetes/listPages";
 import { type DeclaredRoute, selectRoutes } from "./ingressRoutes";
 

@@ -5,12 +5,13 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { SHOW_SANDBOX_IMAGE } from "../../../steps/proofs/podScripts";
 import { systemClock } from "../../base/clock";
 import { until } from "../../base/until";
-import { type ApiCaller, ApiError, CONFLICT, NoAnswerError, orUndefined } from "../kubernetes/apiCaller";
+import { ApiError, CONFLICT, NoAnswerError, orUndefined } from "../../ports/apiErrors";
+import type { ApiCaller } from "../kubernetes/apiCaller";
 import { createBody, readJson, writeJson } from "../kubernetes/apiRead";
 import { listPages } from "../kubernetes/listPages";
 import { podPath } from "../kubernetes/podDeletion";
-import { isFinished } from "../kubernetes/podView";
-import { PROBE_LABEL, probePod } from "../kubernetes/probePod";
+import { isFinished, PROBE_LABEL } from "../kubernetes/podView";
+import { probePod } from "../kubernetes/probePod";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, type Remote } from "../ssh/remote";
 

@@ -1,7 +1,8 @@
 import type { Duration } from "../../../model/duration";
 import { RefusedError } from "../../base/refusedError";
 import { accountName } from "../../base/userName";
-import { type ApiCaller, ApiError, CONFLICT, orUndefined } from "../kubernetes/apiCaller";
+import { ApiError, CONFLICT, orUndefined } from "../../ports/apiErrors";
+import type { ApiCaller } from "../kubernetes/apiCaller";
 import { applyBody, createBody, patchBody, readJson, writeJson } from "../kubernetes/apiRead";
 import { signingKeyOf } from "../kubernetes/serviceAccountToken";
 import { listBindings, ownerOf, type UserRole } from "./listUsers";

@@ -1,4 +1,5 @@
-import { type ApiCaller, ApiError } from "../kubernetes/apiCaller";
+import { ApiError } from "../../ports/apiErrors";
+import type { ApiCaller } from "../kubernetes/apiCaller";
 import { readBody } from "../kubernetes/apiRead";
 import { listPages } from "../kubernetes/listPages";
 import {

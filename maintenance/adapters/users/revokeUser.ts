@@ -1,6 +1,7 @@
 import { RefusedError } from "../../base/refusedError";
 import { accountName } from "../../base/userName";
-import { type ApiCaller, orUndefined } from "../kubernetes/apiCaller";
+import { orUndefined } from "../../ports/apiErrors";
+import type { ApiCaller } from "../kubernetes/apiCaller";
 import { readJson, writeJson } from "../kubernetes/apiRead";
 import { listBindings, ownerOf } from "./listUsers";
 import { ACCOUNTS_PATH, type Binding, bindingsPath, bindsAccount, isUserObject, type UserObject } from "./userObjects";

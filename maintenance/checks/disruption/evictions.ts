@@ -1,6 +1,5 @@
 import { shortList } from "../../base/shortList";
-import { kindToAwait } from "../../ports/awaitedOwners";
-import { ownerKey } from "../../ports/evictionQueues";
+import { kindToAwait, ownerKey } from "../../ports/awaitedOwners";
 import { type EvictablePod, type PodObstacle, settledDisruptions } from "../../ports/pods";
 import type { BlockedPod, PodFacts, DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { blocker, joinWithAnd, staysUp, type Check, type Finding, type PlannedDisruption } from "../check";

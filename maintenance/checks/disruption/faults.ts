@@ -1,5 +1,5 @@
 import { shortList } from "../../base/shortList";
-import { ownerKey } from "../../ports/evictionQueues";
+import { ownerKey } from "../../ports/awaitedOwners";
 import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { blocker, type Check, staysUp } from "../check";
 

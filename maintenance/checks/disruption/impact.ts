@@ -1,8 +1,7 @@
 import { checkPlannedDrain } from "../../../policies/checkWorkloads";
 import { shortList } from "../../base/shortList";
-import { ownerLabel } from "../../ports/awaitedOwners";
+import { ownerLabel, ownerKey } from "../../ports/awaitedOwners";
 import type { Impact } from "../../ports/impact";
-import { ownerKey } from "../../ports/evictionQueues";
 import type { ImpactFacts } from "../facts/disruption/gatherImpactFacts";
 import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { blocker, type Check, staysUp } from "../check";

@@ -1,5 +1,4 @@
-import { isServingOwner, ownerLabel } from "../../ports/awaitedOwners";
-import { ownerKey } from "../../ports/evictionQueues";
+import { isServingOwner, ownerLabel, ownerKey } from "../../ports/awaitedOwners";
 import type { BudgetView, EvictablePod, ServingPod } from "../../ports/pods";
 import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
 import { blocker, type Check, joinWithAnd, type PlannedDisruption } from "../check";

@@ -1,6 +1,5 @@
 import type { LivePod, LiveWorkload } from "../../../policies/graph/live";
-import { isServingOwner } from "../../ports/awaitedOwners";
-import { ownerKey } from "../../ports/evictionQueues";
+import { isServingOwner, ownerKey } from "../../ports/awaitedOwners";
 import { boundTest, type EvictablePod } from "../../ports/pods";
 import type { ImpactFacts } from "../facts/disruption/gatherImpactFacts";
 import { lostWork, volumeText } from "./losses";

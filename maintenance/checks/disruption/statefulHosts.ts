@@ -1,5 +1,4 @@
-import { kindToAwait } from "../../ports/awaitedOwners";
-import { ownerKey } from "../../ports/evictionQueues";
+import { kindToAwait, ownerKey } from "../../ports/awaitedOwners";
 import type { BudgetView, EvictablePod, PodObstacle } from "../../ports/pods";
 import { hostZones } from "../../ports/zones";
 import type { BlockedPod, DisruptionFacts } from "../facts/disruption/disruptionFacts";

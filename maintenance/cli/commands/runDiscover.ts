@@ -4,7 +4,8 @@ import { type ClusterInventory, inventoryHosts } from "../../../model/inventory"
 import { parseConfig } from "../../../model/parseConfig";
 import { storedUser } from "../../../model/storedValues";
 import { shellQuote } from "../../../steps/shellQuote";
-import { ApiError, NoAnswerError, openApiCaller } from "../../adapters/kubernetes/apiCaller";
+import { ApiError, NoAnswerError } from "../../ports/apiErrors";
+import { openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { logIn, readKubeconfig, requireAuthority } from "../../adapters/kubernetes/kubeconfig";
 import { withSshFallback } from "../../adapters/kubernetes/sshFallback";
 import { describeEndpoint, electsServiceAddresses } from "../../adapters/loadBalancers/design";

@@ -1,7 +1,7 @@
 import { ConfigError } from "../../../model/configError";
-import { type ApiCaller, openApiCaller, orUndefined } from "../../adapters/kubernetes/apiCaller";
+import { orUndefined, isForbidden } from "../../ports/apiErrors";
+import { type ApiCaller, openApiCaller } from "../../adapters/kubernetes/apiCaller";
 import { readBody } from "../../adapters/kubernetes/apiRead";
-import { isForbidden } from "../../adapters/kubernetes/partialReads";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { gatherWorkloadFacts, mayListAllPods } from "../../doctor/workloadFacts";

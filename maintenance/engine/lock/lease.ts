@@ -1,4 +1,4 @@
-import { NoAnswerError } from "../../adapters/kubernetes/apiCaller";
+import { NoAnswerError } from "../../ports/apiErrors";
 import { systemClock } from "../../base/clock";
 import type { Io } from "../../base/io";
 import { LockHeldError, LockLostError } from "../../base/lockErrors";

@@ -3,7 +3,8 @@ import { automaticRebootWarning, uncheckedReboots } from "../../checks/automatic
 import type { Finding } from "../../checks/check";
 import { hostLocks, lockableHosts } from "../../ports/recoveryPorts";
 import { lockedCommand } from "../../ports/restore";
-import { queryEach, gatherDisruptionFacts } from "../../checks/facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../../base/queryEach";
+import { gatherDisruptionFacts } from "../../checks/facts/disruption/gatherDisruptionFacts";
 import type { GateFacts } from "../../checks/facts/disruption/disruptionFacts";
 import { sharedHosts, pulumiActivity } from "../../checks/facts/pulumiActivity";
 import type { HostScope } from "../hostScope";

@@ -1,4 +1,4 @@
-import { ownerKey } from "../../ports/evictionQueues";
+import { ownerKey } from "../../ports/awaitedOwners";
 import type { EvictablePod, EvictedPod } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
 

@@ -1,6 +1,5 @@
 import { verbatim } from "../../base/verbatim";
-import { ownerLabel } from "../../ports/awaitedOwners";
-import { ownerKey } from "../../ports/evictionQueues";
+import { ownerLabel, ownerKey } from "../../ports/awaitedOwners";
 import type { Workload } from "../../ports/pods";
 import { remediesFor } from "../../ports/distributions/distribution";
 import { type Cause, subjectOf, withoutSecrets } from "../../doctor/diagnosis";

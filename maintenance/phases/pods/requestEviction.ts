@@ -1,6 +1,6 @@
 import type { EvictablePod, EvictionResult } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
-import { ApiError } from "../../adapters/kubernetes/apiCaller";
+import { ApiError } from "../../ports/apiErrors";
 import { errorLine } from "../../base/errorLine";
 import { LockLostError } from "../../base/lockErrors";
 import { RefusedError } from "../../base/refusedError";

@@ -1,7 +1,7 @@
 import { automaticRebootWarning, uncheckedReboots } from "../../checks/automaticReboots";
 import { type Finding, mergeSubjects } from "../../checks/check";
 import { plannedHosts } from "../../engine/plan";
-import { queryEach } from "../../checks/facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../../base/queryEach";
 import type { PreflightCheck } from "./check";
 
 /**

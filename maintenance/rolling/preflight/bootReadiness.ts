@@ -3,7 +3,7 @@ import { withoutName } from "../../base/withoutName";
 import { type Finding, hostFindings, withSeverity } from "../../checks/check";
 import { bootFindings } from "../../checks/packages";
 import type { HostReadings } from "../../ports/hosts";
-import { queryEach } from "../../checks/facts/disruption/gatherDisruptionFacts";
+import { queryEach } from "../../base/queryEach";
 import type { PreflightCheck, Restart } from "./check";
 
 /**

@@ -8,6 +8,7 @@ import { rebootImpact, rebootImpactText } from "../../../maintenance/doctor/rebo
 import { Duration } from "../../../model/duration";
 import { ClusterInUse, WORKERS } from "./clusterInUse";
 import { refusal } from "./rebootApi";
+import { systemClock } from "../../../maintenance/base/clock";
 
 const SAFE = "cluster-autoscaler.kubernetes.io/safe-to-evict";
 const WEBHOOK_DOWN = refusal(500, 'Internal error occurred: failed calling webhook "pods.example.org": refused');
@@ -181,7 +182,12 @@ describe("a plan's forecast of user impact", () => {
         pods[7].namespace = "other";
         const { api } = cluster.server;
         const dryRunReplacements = async (workloads, time) =>
-            (await tryReplacements(api, freshReads(api), pods, { workloads, time }))
+            (
+                await tryReplacements({ ...cluster.ports, reads: freshReads(api), clock: systemClock }, pods, {
+                    workloads,
+                    time,
+                })
+            )
                 .filter(({ kind }) => kind !== "unchecked")
                 .map(({ workload }) => workload);
         cluster.admission = () => WEBHOOK_DOWN;

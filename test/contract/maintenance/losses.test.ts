@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { departureOf } from "../../../maintenance/actions/leave/departure";
 import { freshReads } from "../../../maintenance/adapters/kubernetes/clusterReads";
-import { openReplacementPods } from "../../../maintenance/adapters/kubernetes/replacementPods";
+import { openReplacementPods } from "../../../maintenance/adapters/kubernetes/replacementPodReadings";
 import { tryReplacements } from "../../../maintenance/adapters/kubernetes/tryReplacements";
 import { rebootCluster } from "../../../maintenance/cli/session";
 import { Duration } from "../../../model/duration";
@@ -345,7 +345,8 @@ describe("a drain that would destroy something", () => {
         it("is refused if the plan has had no time for its dry run", async () => {
             const { api } = cluster.server;
             const limits = { workloads: 1, time: Duration.seconds(60) };
-            cluster.ports.pods.tryReplacements = (pods) => tryReplacements(api, freshReads(api), pods, limits);
+            cluster.ports.pods.tryReplacements = (pods) =>
+                tryReplacements({ ...cluster.ports, reads: freshReads(api) }, pods, limits);
             cluster.add("StatefulSet/other", "other-0", "w1");
             cluster.add("Deployment/web", "web-0", "w1", SECRET);
             assert.match(await exits(4, "reboot", "w1", "--yes"), /missing Secret db/);

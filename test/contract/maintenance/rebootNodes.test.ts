@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { Duration } from "../../../model/duration";
-import { AVOIDED_TAINT, CORDONED_BY, openNodeControl } from "../../../maintenance/adapters/kubernetes/nodeControl";
+import { CORDONED_BY } from "../../../maintenance/ports/nodes";
+import { AVOIDED_TAINT, openNodeControl } from "../../../maintenance/adapters/kubernetes/nodeControl";
 import { list, refusal, startRebootApi, type FakeResponse, type ReceivedRequest, type RebootApi } from "./rebootApi";
 
 interface TestNode {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { openReplacementPods } from "../../../maintenance/adapters/kubernetes/replacementPods";
+import { openReplacementPods } from "../../../maintenance/adapters/kubernetes/replacementPodReadings";
 import { ClusterInUse, WORKERS } from "./clusterInUse";
 import { list } from "./rebootApi";
 

@@ -1,4 +1,5 @@
-import { ApiError, type ApiCaller } from "../../../maintenance/adapters/kubernetes/apiCaller";
+import { ApiError } from "../../../maintenance/ports/apiErrors";
+import type { ApiCaller } from "../../../maintenance/adapters/kubernetes/apiCaller";
 
 /** An API that holds these Leases and ConfigMaps, and finds each only by its namespace and name. */
 export function apiWith(...objects) {

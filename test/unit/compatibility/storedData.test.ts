@@ -7,7 +7,8 @@ import { openHostTeardown } from "../../../maintenance/adapters/host/hostTeardow
 import { openRestoreControl } from "../../../maintenance/adapters/host/restoreControl";
 import { readSnapshotStatus } from "../../../maintenance/adapters/host/snapshotStatus";
 import { readInventoryRecord } from "../../../maintenance/adapters/kubernetes/inventoryRecord";
-import { AVOIDED_TAINT, CORDONED_BY } from "../../../maintenance/adapters/kubernetes/nodeControl";
+import { CORDONED_BY } from "../../../maintenance/ports/nodes";
+import { AVOIDED_TAINT } from "../../../maintenance/adapters/kubernetes/nodeControl";
 import { openRunLease, openRunMirror } from "../../../maintenance/adapters/kubernetes/runRecords";
 import { parseOutputs } from "../../../maintenance/adapters/pulumi/stackOutputs";
 import { readClusterFile } from "../../../maintenance/adapters/readClusterFile";

@@ -1,4 +1,3 @@
-import pLimit from "p-limit";
 import { Duration } from "../../../../model/duration";
 import { inventoryHosts, type ClusterInventory } from "../../../../model/inventory";
 import { errorLine } from "../../../base/errorLine";
@@ -6,7 +5,7 @@ import { untilOrLast } from "../../../base/until";
 import { distributionOf } from "../../../ports/distributions/distribution";
 import type { DisruptionFacts } from "./disruptionFacts";
 import type { ClusterPorts } from "../../../ports/clusterPorts";
-import { ownerKey } from "../../../ports/evictionQueues";
+import { ownerKey } from "../../../ports/awaitedOwners";
 import { boundTest, type BudgetView, type EvictablePod, type PodFault } from "../../../ports/pods";
 import { baselineOf } from "../../../ports/runBaseline";
 import type { NodeView } from "../../../ports/nodes";
@@ -17,9 +16,8 @@ import { hostZones } from "../../../ports/zones";
 import { readDownServers } from "./readDownServers";
 import { tryEvictions } from "./tryEvictions";
 import { gatherRisks } from "./gatherImpactFacts";
+import { queryEach } from "../../../base/queryEach";
 
-/** Concurrent queries of one kind, so that hundreds of hosts overload neither the API server nor this machine. */
-const PARALLEL = 20;
 /** The time allowed for a pod that is being replaced to become ready. */
 const SETTLING = Duration.seconds(30);
 
@@ -181,30 +179,6 @@ export async function queryPods(
     if (!isBeforePlan) return { pods, budgets, ...notQueried };
     const [tried, obstacles] = await Promise.all([tryEvictions(pods, budgets, ports), ports.pods.obstacles(drained)]);
     return { pods, budgets, ...tried, obstacles };
-}
-
-interface Answers<T> {
-    readonly answers: Readonly<Record<string, T>>;
-    /** The hosts whose query failed, with the reason. */
-    readonly failed: Readonly<Record<string, string>>;
-}
-
-/** Queries these hosts concurrently. */
-export async function queryEach<T>(hosts: readonly string[], query: (host: string) => Promise<T>): Promise<Answers<T>> {
-    const limit = pLimit(PARALLEL);
-    const answers: Record<string, T> = {};
-    const failed: Record<string, string> = {};
-    const queries = hosts.map((name) =>
-        limit(async () => {
-            try {
-                answers[name] = await query(name);
-            } catch (error) {
-                failed[name] = errorLine(error);
-            }
-        }),
-    );
-    await Promise.all(queries);
-    return { answers, failed };
 }
 
 /** The faults that remain after pods that are starting have had half a minute. */

@@ -1,13 +1,12 @@
 import pLimit from "p-limit";
 import type { ClusterInventory } from "../../../../model/inventory";
 import { errorLine } from "../../../base/errorLine";
-import { kindToAwait, ownerLabel } from "../../../ports/awaitedOwners";
+import { kindToAwait, ownerLabel, ownerKey } from "../../../ports/awaitedOwners";
 import type { ClusterPorts } from "../../../ports/clusterPorts";
 import { ABANDONED_BY, drainOf } from "../../../ports/drains";
 import type { Disrupted } from "../../../ports/faultRecord";
 import { healthWarnings, newWarnings } from "../../../ports/health";
 import type { Reachable } from "../../../ports/hosts";
-import { ownerKey } from "../../../ports/evictionQueues";
 import type { PodFault, PodReadings } from "../../../ports/pods";
 import { readDownServers } from "./readDownServers";
 

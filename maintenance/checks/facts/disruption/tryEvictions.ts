@@ -1,6 +1,6 @@
 import pLimit from "p-limit";
 import { alikePods } from "../../../ports/alikePods";
-import { ownerKey } from "../../../ports/evictionQueues";
+import { ownerKey } from "../../../ports/awaitedOwners";
 import type { BlockedPod } from "./disruptionFacts";
 import type { ClusterPorts } from "../../../ports/clusterPorts";
 import type { BudgetView, EvictablePod, EvictionResult } from "../../../ports/pods";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { serverReaders } from "../../../../maintenance/adapters/gates/alertServer";
-import { ApiError } from "../../../../maintenance/adapters/kubernetes/apiCaller";
+import { ApiError } from "../../../../maintenance/ports/apiErrors";
 import { gates as gateCheck } from "../../../../maintenance/rolling/preflight/gates";
 import { refuseProblems } from "../../../../maintenance/rolling/preflight/preflight";
 import { Duration } from "../../../../model/duration";

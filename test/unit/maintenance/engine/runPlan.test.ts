@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { REBOOT, REBOOT_SEQUENCES } from "../../../../maintenance/actions/reboot/reboot";
-import { ApiError } from "../../../../maintenance/adapters/kubernetes/apiCaller";
+import { ApiError } from "../../../../maintenance/ports/apiErrors";
 import { InterruptedError } from "../../../../maintenance/base/interruptedError";
 import { LockLostError } from "../../../../maintenance/base/lockErrors";
 import type { RunEvent } from "../../../../maintenance/base/runReporter";

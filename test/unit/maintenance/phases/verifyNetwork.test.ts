@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ApiError, NOT_FOUND } from "../../../../maintenance/adapters/kubernetes/apiCaller";
+import { ApiError, NOT_FOUND } from "../../../../maintenance/ports/apiErrors";
 import { podNetworkCheck, reachable } from "../../../../maintenance/adapters/proofs/podNetworkCheck";
 import { tryVerification } from "../../../../maintenance/rolling/preflight/verification";
 import { networkCheck } from "../../../../maintenance/phases/node/verifyNetwork";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { needsExpiredRenewal } from "../../../../../maintenance/actions/certs/renewExpired";
 import { recoverJob } from "../../../../../maintenance/actions/recover/recover";
 import { restoreJob } from "../../../../../maintenance/actions/restore/restore";
-import { ApiError, NoAnswerError } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import { ApiError, NoAnswerError } from "../../../../../maintenance/ports/apiErrors";
 import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
 import { renewCerts } from "../../../../../maintenance/cli/session";
 import { NEEDED_TO_SERVE } from "../../../../../maintenance/ports/certificates";

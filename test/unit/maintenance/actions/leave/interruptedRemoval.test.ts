@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { endRemovals } from "../../../../../maintenance/actions/leave/endRemovals";
 import { leaveHost, rollBackRemoval } from "../../../../../maintenance/actions/leave/leaveHost";
-import { NoAnswerError } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import { NoAnswerError } from "../../../../../maintenance/ports/apiErrors";
 import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
 import { StopRequest } from "../../../../../maintenance/base/stopRequest";
 import { Duration } from "../../../../../model/duration";

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { setTimeout } from "node:timers/promises";
-import { ApiError, openServerCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import { ApiError } from "../../../../../maintenance/ports/apiErrors";
+import { openServerCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
 import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/kubeconfig";
 import { startOverload } from "../../../../../maintenance/adapters/kubernetes/overload";
 import { Duration } from "../../../../../model/duration";

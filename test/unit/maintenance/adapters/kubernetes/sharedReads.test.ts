@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { ClusterReads, ListFilter } from "../../../../../maintenance/adapters/kubernetes/clusterReads";
+import type { ClusterReads, ListFilter } from "../../../../../maintenance/ports/clusterReads";
 import { sharedReads } from "../../../../../maintenance/adapters/kubernetes/sharedReads";
 import { fakeClock } from "../../../../fakes/fakeClock";
 

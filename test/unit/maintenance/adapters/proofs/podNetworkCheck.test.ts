@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { V1Pod } from "@kubernetes/client-node";
-import { ApiError, NOT_FOUND } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import { ApiError, NOT_FOUND } from "../../../../../maintenance/ports/apiErrors";
 import { podNetworkCheck } from "../../../../../maintenance/adapters/proofs/podNetworkCheck";
 import { FakeRemote } from "../../../../fakes/fakeRemote";
 import { sampleInventory } from "../../../../fakes/sampleCluster";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ApiError } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import { ApiError } from "../../../../../maintenance/ports/apiErrors";
 import { podsOnNodes } from "../../../../../maintenance/adapters/kubernetes/podsOnNodes";
 import { networkTargets, podNetworkCheck } from "../../../../../maintenance/adapters/proofs/podNetworkCheck";
 import { sampleInventory } from "../../../../fakes/sampleCluster";

@@ -1,4 +1,4 @@
-import { ApiError, NOT_FOUND } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import { ApiError, NOT_FOUND } from "../../../../../maintenance/ports/apiErrors";
 
 /**
  * An API that stores probe pods, and leaves other reads to `reads`: a function for each resource (`pods`), or for one

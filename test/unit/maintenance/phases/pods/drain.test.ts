@@ -5,7 +5,7 @@ import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
 import { evictStorage } from "../../../../../maintenance/phases/pods/evictStorage";
 import { withdrawIngress } from "../../../../../maintenance/phases/traffic/withdrawIngress";
 import { volumesDetached } from "../../../../../maintenance/phases/pods/volumesDetached";
-import { ApiError } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import { ApiError } from "../../../../../maintenance/ports/apiErrors";
 import { InterruptedError } from "../../../../../maintenance/base/interruptedError";
 import { LockLostError } from "../../../../../maintenance/base/lockErrors";
 import { fakeClock } from "../../../../fakes/fakeClock";

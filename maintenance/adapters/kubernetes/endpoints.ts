@@ -1,0 +1,46 @@
+import type { ClusterReads } from "../../ports/clusterReads";
+
+import type { V1EndpointSlice } from "@kubernetes/client-node";
+
+import { readEach } from "../../base/readEach";
+
+import type { ReadyEndpoints, EvictedPod } from "../../ports/pods";
+
+/** The EndpointSlices of these namespaces. Duplicate names are read once. */
+export async function endpointSlices(
+    reads: ClusterReads,
+    namespaces: readonly string[],
+): Promise<readonly V1EndpointSlice[]> {
+    const read = (namespace: string) => reads.list("discovery.k8s.io/v1/endpointslices", { namespace });
+    return (await readEach([...new Set(namespaces)], read)).flat();
+}
+
+/** The ready endpoints of a namespace. With `publishNotReadyAddresses`, a terminating endpoint stays ready. */
+export async function readyEndpoints(reads: ClusterReads, namespace: string): Promise<ReadyEndpoints> {
+    const slices = await endpointSlices(reads, [namespace]);
+    const services = Map.groupBy(slices, ({ metadata }) => metadata?.labels?.["kubernetes.io/service-name"] ?? "");
+    return [...services.values()].map((own) => {
+        const ready = own
+            .flatMap(({ endpoints }) => endpoints ?? [])
+            .filter(({ conditions }) => conditions?.ready !== false && conditions?.terminating !== true);
+        return new Set(ready.flatMap(({ targetRef }) => targetRef?.uid ?? []));
+    });
+}
+
+/** Endpoints that still list an evicted pod (TRAPS 65). A StatefulSet's new pod with the same name does not count. */
+export async function endpointsNaming(
+    reads: ClusterReads,
+    evicted: readonly Pick<EvictedPod, "namespace" | "uid">[],
+): Promise<string[]> {
+    const known = evicted.filter(({ uid }) => uid !== undefined);
+    const slices = await endpointSlices(
+        reads,
+        known.map(({ namespace }) => namespace),
+    );
+    const uids = new Set(known.map(({ uid }) => uid));
+    return slices.flatMap(({ metadata: { namespace, name } = {}, endpoints }) =>
+        (endpoints ?? [])
+            .filter(({ targetRef }) => targetRef?.uid !== undefined && uids.has(targetRef.uid))
+            .map(({ targetRef }) => `${namespace}/${targetRef?.name} is still an endpoint of ${name}`),
+    );
+}
