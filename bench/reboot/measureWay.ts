@@ -8,7 +8,7 @@ import { labCaPath } from "../../lab/cluster/tls";
 import { applicationHost, applicationUrl } from "../../lab/cluster/workloadsConfig";
 import type { Detail } from "../../lab/progress";
 import { STATEFUL_RATE, underWrites } from "../../lab/stateful/measure";
-import { listPages } from "../../maintenance/adapters/kubernetes/listPages";
+import { listPages } from "../../maintenance/adapters/kubernetes/client/listPages";
 import type { Prober } from "../../maintenance/engine/prober";
 import type { RunOptions } from "../../maintenance/cli/options/runOptions";
 import { startProber } from "../../maintenance/cli/proberProcess";

@@ -1,5 +1,5 @@
 import { CORDONED_BY } from "../../maintenance/ports/nodes";
-import { CORDON_TAINT } from "../../maintenance/adapters/kubernetes/podView";
+import { CORDON_TAINT } from "../../maintenance/drain/objects/podView";
 import { recordedObject, uidOf, type RecordedObject } from "./recordedObject";
 import { addressOf, CONTROL_PLANES, DRAINED, numbered, RUN_ID } from "./size";
 

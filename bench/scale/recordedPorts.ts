@@ -1,11 +1,11 @@
 import type { ClusterPorts } from "../../maintenance/ports/clusterPorts";
-import { openApiCaller, type ApiCaller } from "../../maintenance/adapters/kubernetes/apiCaller";
-import { freshReads } from "../../maintenance/adapters/kubernetes/clusterReads";
-import { readKubeconfig } from "../../maintenance/adapters/kubernetes/kubeconfig";
+import { openApiCaller, type ApiCaller } from "../../maintenance/adapters/kubernetes/client/apiCaller";
+import { freshReads } from "../../maintenance/adapters/kubernetes/client/freshReads";
+import { readKubeconfig } from "../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { openNodeControl } from "../../maintenance/adapters/kubernetes/nodeControl";
 import { openPodControl } from "../../maintenance/adapters/kubernetes/podControl";
 import { openRolloutControl } from "../../maintenance/adapters/kubernetes/rolloutControl";
-import { sharedReads } from "../../maintenance/adapters/kubernetes/sharedReads";
+import { sharedReads } from "../../maintenance/adapters/kubernetes/client/sharedReads";
 import { systemClock } from "../../maintenance/base/clock";
 import { Duration } from "../../model/duration";
 import { parseInventory, type ClusterInventory } from "../../model/inventory";

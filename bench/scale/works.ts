@@ -10,7 +10,7 @@ import { Duration } from "../../model/duration";
 import type { ClusterInventory } from "../../model/inventory";
 import { LabError } from "../../lab/errors";
 import { DRAINED, RUN_ID, WORKERS } from "./size";
-import { impactOf } from "../../maintenance/checks/disruption/impact";
+import { impactOf } from "../../maintenance/drain/checks/impact";
 import { disruptionFindings } from "../../maintenance/rolling/preflight/clusterHealth";
 import { refuseProblems } from "../../maintenance/rolling/preflight/preflight";
 

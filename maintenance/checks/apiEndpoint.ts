@@ -1,7 +1,7 @@
 import { inventoryBalancers } from "../../model/inventory";
 import { whyUnready, type Observation } from "./facts/clusterFacts";
 import { unreachablePhrases } from "../adapters/loadBalancers/balancerWords";
-import { problem, type Check, type Finding } from "./check";
+import { problem, type Check, type Finding } from "../base/check";
 
 /** The API is ready through each load balancer and through the endpoint, with the cluster's certificate. */
 export const apiEndpoint: Check<Observation> = {

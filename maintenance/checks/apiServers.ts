@@ -1,6 +1,6 @@
 import { inventoryHosts } from "../../model/inventory";
 import type { SharedFacts } from "./facts/sharedFacts";
-import { blocker, problem, staysUp, type Check } from "./check";
+import { blocker, problem, staysUp, type Check } from "../base/check";
 
 /**
  * The API servers that stay up are ready, and at least one stays. Each is queried directly, because an external load

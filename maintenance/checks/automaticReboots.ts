@@ -2,7 +2,7 @@ import { withoutName } from "../base/withoutName";
 import type { AutomaticReboot, UpdateProgram } from "../ports/hosts";
 import { valueOf } from "./facts/queryResult";
 import type { Observation } from "./facts/clusterFacts";
-import { type Check, type Finding, warning } from "./check";
+import { type Check, type Finding, warning } from "../base/check";
 
 /** The command that disables a program's reboots, and keeps its updates. */
 const DISABLE: Readonly<Record<UpdateProgram, (file: string) => string>> = {

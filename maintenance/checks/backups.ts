@@ -4,7 +4,7 @@ import type { BackupSchedule } from "../ports/components";
 import { valueOf } from "./facts/queryResult";
 import type { Observation } from "./facts/clusterFacts";
 import { formatAge } from "./formatAge";
-import { problem, warning, type Check, type Finding } from "./check";
+import { problem, warning, type Check, type Finding } from "../base/check";
 
 /** The last backup of each Velero Schedule is complete, has its volumes, and is not overdue. Passes if Velero is not installed. */
 export const backups: Check<Observation> = {

@@ -5,7 +5,7 @@ import { hasNoPod } from "../ports/services";
 import { distributionOf } from "../ports/distributions/distribution";
 import type { SharedFacts } from "./facts/sharedFacts";
 import { unreachablePhrases, programWith, type BalancerProgram } from "../adapters/loadBalancers/balancerWords";
-import { blocker, problem, staysUp, warning, type Check, type Finding, type PlannedDisruption } from "./check";
+import { blocker, problem, staysUp, warning, type Check, type Finding, type PlannedDisruption } from "../base/check";
 import { traitsOf } from "../adapters/loadBalancers/design";
 
 /** One backend on one load balancer. */

@@ -10,7 +10,7 @@ import {
 } from "../ports/certificates";
 import { isApiUp, memberHosts, type Observation } from "./facts/clusterFacts";
 import { certificateHolders, certificatesOf, expiredHosts } from "./facts/certificateExpiry";
-import { joinWithAnd, mergeSubjects, problem, warning, type Check, type Finding } from "./check";
+import { joinWithAnd, mergeSubjects, problem, warning, type Check, type Finding } from "../base/check";
 
 const NEW_KUBECONFIG = "get a new kubeconfig, such as /etc/kubernetes/admin.conf of a renewed control plane";
 

@@ -1,7 +1,7 @@
 import { dnsServiceName } from "../../model/inventory";
 import { valueOf } from "./facts/queryResult";
 import type { Observation } from "./facts/clusterFacts";
-import { problem, type Check } from "./check";
+import { problem, type Check } from "../base/check";
 
 /** The DNS Service resolves names. CoreDNS can be ready while its Service is missing or its Corefile is wrong. */
 export const clusterDns: Check<Observation> = {

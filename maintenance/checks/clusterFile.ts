@@ -1,6 +1,6 @@
 import { UPDATE_FILE } from "../ports/fileDifference";
 import type { Observation } from "./facts/clusterFacts";
-import { problem, type Check } from "./check";
+import { problem, type Check } from "../base/check";
 
 /** A cluster file still describes its cluster. Runs are refused while it does not. */
 export const clusterFile: Check<Observation> = {

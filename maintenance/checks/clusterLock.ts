@@ -5,7 +5,7 @@ import type { LeaseRecord } from "../ports/runStore";
 import { isUpRun } from "../ports/upRun";
 import { isShutdownLock, SHUTDOWN_LOCK_ADVICE } from "../ports/wholeCluster";
 import { hostLocksOf, type Observation } from "./facts/clusterFacts";
-import { joinWithAnd, problem, warning, type Check, type Finding } from "./check";
+import { joinWithAnd, problem, warning, type Check, type Finding } from "../base/check";
 import { GRACE_FACTOR } from "./leases";
 
 /** No host is locked by a restore, a recovery or another operation on etcd, whether running or interrupted. */

@@ -4,7 +4,7 @@ import type { Observation } from "./facts/clusterFacts";
 import type { SharedFacts } from "./facts/sharedFacts";
 import { isUpRun } from "../ports/upRun";
 import { SHUTDOWN_RUN, START_COMMAND } from "../ports/wholeCluster";
-import { mergeSubjects, staysUp, warning, type Check } from "./check";
+import { mergeSubjects, staysUp, warning, type Check } from "../base/check";
 import { isLive } from "./clusterLock";
 
 /** A cordon is often the first sign that a node is under maintenance by another operator or tool (TRAPS 2). */

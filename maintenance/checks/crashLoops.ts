@@ -1,5 +1,5 @@
 import type { ClusterFacts } from "./facts/clusterFacts";
-import { type Finding, problem, warning } from "./check";
+import { type Finding, problem, warning } from "../base/check";
 
 /** An instance that has run for this long has recovered, or is a standby behind a leader that works. */
 const RECOVERED_MS = 90_000;

@@ -1,6 +1,6 @@
 import { valueOf } from "./facts/queryResult";
 import type { Observation } from "./facts/clusterFacts";
-import { problem, type Check } from "./check";
+import { problem, type Check } from "../base/check";
 
 /** Every DaemonSet has a ready pod on each of its nodes (TRAPS 33). */
 export const daemonSets: Check<Observation> = {

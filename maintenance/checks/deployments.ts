@@ -1,6 +1,6 @@
 import { valueOf } from "./facts/queryResult";
 import type { Observation } from "./facts/clusterFacts";
-import { problem, warning, type Check } from "./check";
+import { problem, warning, type Check } from "../base/check";
 
 /**
  * The Deployments in kube-system, such as CoreDNS, have ready pods. A missing replica among several is only a warning,

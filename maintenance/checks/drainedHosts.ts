@@ -1,7 +1,7 @@
 import { drainedText } from "../ports/drains";
 import { isServing } from "../ports/downServers";
 import type { SharedFacts } from "./facts/sharedFacts";
-import { type Check, joinWithAnd, warning } from "./check";
+import { type Check, joinWithAnd, warning } from "../base/check";
 
 /** Reports drained hosts. It reads `unfiltered`, the facts that still include hosts that are out of service. */
 export const drainedHosts: Check<{ readonly unfiltered?: SharedFacts }> = {

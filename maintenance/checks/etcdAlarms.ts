@@ -2,7 +2,7 @@ import type { Remedies } from "../../model/remedies";
 import { isOrphaned, UNIDENTIFIED_MEMBER, type EtcdView } from "../ports/etcd";
 import { remediesFor } from "../ports/distributions/distribution";
 import type { MemberFacts } from "./facts/sharedFacts";
-import { problem, staysUp, type Check } from "./check";
+import { problem, staysUp, type Check } from "../base/check";
 import { corruptMemberAdvice } from "./memberWords";
 
 function nextStep(found: EtcdView["alarms"][number], etcd: EtcdView, remedies: Remedies): string {

@@ -1,7 +1,7 @@
 import { inventoryMembers } from "../../model/inventory";
 import { revisionLag } from "./facts/etcdLag";
 import { valueOf } from "./facts/queryResult";
-import { problem, warning, type Check, type Finding } from "./check";
+import { problem, warning, type Check, type Finding } from "../base/check";
 import type { Observation } from "./facts/clusterFacts";
 
 /**

@@ -3,7 +3,7 @@ import type { MemberDisk } from "../ports/etcd";
 import { valueOf } from "./facts/queryResult";
 import type { Observation } from "./facts/clusterFacts";
 import type { SharedFacts } from "./facts/sharedFacts";
-import { problem, warning, type Check, type Finding } from "./check";
+import { problem, warning, type Check, type Finding } from "../base/check";
 
 const MEBI = 2 ** 20;
 /** Space for a few WAL files of 64 MiB each, and for the copy that a defragmentation or a new follower needs. */

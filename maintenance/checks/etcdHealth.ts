@@ -6,7 +6,7 @@ import { remediesFor } from "../ports/distributions/distribution";
 import type { MemberFacts } from "./facts/sharedFacts";
 import { describeHost } from "./etcdMembers";
 import { readMemberLog, replaceMember } from "./memberWords";
-import { problem, staysUp, type Check, type Finding, type PlannedDisruption } from "./check";
+import { problem, staysUp, type Check, type Finding, type PlannedDisruption } from "../base/check";
 import { oneMember } from "./disruption/oneMember";
 
 /**

@@ -3,7 +3,7 @@ import type { EtcdMemberView } from "../ports/etcd";
 import { remediesFor } from "../ports/distributions/distribution";
 import type { MemberFacts } from "./facts/sharedFacts";
 import { replaceMember, startMembers } from "./memberWords";
-import { problem, staysUp, type Check, type Finding, type PlannedDisruption } from "./check";
+import { problem, staysUp, type Check, type Finding, type PlannedDisruption } from "../base/check";
 
 /** The live member list matches the inventory, and every member is a started voting member (TRAPS 1, 4). */
 export const etcdMembers: Check<MemberFacts> = {

@@ -2,7 +2,7 @@ import type { EtcdMember } from "../ports/etcd";
 import { remediesFor } from "../ports/distributions/distribution";
 import { valueOf } from "./facts/queryResult";
 import { memberHosts, type Observation, hasQuorum, knownMembers } from "./facts/clusterFacts";
-import { joinWithAnd, problem, type Check } from "./check";
+import { joinWithAnd, problem, type Check } from "../base/check";
 import { readMemberLog } from "./memberWords";
 
 /** etcd has quorum. The advice follows the conditions under which `quorate recover` and `quorate restore` run. */

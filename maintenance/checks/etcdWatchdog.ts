@@ -1,6 +1,6 @@
 import { WATCHDOG_UNIT } from "../../steps/etcd/watchdogScript";
 import type { Observation } from "./facts/clusterFacts";
-import { type Check, type Finding, joinWithAnd, warning } from "./check";
+import { type Check, type Finding, joinWithAnd, warning } from "../base/check";
 
 /** Only warnings: the API servers work without the watchdog, and an ejection protects them. */
 export const etcdWatchdog: Check<Observation> = {

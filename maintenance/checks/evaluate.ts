@@ -1,4 +1,4 @@
-import { type Check, type Finding, findingLines, type PlannedDisruption } from "./check";
+import { type Check, type Finding, findingLines, type PlannedDisruption } from "../base/check";
 import { hostsReachable } from "./hostsReachable";
 
 /** A finding with the name of the check that made it. */

@@ -1,9 +1,9 @@
 import { inventoryHosts } from "../../model/inventory";
 import { expiresBy, type HostCertificates } from "../ports/certificates";
 import type { SharedFacts } from "./facts/sharedFacts";
-import type { DisruptionFacts } from "./facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../ports/disruptionFacts";
 import { balancerServers } from "./balancerServers";
-import type { Check } from "./check";
+import type { Check } from "../base/check";
 import { GATE } from "./checks";
 import { misdirectedNodes, nodes } from "./nodesReady";
 

@@ -1,7 +1,7 @@
 import type { HealthResult } from "../ports/health";
 import { remediesFor } from "../ports/distributions/distribution";
 import type { Observation } from "./facts/clusterFacts";
-import { type Check, problem, warning } from "./check";
+import { type Check, problem, warning } from "../base/check";
 
 /** Degraded storage or a degraded database cannot lose another node. Neither a run's baseline nor its policy excuses that. */
 export const healthChecks: Check<

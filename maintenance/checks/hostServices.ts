@@ -1,5 +1,5 @@
 import type { Observation } from "./facts/clusterFacts";
-import { problem, type Check } from "./check";
+import { problem, type Check } from "../base/check";
 
 /** systemd runs what each role needs. */
 export const hostServices: Check<Observation> = {

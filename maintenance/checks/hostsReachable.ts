@@ -5,7 +5,7 @@ import { fenceCommandFor } from "../ports/power";
 import { remediesFor } from "../ports/distributions/distribution";
 import type { SharedFacts } from "./facts/sharedFacts";
 import { withoutName } from "../base/withoutName";
-import { problem, type Check } from "./check";
+import { problem, type Check } from "../base/check";
 
 /** Matches the error of a host that accepted the login, and then timed out running a command. */
 const SLOW = /timed out after \S+ running/;

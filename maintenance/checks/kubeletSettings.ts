@@ -1,5 +1,5 @@
 import type { Observation } from "./facts/clusterFacts";
-import { type Check, joinWithAnd, warning } from "./check";
+import { type Check, joinWithAnd, warning } from "../base/check";
 
 /** Only a warning: the node keeps running with its previous settings. */
 export const kubeletSettings: Check<Observation> = {

@@ -4,7 +4,7 @@ import { holderHostname, type Hostnames, possibleHolders } from "./facts/hostnam
 import { valueOf } from "./facts/queryResult";
 import type { Observation } from "./facts/clusterFacts";
 import type { LeaseFacts } from "../ports/leaders";
-import { problem, type Check, type Finding } from "./check";
+import { problem, type Check, type Finding } from "../base/check";
 import { crashLoops } from "./crashLoops";
 
 /**

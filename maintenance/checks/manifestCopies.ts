@@ -1,5 +1,5 @@
 import type { Observation } from "./facts/clusterFacts";
-import { type Check, warning } from "./check";
+import { type Check, warning } from "../base/check";
 
 /** Only a warning: a copy does no harm until the manifest changes. */
 export const manifestCopies: Check<Observation> = {

@@ -1,9 +1,9 @@
 import { inventoryNodes } from "../../model/inventory";
 import { remediesFor } from "../ports/distributions/distribution";
 import type { NodeFacts, SharedFacts } from "./facts/sharedFacts";
-import type { DisruptionFacts } from "./facts/disruption/disruptionFacts";
-import { problem, staysUp, type Check, type Finding, type PlannedDisruption } from "./check";
-import { groupedOnce } from "./groupedOnce";
+import type { DisruptionFacts } from "../ports/disruptionFacts";
+import { problem, staysUp, type Check, type Finding, type PlannedDisruption } from "../base/check";
+import { groupedOnce } from "../base/groupedOnce";
 import { lastResult } from "./lastResult";
 
 const READ_LOG = "read `journalctl -u kubelet` on the host";

@@ -2,7 +2,7 @@ import { drainOf } from "../ports/drains";
 import { remediesFor } from "../ports/distributions/distribution";
 import { querySucceeded, type QueryResult } from "./facts/queryResult";
 import type { Observation } from "./facts/clusterFacts";
-import { warning, type Check } from "./check";
+import { warning, type Check } from "../base/check";
 
 /** Reports each worker that is out of service. No other check reports anything about such a worker. */
 export const outOfService: Check<Pick<Observation, "inventory">> = {

@@ -1,7 +1,7 @@
 import { FINISH_INSTALLATION } from "../../steps/packages/packageState";
 import type { PackageState } from "../ports/hosts";
 import type { Observation } from "./facts/clusterFacts";
-import { type Check, type Finding, findingLines, joinWithAnd, warning, withSeverity } from "./check";
+import { type Check, type Finding, findingLines, joinWithAnd, warning, withSeverity } from "../base/check";
 
 type Rule = (host: string, state: PackageState) => Finding[];
 

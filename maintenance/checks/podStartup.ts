@@ -6,7 +6,7 @@ import { QUORATE_REMEDIES } from "../../model/remedies";
 import { cutTo } from "../base/cutTo";
 import { valueOf } from "./facts/queryResult";
 import type { ClusterFacts, Observation } from "./facts/clusterFacts";
-import { problem, warning, type Check, type Finding } from "./check";
+import { problem, warning, type Check, type Finding } from "../base/check";
 
 /** After a boot, sandboxes fail until the pod network is up. */
 const STUCK_AFTER = Duration.parse("1m");

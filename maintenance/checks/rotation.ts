@@ -3,7 +3,7 @@ import { hasReached, REPLACE_KUBECONFIGS } from "../ports/rotation";
 import { remediesFor } from "../ports/distributions/distribution";
 import type { Observation } from "./facts/clusterFacts";
 import { valueOf } from "./facts/queryResult";
-import { type Check, warning } from "./check";
+import { type Check, warning } from "../base/check";
 
 /** Only a warning: the cluster works at every stage of a rotation. */
 export const rotation: Check<Observation> = {

@@ -3,7 +3,7 @@ import { distributionOf } from "../ports/distributions/distribution";
 import type { Observation } from "./facts/clusterFacts";
 import { newestSnapshots } from "./facts/newestSnapshots";
 import { formatAge } from "./formatAge";
-import { problem, warning, type Check, type Finding } from "./check";
+import { problem, warning, type Check, type Finding } from "../base/check";
 
 type Policy = NonNullable<ClusterInventory["snapshotPolicy"]>;
 

@@ -1,6 +1,6 @@
 import { activePause, faultAdvice, faultText, pauseText } from "../ports/unattended";
 import type { Observation } from "./facts/clusterFacts";
-import { type Check, warning } from "./check";
+import { type Check, warning } from "../base/check";
 
 /** Shows what keeps timers from maintaining hosts. Only warnings: the cluster serves meanwhile. */
 export const unattendedRuns: Check<Observation> = {

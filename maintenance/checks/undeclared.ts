@@ -4,7 +4,7 @@ import { valueOf } from "./facts/queryResult";
 import type { Observation } from "./facts/clusterFacts";
 import { drifted } from "./balancerServers";
 import { programWith } from "../adapters/loadBalancers/balancerWords";
-import { problem, type Check, type Finding } from "./check";
+import { problem, type Check, type Finding } from "../base/check";
 
 /**
  * There are no nodes or load balancer servers other than the declared ones, and each server has its declared address.

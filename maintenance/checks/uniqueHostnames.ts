@@ -2,7 +2,7 @@ import { inventoryNodes } from "../../model/inventory";
 import { shortList } from "../base/shortList";
 import type { Observation } from "./facts/clusterFacts";
 import { valueOf } from "./facts/queryResult";
-import { type Check, warning } from "./check";
+import { type Check, warning } from "../base/check";
 
 /**
  * No two nodes have the same hostname, by which API servers, leaders and NFS clients identify themselves. This is not a

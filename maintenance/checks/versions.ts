@@ -1,6 +1,6 @@
 import type { Observation } from "./facts/clusterFacts";
 import { observedVersions, runsActiveRelease } from "./facts/observedVersions";
-import { problem, type Check, warning } from "./check";
+import { problem, type Check, warning } from "../base/check";
 
 /** Every component runs the declared version. One that is waiting for `quorate upgrade` is only a warning. */
 export const versions: Check<Observation> = {

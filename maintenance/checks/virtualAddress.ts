@@ -1,6 +1,6 @@
 import { remediesFor } from "../ports/distributions/distribution";
 import type { SharedFacts } from "./facts/sharedFacts";
-import { blocker, problem, staysUp, warning, type Check, type Finding, type PlannedDisruption } from "./check";
+import { blocker, problem, staysUp, warning, type Check, type Finding, type PlannedDisruption } from "../base/check";
 import { vipOf } from "../adapters/loadBalancers/design";
 
 /**

@@ -1,7 +1,7 @@
 import type { ClusterInventory } from "../../model/inventory";
-import { apiServers } from "../adapters/kubernetes/apiUrls";
-import { openApiCaller, type ApiCaller } from "../adapters/kubernetes/apiCaller";
-import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
+import { apiServers } from "../adapters/kubernetes/client/apiUrls";
+import { openApiCaller, type ApiCaller } from "../adapters/kubernetes/client/apiCaller";
+import type { ClusterAccess } from "../adapters/kubernetes/client/kubeconfig";
 import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
 import type { Remote, Tunnels } from "../adapters/ssh/remote";
 import { accessTo, kubectlAccess } from "./clusterAccess";

@@ -4,9 +4,9 @@ import { parse } from "yaml";
 import { z } from "zod";
 import { INVENTORY_RECORD } from "../../model/inventory";
 import { orUndefined } from "../ports/apiErrors";
-import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
-import { readJson } from "../adapters/kubernetes/apiRead";
-import { listPages } from "../adapters/kubernetes/listPages";
+import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
+import { readJson } from "../adapters/kubernetes/client/apiRead";
+import { listPages } from "../adapters/kubernetes/client/listPages";
 import { nodeManagerOf, NOT_KUBEADM } from "../adapters/kubernetes/nodeManagers";
 import { RefusedError } from "../base/refusedError";
 

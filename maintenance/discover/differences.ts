@@ -3,7 +3,7 @@ import type { Duration } from "../../model/duration";
 import { layoutOf } from "../../model/hostLayout";
 import { type ClusterInventory, hasMember, type InventoryHost, inventoryNodes } from "../../model/inventory";
 import { keyHashes } from "../adapters/host/keyHashes";
-import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
+import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
 import { openDrainStore } from "../adapters/kubernetes/runRecords";
 import type { Remote } from "../adapters/ssh/remote";
 import { errorLine } from "../base/errorLine";

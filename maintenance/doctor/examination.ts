@@ -13,15 +13,15 @@ import { isNode } from "../../model/hosts";
 import { type ClusterInventory, inService, type InventoryHost } from "../../model/inventory";
 import { connectScript, examineScript, runtimeQueryScript, SHOW_CLOCK } from "../../steps/doctor/doctorScripts";
 import { unitsOf } from "../../steps/host/hostUnits";
-import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
-import { readBody } from "../adapters/kubernetes/apiRead";
-import { listPages } from "../adapters/kubernetes/listPages";
+import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
+import { readBody } from "../adapters/kubernetes/client/apiRead";
+import { listPages } from "../adapters/kubernetes/client/listPages";
 import { inventoryHost } from "../adapters/ssh/inventoryHost";
-import { warningEvents } from "../adapters/kubernetes/warningEvents";
+import { warningEvents } from "../drain/objects/warningEvents";
 import { execOk, type Remote } from "../adapters/ssh/remote";
 import { errorLine } from "../base/errorLine";
 import { type PodQuery, queryFromPods } from "./podNetwork";
-import { freshReads } from "../adapters/kubernetes/clusterReads";
+import { freshReads } from "../adapters/kubernetes/client/freshReads";
 
 /** What a host has printed, by the keys of steps/doctor/examine.sh. */
 export interface HostState {

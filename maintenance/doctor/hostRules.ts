@@ -9,7 +9,7 @@ import type { InventoryHost } from "../../model/inventory";
 import { runtimeQuery } from "../../steps/doctor/doctorScripts";
 import { FAULT_UNIT, STOP_FAULT } from "../../steps/drill/faultScripts";
 import { lacksFlannel } from "../adapters/kubernetes/node";
-import { isReady } from "../adapters/kubernetes/podView";
+import { isReady } from "../drain/objects/podView";
 import { dialAddress } from "../adapters/ssh/remote";
 import { timeoutAdvice } from "../checks/hostsReachable";
 import { drainedText, drainOf } from "../ports/drains";

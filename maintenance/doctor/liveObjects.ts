@@ -1,6 +1,6 @@
 import { orUndefined } from "../ports/apiErrors";
-import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
-import { readBody } from "../adapters/kubernetes/apiRead";
+import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
+import { readBody } from "../adapters/kubernetes/client/apiRead";
 import type { ClusterReads, Resources } from "../ports/clusterReads";
 
 /** The kind of each resource that the workload rules read. */

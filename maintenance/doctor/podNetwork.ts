@@ -4,7 +4,7 @@ import { Duration } from "../../model/duration";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
 import { dnsScript } from "../../steps/doctor/doctorScripts";
 import { inPodScript } from "../../steps/proofs/podScripts";
-import { controllerOf, isProbePod } from "../adapters/kubernetes/podView";
+import { controllerOf, isProbePod } from "../drain/objects/podView";
 import { canProbeFrom } from "../adapters/kubernetes/probePod";
 import { execOk, type Remote } from "../adapters/ssh/remote";
 import type { Cause } from "./diagnosis";

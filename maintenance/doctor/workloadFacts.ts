@@ -1,22 +1,22 @@
-import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
-import { readBody, readJson } from "../adapters/kubernetes/apiRead";
-import { budgetRefusals } from "../adapters/kubernetes/budgetRefusals";
+import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
+import { readBody, readJson } from "../adapters/kubernetes/client/apiRead";
+import { budgetRefusals } from "../drain/evictions/budgetRefusals";
 import type { Resources } from "../ports/clusterReads";
-import { freshReads, METADATA_ONLY } from "../adapters/kubernetes/clusterReads";
+import { freshReads, METADATA_ONLY } from "../adapters/kubernetes/client/freshReads";
 import { readInventoryRecord } from "../adapters/kubernetes/inventoryRecord";
-import { listedIn } from "../adapters/kubernetes/listResponse";
+import { listedIn } from "../adapters/kubernetes/client/listResponse";
 import { openNodeControl } from "../adapters/kubernetes/nodeControl";
 import { nodeManagerOf } from "../adapters/kubernetes/nodeManagers";
 import { isForbidden } from "../ports/apiErrors";
-import { partialReads } from "../adapters/kubernetes/partialReads";
+import { partialReads } from "../adapters/kubernetes/client/partialReads";
 import { openPodControl } from "../adapters/kubernetes/podControl";
 import { openRolloutControl } from "../adapters/kubernetes/rolloutControl";
-import { sharedReads } from "../adapters/kubernetes/sharedReads";
-import { checkReferences } from "../adapters/kubernetes/tryReplacements";
+import { sharedReads } from "../adapters/kubernetes/client/sharedReads";
+import { checkReferences } from "../drain/replacements/tryReplacements";
 import { systemClock } from "../base/clock";
-import type { DrainFacts } from "../checks/disruption/liveFacts";
+import type { DrainFacts } from "../drain/checks/liveFacts";
 import { baselineOf } from "../ports/runBaseline";
-import { type LocalDataPorts, withLocalData } from "../checks/facts/disruption/localVolumes";
+import { type LocalDataPorts, withLocalData } from "../drain/volumes/localVolumes";
 import { liveObjects } from "./liveObjects";
 
 /** What the API reveals about a drain of each node. */

@@ -1,7 +1,7 @@
 import type { Resources } from "../ports/clusterReads";
-import { NO_PERMISSION } from "../adapters/kubernetes/partialReads";
-import { liveFactsOf } from "../checks/disruption/liveFacts";
-import { ownerKey } from "../ports/awaitedOwners";
+import { NO_PERMISSION } from "../adapters/kubernetes/client/partialReads";
+import { liveFactsOf } from "../drain/checks/liveFacts";
+import { ownerKey } from "../drain/objects/awaitedOwners";
 import { RULE_INPUTS } from "./liveObjects";
 import type { WorkloadFacts } from "./workloadFacts";
 import { type Exemptions, type NotChecked, type WorkloadVerdict, workloadVerdict } from "./workloadVerdict";

@@ -7,7 +7,7 @@ import {
     type WorkloadOptions,
 } from "../../policies/checkWorkloads";
 import type { RuleConfiguration } from "../../policies/rules/configuration";
-import { entriesFor } from "../checks/disruption/losses";
+import { entriesFor } from "../drain/checks/losses";
 
 /** A finding of the workload rules, as `-o json` prints it. */
 export interface DoctorFinding extends WorkloadFinding {

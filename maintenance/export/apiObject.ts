@@ -1,4 +1,4 @@
-import { withGroup } from "../adapters/kubernetes/apiResources";
+import { withGroup } from "../adapters/kubernetes/client/apiResources";
 
 /** A set of fields in the `FieldsV1` format of managedFields. */
 export interface FieldSet {

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { ApiError, CONFLICT, orUndefined, type ApiCause } from "../ports/apiErrors";
-import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
-import { applyBody, createBody, patchBody, readBody } from "../adapters/kubernetes/apiRead";
-import { collectionPath, type ApiResource } from "../adapters/kubernetes/apiResources";
-import { parseExact } from "../adapters/kubernetes/exactJson";
-import { objectIn } from "../adapters/kubernetes/listResponse";
+import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
+import { applyBody, createBody, patchBody, readBody } from "../adapters/kubernetes/client/apiRead";
+import { collectionPath, type ApiResource } from "../adapters/kubernetes/client/apiResources";
+import { parseExact } from "../adapters/kubernetes/client/exactJson";
+import { objectIn } from "../adapters/kubernetes/client/listResponse";
 import type { ApiObject, FieldWriter } from "./apiObject";
 import { declared, withoutDebugContainers, withoutServerMetadata } from "./declared";
 import { differences } from "./differences";

@@ -1,5 +1,5 @@
 import { ConfigError } from "../../model/configError";
-import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
+import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
 import {
     collectionPath,
     groupResource,
@@ -8,9 +8,9 @@ import {
     readApis,
     type ApiResource,
     type UnreadableApi,
-} from "../adapters/kubernetes/apiResources";
-import { parseExact } from "../adapters/kubernetes/exactJson";
-import { listPages } from "../adapters/kubernetes/listPages";
+} from "../adapters/kubernetes/client/apiResources";
+import { parseExact } from "../adapters/kubernetes/client/exactJson";
+import { listPages } from "../adapters/kubernetes/client/listPages";
 import { objectKey, objectLabel, type ApiObject } from "./apiObject";
 import { declared } from "./declared";
 import type { WriteObject } from "./exportFolder";

@@ -1,7 +1,7 @@
 import { Duration } from "../../model/duration";
 import { ApiError, NOT_FOUND, NoAnswerError } from "../ports/apiErrors";
-import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
-import { readApis, type ApiResource } from "../adapters/kubernetes/apiResources";
+import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
+import { readApis, type ApiResource } from "../adapters/kubernetes/client/apiResources";
 import { readEach } from "../base/readEach";
 import type { Clock } from "../base/clock";
 import { untilOrLast } from "../base/until";

@@ -1,7 +1,7 @@
 import { Document, isAlias, isMap, isScalar, isSeq, LineCounter, parseAllDocuments } from "yaml";
 import type { ParsedNode, Scalar, ScalarTag, Tags, YAMLMap } from "yaml";
 import { isNumberInGo } from "../../steps/yaml";
-import { exactInteger, stringifyExact } from "../adapters/kubernetes/exactJson";
+import { exactInteger, stringifyExact } from "../adapters/kubernetes/client/exactJson";
 import { isRecord } from "./apiObject";
 
 /** Writes YAML that kubectl and `parseYaml` read back as the same value. Multi-line strings are block scalars where that is safe. */

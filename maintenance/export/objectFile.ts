@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { groupResource, type ApiResource } from "../adapters/kubernetes/apiResources";
+import { groupResource, type ApiResource } from "../adapters/kubernetes/client/apiResources";
 import type { ApiObject } from "./apiObject";
 import { stringifyYaml } from "./kubernetesYaml";
 

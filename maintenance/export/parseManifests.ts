@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { keyPath } from "../../model/configError";
-import { parseExact } from "../adapters/kubernetes/exactJson";
+import { parseExact } from "../adapters/kubernetes/client/exactJson";
 import { isRecord, type ApiObject } from "./apiObject";
 import { parseYaml, type ParsedDocument } from "./kubernetesYaml";
 

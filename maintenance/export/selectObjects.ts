@@ -1,4 +1,4 @@
-import { withGroup, type ApiResource } from "../adapters/kubernetes/apiResources";
+import { withGroup, type ApiResource } from "../adapters/kubernetes/client/apiResources";
 import { DEFINITION, groupKind, objectKey, objectLabel, type ApiObject, type Definition } from "./apiObject";
 
 /** How the namespaces of an import are chosen. */

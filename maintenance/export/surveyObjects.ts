@@ -1,9 +1,9 @@
 import { ApiError, NoAnswerError } from "../ports/apiErrors";
-import type { ApiCaller } from "../adapters/kubernetes/apiCaller";
-import { type ApiResource, collectionPath } from "../adapters/kubernetes/apiResources";
+import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
+import { type ApiResource, collectionPath } from "../adapters/kubernetes/client/apiResources";
 import type { MetadataOnly } from "../ports/clusterReads";
-import { METADATA_ONLY } from "../adapters/kubernetes/clusterReads";
-import { listPages } from "../adapters/kubernetes/listPages";
+import { METADATA_ONLY } from "../adapters/kubernetes/client/freshReads";
+import { listPages } from "../adapters/kubernetes/client/listPages";
 import type { ApiObject } from "./apiObject";
 import { isUnchanged, type Listed } from "./applyObject";
 import { listObjects } from "./exportObjects";

@@ -5,11 +5,11 @@ import type { ClockReading } from "../base/clockReading";
 import type { ClusterPorts } from "../ports/clusterPorts";
 import type { Reachable } from "../ports/hosts";
 import type { Outage } from "../ports/outages";
-import { EvictionQueues } from "../ports/evictionQueues";
+import { EvictionQueues } from "../drain/evictions/evictionQueues";
 import type { RecoveryPorts } from "../ports/recoveryPorts";
 import type { SurgeSettings } from "../ports/rollouts";
 import type { RunBaseline } from "../ports/runBaseline";
-import type { GateFacts } from "../checks/facts/disruption/disruptionFacts";
+import type { GateFacts } from "../ports/disruptionFacts";
 
 /**
  * How long a gate's result is valid. An older one means that this process was stopped, or its machine was suspended.

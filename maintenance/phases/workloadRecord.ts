@@ -1,6 +1,6 @@
-import { isServingOwner, kindToAwait, ownerLabel, ownerKey } from "../ports/awaitedOwners";
+import { isServingOwner, kindToAwait, ownerLabel, ownerKey } from "../drain/objects/awaitedOwners";
 import { boundTest, type EvictablePod, type PodIdentity, settledDisruptions, type Workload } from "../ports/pods";
-import { primaryBudgets } from "../ports/primaries";
+import { primaryBudgets } from "../drain/evictions/primaries";
 import { baselineOf, type RunBaseline } from "../ports/runBaseline";
 import type { HostScope } from "./hostScope";
 

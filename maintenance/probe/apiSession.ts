@@ -1,5 +1,5 @@
 import { ConfigError } from "../../model/configError";
-import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
+import type { ClusterAccess } from "../adapters/kubernetes/client/kubeconfig";
 import { fixedLookup } from "./fixedLookup";
 import type { HttpRequest } from "./httpExchange";
 

@@ -1,6 +1,6 @@
 import type { ClusterInventory } from "../../model/inventory";
 import { Duration } from "../../model/duration";
-import type { ClusterAccess } from "../adapters/kubernetes/kubeconfig";
+import type { ClusterAccess } from "../adapters/kubernetes/client/kubeconfig";
 import { apiSession, renewCredentials } from "./apiSession";
 import { CANARY_OBJECTS, makeCanary } from "./canary";
 import { apiTargets, readinessTargets, type ProbePlan } from "./clusterTargets";

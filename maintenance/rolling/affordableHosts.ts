@@ -1,5 +1,5 @@
 import type { ClusterInventory } from "../../model/inventory";
-import { joinWithAnd } from "../checks/check";
+import { joinWithAnd } from "../base/check";
 import { drainedPeers } from "../checks/disruption/drainedPeers";
 import { plannedHosts } from "../engine/plan";
 import type { PlannedRun } from "./preflight/check";

@@ -3,7 +3,7 @@ import type { Duration } from "../../model/duration";
 import { HEALTH_TIMEOUT } from "../../model/resourceChecks";
 import { errorLine } from "../base/errorLine";
 import { AFTER_SLEEP } from "../base/until";
-import { kindToAwait, ownerLabel, ownerKey } from "../ports/awaitedOwners";
+import { kindToAwait, ownerLabel, ownerKey } from "../drain/objects/awaitedOwners";
 import type { ClusterPorts } from "../ports/clusterPorts";
 import { healthFailures, newWarnings, requireUpdates } from "../ports/health";
 import { summary } from "../phases/awaitNonePending";

@@ -3,7 +3,7 @@ import { Duration } from "../../model/duration";
 import { errorLine } from "../base/errorLine";
 import { LockLostError } from "../base/lockErrors";
 import { untilOrLast } from "../base/until";
-import { isServingOwner, kindToAwait, ownerKey } from "../ports/awaitedOwners";
+import { isServingOwner, kindToAwait, ownerKey } from "../drain/objects/awaitedOwners";
 import { markDrained } from "../ports/drains";
 import type { Disrupted, FaultRecord } from "../ports/faultRecord";
 import { distributionOf } from "../ports/distributions/distribution";

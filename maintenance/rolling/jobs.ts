@@ -17,7 +17,7 @@ import type { Planned, PlannedRun } from "./preflight/check";
 import { announcedOutages } from "./preflight/acceptedOutages";
 import { runsToSettle } from "./preflight/earlierFaults";
 import { refuseUnknownGates } from "./preflight/gates";
-import type { OfferedLosses } from "../checks/disruption/losses";
+import type { OfferedLosses } from "../drain/checks/losses";
 import { offeredLosses, plannedImpact } from "./preflight/losses";
 import { preflight, refuseProblems } from "./preflight/preflight";
 import { tryVerification, type Verification } from "./preflight/verification";

@@ -1,12 +1,12 @@
 import type { Duration } from "../../model/duration";
 import { HEALTH_TIMEOUT } from "../../model/resourceChecks";
 import { coalesced } from "../base/coalesced";
-import { impactOf } from "../checks/disruption/impact";
-import { kindToAwait, ownerLabel, ownerKey } from "../ports/awaitedOwners";
+import { impactOf } from "../drain/checks/impact";
+import { kindToAwait, ownerLabel, ownerKey } from "../drain/objects/awaitedOwners";
 import type { OutageWatch, PlanRun } from "../engine/action";
 import { hostsIn } from "../engine/journal/runState";
 import { drainedHosts, type Plan } from "../engine/plan";
-import type { ImpactFacts } from "../checks/facts/disruption/gatherImpactFacts";
+import type { ImpactFacts } from "../drain/gatherImpactFacts";
 import { evictedIn } from "../phases/pods/evictedPods";
 import type { RunSettings } from "../phases/runSettings";
 import { timesOf } from "../probe/announcedOutages";

@@ -4,7 +4,7 @@ import { healthSummaries, type HealthSummary } from "../ports/health";
 import type { Impact } from "../ports/impact";
 import { isSingleNode, type Outage } from "../ports/outages";
 import { sleepsFor } from "../ports/pods";
-import type { DisruptionFacts } from "../checks/facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../ports/disruptionFacts";
 import type { RollingContext, DisruptionSettings } from "../phases/hostScope";
 import { impactText } from "../report/impactText";
 import { drainedHosts, type Plan } from "../engine/plan";

@@ -10,7 +10,7 @@ import { shortList } from "../base/shortList";
 import { windowOfRun } from "../base/window";
 import { unknownHostAdvice } from "../base/suggestHost";
 import { onlyOwner } from "../ports/address";
-import type { DisruptionFacts } from "../checks/facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../ports/disruptionFacts";
 import type { RollingContext } from "../phases/hostScope";
 import { laneQueries } from "../probe/observe/laneQueries";
 import { observeLanes } from "../probe/observe/observer";

@@ -1,5 +1,5 @@
 import { isOpen } from "../base/window";
-import { findingLines } from "../checks/check";
+import { findingLines } from "../base/check";
 import type { PlanRun, Scheduler, Stopped } from "../engine/action";
 import { hostsIn } from "../engine/journal/runState";
 import { plannedHosts, type Step, subjectOf } from "../engine/plan";

@@ -7,7 +7,7 @@ import { reasons } from "../checks/evaluate";
 import type { ClusterPorts } from "../ports/clusterPorts";
 import type { SharedFacts } from "../checks/facts/sharedFacts";
 import { gatherDisruptionFacts } from "../checks/facts/disruption/gatherDisruptionFacts";
-import type { DisruptionFacts } from "../checks/facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../ports/disruptionFacts";
 import { POLL_INTERVAL, SETTLE } from "../phases/gate/gate";
 import type { HostRunContext } from "../engine/action";
 import { vipOf } from "../adapters/loadBalancers/design";

@@ -1,6 +1,6 @@
 import { planCerts } from "../../maintenance/actions/certs/planCerts";
 import { planReboot } from "../../maintenance/actions/reboot/planReboot";
-import { findingLines } from "../../maintenance/checks/check";
+import { findingLines } from "../../maintenance/base/check";
 import type { Planned } from "../../maintenance/rolling/preflight/check";
 import { disruptionFindings } from "../../maintenance/rolling/preflight/clusterHealth";
 

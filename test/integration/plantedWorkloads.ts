@@ -1,4 +1,4 @@
-import { patchBody, writeJson } from "../../maintenance/adapters/kubernetes/apiRead";
+import { patchBody, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
 
 const HOSTNAME = "kubernetes.io/hostname";
 const READY = { conditions: [{ type: "Ready", status: "True" }] };

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { openApiCaller } from "../../maintenance/adapters/kubernetes/apiCaller";
-import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/apiRead";
-import { readKubeconfig } from "../../maintenance/adapters/kubernetes/kubeconfig";
+import { openApiCaller } from "../../maintenance/adapters/kubernetes/client/apiCaller";
+import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
+import { readKubeconfig } from "../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { openNodeControl } from "../../maintenance/adapters/kubernetes/nodeControl";
 import { systemClock } from "../../maintenance/base/clock";
 import { until } from "../../maintenance/base/until";

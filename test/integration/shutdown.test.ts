@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readPodOrder } from "../../maintenance/actions/shutdown/podOrder";
-import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/apiRead";
-import { workloadFaults } from "../../maintenance/adapters/kubernetes/clusterFaults";
+import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
+import { workloadFaults } from "../../maintenance/drain/clusterFaults";
 import { infrastructurePods } from "../../maintenance/adapters/kubernetes/clusterWorkloads";
 import { openNodeControl } from "../../maintenance/adapters/kubernetes/nodeControl";
 import { openPodControl } from "../../maintenance/adapters/kubernetes/podControl";
@@ -10,7 +10,7 @@ import { systemClock } from "../../maintenance/base/clock";
 import { until } from "../../maintenance/base/until";
 import { Duration } from "../../model/duration";
 import { startApiServer } from "./startApiServer";
-import { freshReads } from "../../maintenance/adapters/kubernetes/clusterReads";
+import { freshReads } from "../../maintenance/adapters/kubernetes/client/freshReads";
 
 const HOOKS = "/apis/admissionregistration.k8s.io/v1";
 const PODS = "/api/v1/namespaces/default/pods";

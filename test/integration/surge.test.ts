@@ -5,7 +5,7 @@ import { ensureArtifact } from "../../lab/artifacts/artifact";
 import { clusterArtifacts } from "../../lab/artifacts/catalogue";
 import { Progress } from "../../lab/progress";
 import { orUndefined } from "../../maintenance/ports/apiErrors";
-import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/apiRead";
+import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
 import { openPodControl } from "../../maintenance/adapters/kubernetes/podControl";
 import { openReplacementPods } from "../../maintenance/adapters/kubernetes/replacementPodReadings";
 import { openRolloutControl } from "../../maintenance/adapters/kubernetes/rolloutControl";

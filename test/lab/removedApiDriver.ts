@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { openApiCaller } from "../../maintenance/adapters/kubernetes/apiCaller";
-import { readKubeconfig } from "../../maintenance/adapters/kubernetes/kubeconfig";
+import { openApiCaller } from "../../maintenance/adapters/kubernetes/client/apiCaller";
+import { readKubeconfig } from "../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { removedApisInUse } from "../../maintenance/adapters/kubernetes/upgradeObstacles";
 import { Duration } from "../../model/duration";
 import { Version } from "../../model/version";

@@ -3,8 +3,9 @@ import { dirname, relative, resolve, sep } from "node:path";
 const MAINTENANCE = resolve(import.meta.dirname, "../../maintenance");
 
 const PORTS = ["base", "ports", "ports/distributions"];
+const DRAIN = [...PORTS, "drain"];
 /** The layers that reach a cluster. */
-const ADAPTERS = [...PORTS, "adapters", "adapters/loadBalancers", "adapters/open"];
+const ADAPTERS = [...DRAIN, "adapters", "adapters/loadBalancers", "adapters/open"];
 const CHECKS = [...ADAPTERS, "checks/facts", "checks"];
 
 /** The layers of `maintenance`, each with those that it may import. `cli` may import all. */
@@ -12,9 +13,10 @@ const LAYERS = {
     base: [],
     ports: ["base"],
     "ports/distributions": ["base", "ports"],
-    adapters: PORTS,
-    "adapters/loadBalancers": [...PORTS, "adapters"],
-    "adapters/open": [...PORTS, "adapters", "adapters/loadBalancers"],
+    drain: PORTS,
+    adapters: DRAIN,
+    "adapters/loadBalancers": [...DRAIN, "adapters"],
+    "adapters/open": [...DRAIN, "adapters", "adapters/loadBalancers"],
     "checks/facts": ADAPTERS,
     checks: [...ADAPTERS, "checks/facts"],
     phases: [...CHECKS, "doctor"],
@@ -25,7 +27,7 @@ const LAYERS = {
     "setup/init": ["base"],
     "setup/bundle": ["base", "setup/init"],
     "setup/versions": ["base", "setup/init", "setup/bundle"],
-    export: ["base", "adapters"],
+    export: ["base", "ports", "adapters"],
     discover: ADAPTERS,
     report: [...CHECKS, "probe", "export"],
     doctor: [...CHECKS, "report", "export"],

@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { hasMember } from "../../../model/inventory";
 import { errorLine } from "../../base/errorLine";
 import { shortList } from "../../base/shortList";
-import { blocker, type Finding, findingsOf } from "../../checks/check";
+import { blocker, type Finding, findingsOf } from "../../base/check";
 import { canReplace } from "../../checks/disruption/drainedPeers";
 import { drainedText } from "../../ports/drains";
 import { queryEach } from "../../base/queryEach";

@@ -3,7 +3,7 @@ import type { InventoryHost, InventoryLoadBalancer } from "../../../model/invent
 import { errorLine } from "../../base/errorLine";
 import { isOwnMachine } from "../../base/machineName";
 import { shortList } from "../../base/shortList";
-import { blocker, type Finding, findingsOf } from "../../checks/check";
+import { blocker, type Finding, findingsOf } from "../../base/check";
 import type { DrainRecord } from "../../ports/drains";
 import { isVerified, PowerError, type PowerState } from "../../ports/power";
 import type { HostContext } from "../../phases/hostScope";

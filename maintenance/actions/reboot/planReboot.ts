@@ -1,18 +1,18 @@
 import type { InventoryHost } from "../../../model/inventory";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
-import { findingsOf } from "../../checks/check";
+import { findingsOf } from "../../base/check";
 import { PODS } from "../../checks/checks";
 import { evaluate } from "../../checks/evaluate";
 import { workerSteps } from "../../checks/disruption/batches";
-import { surgingPods, withoutSurging } from "../../checks/disruption/singlePods";
+import { surgingPods, withoutSurging } from "../../drain/checks/singlePods";
 import type { BatchLimit } from "../../ports/batchLimit";
-import { primariesLast } from "../../ports/primaries";
+import { primariesLast } from "../../drain/evictions/primaries";
 import { zoneOrder } from "../../ports/zones";
 import { selectedHosts } from "../../rolling/draining";
 import type { PlanStep, RunPlan } from "../../engine/plan";
 import { oneByOne } from "../../rolling/rolling";
 import { zoneByZone } from "../../rolling/zoneByZone";
-import type { DisruptionFacts } from "../../checks/facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import type { DrainPolicy } from "../../phases/hostScope";
 import type { Planned } from "../../rolling/preflight/check";
 

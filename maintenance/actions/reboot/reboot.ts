@@ -1,7 +1,7 @@
 import { isNode } from "../../../model/hosts";
 import { BlockedError } from "../../base/blockedError";
 import type { Io } from "../../base/io";
-import type { Finding } from "../../checks/check";
+import type { Finding } from "../../base/check";
 import { outagesOf } from "../../ports/outages";
 import type { Sequences } from "../../engine/action";
 import { rollingDowntime } from "../../rolling/rollingDowntime";

@@ -5,7 +5,7 @@ import type { Io } from "../../base/io";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, until } from "../../base/until";
-import { blocker, type Finding } from "../../checks/check";
+import { blocker, type Finding } from "../../base/check";
 import { isVerified, updatePowerRecord } from "../../ports/power";
 import type { HostSequence } from "../../engine/action";
 import { runState } from "../../engine/journal/runState";

@@ -4,7 +4,7 @@ import { StoredFormatError } from "../../../model/storedFormat";
 import type { RotationScope } from "../../../steps/rotation/rotationScripts";
 import { errorLine } from "../../base/errorLine";
 import type { Io } from "../../base/io";
-import { findingsOf } from "../../checks/check";
+import { findingsOf } from "../../base/check";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import type { HostKeys, RotationProgress } from "../../ports/rotation";
 import type { Job } from "../../engine/run";

@@ -1,8 +1,8 @@
-import { type Consent, isAccepted, type LossFinding } from "../../checks/disruption/losses";
+import { type Consent, isAccepted, type LossFinding } from "../../drain/checks/losses";
 import { allLosses } from "../../phases/pods/losses";
-import { ownerKey } from "../../ports/awaitedOwners";
+import { ownerKey } from "../../drain/objects/awaitedOwners";
 import type { BudgetView, EvictablePod } from "../../ports/pods";
-import { primaryBudgets } from "../../ports/primaries";
+import { primaryBudgets } from "../../drain/evictions/primaries";
 import type { InfrastructurePods, RunningCluster } from "../../ports/wholeCluster";
 
 /**

@@ -4,7 +4,7 @@ import { UnreachableError } from "../../adapters/ssh/remote";
 import { withLockCheck } from "../../base/lockGuard";
 import { unlessLockLost } from "../../base/lockErrors";
 import type { Phase } from "../../base/phase";
-import { isAccepted, type LossFinding } from "../../checks/disruption/losses";
+import { isAccepted, type LossFinding } from "../../drain/checks/losses";
 import { hasAgent, lackingAfter, PARALLEL } from "./shared";
 import type { ShutdownScope } from "./shutdownContext";
 

@@ -5,7 +5,7 @@ import type { Phase } from "../../base/phase";
 import type { RunningCluster, ShutdownRecord } from "../../ports/wholeCluster";
 import { summary } from "../../phases/awaitNonePending";
 import type { Scope } from "../../phases/hostScope";
-import type { Consent } from "../../checks/disruption/losses";
+import type { Consent } from "../../drain/checks/losses";
 import type { PodOrder } from "./podOrder";
 import type { PowerContext } from "./shared";
 import type { Part, TimeLimit } from "./timeLimit";

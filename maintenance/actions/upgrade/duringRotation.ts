@@ -1,5 +1,5 @@
 import { inventoryHosts } from "../../../model/inventory";
-import { blocker, type Finding } from "../../checks/check";
+import { blocker, type Finding } from "../../base/check";
 import { FINISH_ROTATION } from "../../ports/rotation";
 import { queryEach } from "../../base/queryEach";
 import type { RollingContext } from "../../phases/hostScope";

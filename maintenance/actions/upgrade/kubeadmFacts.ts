@@ -3,7 +3,7 @@ import { isOlder, oldestFirst, packagedRelease, type Release } from "../../../mo
 import type { Addon } from "../../../steps/release/releaseScripts";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { errorLine } from "../../base/errorLine";
-import { findingsOf } from "../../checks/check";
+import { findingsOf } from "../../base/check";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import {
     type KubeadmCluster,

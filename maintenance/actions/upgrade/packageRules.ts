@@ -1,4 +1,4 @@
-import { type Finding, findingsOf, hostFindings, mergeSubjects } from "../../checks/check";
+import { type Finding, findingsOf, hostFindings, mergeSubjects } from "../../base/check";
 import { bootFindings, packageWarnings } from "../../checks/packages";
 import type { HostFacts, UpgradeChoices } from "./upgradeFacts";
 

@@ -1,6 +1,6 @@
-import { surgingPods, withoutSurging } from "../../checks/disruption/singlePods";
+import { surgingPods, withoutSurging } from "../../drain/checks/singlePods";
 import { plannedHosts } from "../../engine/plan";
-import type { DisruptionFacts } from "../../checks/facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import { packageFindings, packagesToInstall } from "./packageRules";
 import { drainedBy, ordered, type PlannedUpgrade, type HostUpgrade, type UpgradeOptions } from "./planUpgrade";
 import type { HostWork } from "./settings";

@@ -6,7 +6,7 @@ import { DeferredError } from "../../base/deferredError";
 import type { Io } from "../../base/io";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import { RefusedError } from "../../base/refusedError";
-import { findingLines, findingsOf } from "../../checks/check";
+import { findingLines, findingsOf } from "../../base/check";
 import { evaluate } from "../../checks/evaluate";
 import { hostsReachable } from "../../checks/hostsReachable";
 import { type HostPart, outagesOf } from "../../ports/outages";
@@ -34,7 +34,7 @@ import { longestWaitingFirst, type UnattendedRequest } from "../../rolling/unatt
 import { withBatchFacts } from "../../checks/facts/disruption/gatherBatchFacts";
 import { queryEach } from "../../base/queryEach";
 import { gatherDisruptionFacts } from "../../checks/facts/disruption/gatherDisruptionFacts";
-import type { DisruptionFacts } from "../../checks/facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
 import { moveServiceAddresses } from "../../phases/address/moveServiceAddresses";
 import { releaseAddress } from "../../phases/address/releaseAddress";

@@ -7,7 +7,7 @@ import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { errorLine } from "../../base/errorLine";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import { withoutName } from "../../base/withoutName";
-import { type Finding, findingsOf, hostFindings } from "../../checks/check";
+import { type Finding, findingsOf, hostFindings } from "../../base/check";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import type { PackageState } from "../../ports/hosts";
 import type { ManualEdit, NodePreview } from "../../ports/kubeadm";

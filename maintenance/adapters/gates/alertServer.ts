@@ -6,8 +6,8 @@ import { errorLine } from "../../base/errorLine";
 import { readTextFile } from "../../base/textFile";
 import { trusting } from "../../base/trust";
 import { NoAnswerError, isForbidden } from "../../ports/apiErrors";
-import type { ApiCaller } from "../kubernetes/apiCaller";
-import { readBody } from "../kubernetes/apiRead";
+import type { ApiCaller } from "../kubernetes/client/apiCaller";
+import { readBody } from "../kubernetes/client/apiRead";
 import { withHint } from "./hints";
 import { proxyPath, type Replica, replicasOf } from "./replicas";
 

@@ -3,10 +3,10 @@ import type { Duration } from "../../../model/duration";
 import { type AlertServer, type GateSource, NEVER_BLOCKING } from "../../../model/gates";
 import type { Clock } from "../../base/clock";
 import type { Blocker, HealthReadings, Labels } from "../../ports/health";
-import type { ApiCaller } from "../kubernetes/apiCaller";
-import { readBody } from "../kubernetes/apiRead";
-import { selectorText } from "../kubernetes/labelSelector";
-import { listPages } from "../kubernetes/listPages";
+import type { ApiCaller } from "../kubernetes/client/apiCaller";
+import { readBody } from "../kubernetes/client/apiRead";
+import { selectorText } from "../../drain/objects/labelSelector";
+import { listPages } from "../kubernetes/client/listPages";
 import { activeAlerts, querySeries, requireResentAlerts } from "./alerts";
 import { type Read, serverReaders } from "./alertServer";
 

@@ -1,8 +1,8 @@
 import type { V1EndpointSlice, V1Service } from "@kubernetes/client-node";
 import { orUndefined } from "../../ports/apiErrors";
-import type { ApiCaller } from "../kubernetes/apiCaller";
-import { readJson } from "../kubernetes/apiRead";
-import { listPages } from "../kubernetes/listPages";
+import type { ApiCaller } from "../kubernetes/client/apiCaller";
+import { readJson } from "../kubernetes/client/apiRead";
+import { listPages } from "../kubernetes/client/listPages";
 
 /** One server behind a Service. */
 export interface Replica {

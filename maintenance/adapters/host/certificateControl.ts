@@ -5,7 +5,7 @@ import { profileOf } from "../../../steps/hostProfile";
 import type { CertificateControl } from "../../ports/certificates";
 import type { Report } from "../../ports/report";
 import type { Clock } from "../../base/clock";
-import type { ApiCaller } from "../kubernetes/apiCaller";
+import type { ApiCaller } from "../kubernetes/client/apiCaller";
 import { parseKubeadmSettings, readKubeadmSettings } from "../kubernetes/kubeadmSettings";
 import { signKubeletRequest } from "../kubernetes/kubeletSigning";
 import { runDetached, type DetachedStep } from "../ssh/detachedStep";

@@ -26,7 +26,7 @@ import { MARK_REMOVAL } from "../../../steps/teardown/teardownScripts";
 import { type HostControl, type IngressRoute, type CheckResult, RebootInhibitedError } from "../../ports/hosts";
 import { isOnlyControlPlane } from "../../ports/outages";
 import { readDisk } from "../etcd/memberDisks";
-import type { ApiCaller } from "../kubernetes/apiCaller";
+import type { ApiCaller } from "../kubernetes/client/apiCaller";
 import { ingressPods } from "../proofs/ingressPods";
 import { closedIngress, whyIngressInconclusive, ingressCheck } from "../proofs/ingressCheck";
 import { podNetworkCheck, reachable } from "../proofs/podNetworkCheck";

@@ -5,9 +5,9 @@ import { STOP_KUBELET } from "../../../steps/apiServer/apiServerScripts";
 import { DISCONNECT_KUBELET, RECONNECT_KUBELET } from "../../../steps/kubelet/disconnectScripts";
 import { pauseKubeletScript, RESUME_KUBELET } from "../../../steps/kubelet/pauseScripts";
 import type { KubeletControl, PauseResult } from "../../ports/kubelets";
-import type { ApiCaller } from "../kubernetes/apiCaller";
-import { listPages } from "../kubernetes/listPages";
-import { restartsAfterOneTimeout } from "../kubernetes/podRisks";
+import type { ApiCaller } from "../kubernetes/client/apiCaller";
+import { listPages } from "../kubernetes/client/listPages";
+import { restartsAfterOneTimeout } from "../../drain/podRisks";
 import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
 

@@ -7,10 +7,10 @@ import { bracketed, familyOf, type IpFamily } from "../../../model/ipFamily";
 import { showProxiesScript } from "../../../steps/proofs/proxyScripts";
 import type { LastSync, ProxyControl } from "../../ports/proxies";
 import { ApiError, CONFLICT, orUndefined } from "../../ports/apiErrors";
-import type { ApiCaller } from "../kubernetes/apiCaller";
-import { writeJson } from "../kubernetes/apiRead";
-import { listPages } from "../kubernetes/listPages";
-import { serves } from "../kubernetes/podView";
+import type { ApiCaller } from "../kubernetes/client/apiCaller";
+import { writeJson } from "../kubernetes/client/apiRead";
+import { listPages } from "../kubernetes/client/listPages";
+import { serves } from "../../drain/objects/podView";
 import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
 

@@ -9,7 +9,7 @@ import { findSnapshot } from "../../ports/findSnapshot";
 import { isOnlyControlPlane } from "../../ports/outages";
 import type { AddonControl, ReleaseControl } from "../../ports/releases";
 import type { Report, Reporter } from "../../ports/report";
-import type { ApiCaller } from "../kubernetes/apiCaller";
+import type { ApiCaller } from "../kubernetes/client/apiCaller";
 import { removedApisInUse } from "../kubernetes/upgradeObstacles";
 import { webhooksWithoutBackend } from "../kubernetes/webhookBackends";
 import type { Remote } from "../ssh/remote";

@@ -4,10 +4,10 @@ import type { Duration } from "../../../model/duration";
 import { API_SERVER_NAME, checkApiServerIdentity, trusting } from "../../base/trust";
 import type { ApiServerPath, Readiness } from "../../ports/components";
 import { ApiError } from "../../ports/apiErrors";
-import { openApiCaller } from "./apiCaller";
-import { readBody } from "./apiRead";
-import { useDial } from "./dial";
-import type { ClusterAccess } from "./kubeconfig";
+import { openApiCaller } from "./client/apiCaller";
+import { readBody } from "./client/apiRead";
+import { useDial } from "./client/dial";
+import type { ClusterAccess } from "./client/kubeconfig";
 
 /** The statuses of a server that refuses anonymous requests. */
 const REFUSALS = [401, 403];

@@ -2,10 +2,10 @@ import type { V1LabelSelector, V1PersistentVolumeClaim } from "@kubernetes/clien
 import { matchesWildcard } from "../../../model/matchesWildcard";
 import type { BackupSchedule, EndedBackup } from "../../ports/components";
 import { orUndefined } from "../../ports/apiErrors";
-import type { ApiCaller } from "./apiCaller";
-import { freshReads } from "./clusterReads";
-import { labelTest } from "./labelSelector";
-import { listPages } from "./listPages";
+import type { ApiCaller } from "./client/apiCaller";
+import { freshReads } from "./client/freshReads";
+import { labelTest } from "../../drain/objects/labelSelector";
+import { listPages } from "./client/listPages";
 
 interface Metadata {
     readonly namespace: string;

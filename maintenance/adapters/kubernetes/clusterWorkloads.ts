@@ -1,8 +1,8 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import type { InfrastructurePods } from "../../ports/wholeCluster";
-import type { ApiCaller } from "./apiCaller";
+import type { ApiCaller } from "./client/apiCaller";
 import { readEach } from "../../base/readEach";
-import { freshReads } from "./clusterReads";
+import { freshReads } from "./client/freshReads";
 import { failClosedWebhooks } from "./webhookBackends";
 
 /** NFS and iSCSI. */

@@ -1,8 +1,8 @@
 import type { V1ContainerStateTerminated, V1Pod } from "@kubernetes/client-node";
 import type { ComponentCrash } from "../../ports/components";
-import type { ApiCaller } from "./apiCaller";
-import { readBody } from "./apiRead";
-import { listedIn } from "./listResponse";
+import type { ApiCaller } from "./client/apiCaller";
+import { readBody } from "./client/apiRead";
+import { listedIn } from "./client/listResponse";
 
 const PODS = "/api/v1/namespaces/kube-system/pods";
 const ELECTED = ["kube-controller-manager", "kube-scheduler"];

@@ -1,10 +1,10 @@
 import type { V1DaemonSet, VersionInfo, V1Deployment, V1Pod } from "@kubernetes/client-node";
 import type { ReplicaCount, ComponentReadings } from "../../ports/components";
-import type { ApiCaller } from "./apiCaller";
-import { readJson } from "./apiRead";
+import type { ApiCaller } from "./client/apiCaller";
+import { readJson } from "./client/apiRead";
 import { readBackupSchedules } from "./backupSchedules";
 import { readEach } from "../../base/readEach";
-import { freshReads } from "./clusterReads";
+import { freshReads } from "./client/freshReads";
 import { componentCrashes } from "./componentCrashes";
 import { sandboxFailures } from "./sandboxFailures";
 

@@ -3,12 +3,12 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { type ResourceCheck, resourceChecks } from "../../../model/resourceChecks";
 import type { HealthResult } from "../../ports/health";
 import { orUndefined } from "../../ports/apiErrors";
-import type { ApiCaller } from "./apiCaller";
-import { collectionPath, orUnreadable, resourcesOf } from "./apiResources";
+import type { ApiCaller } from "./client/apiCaller";
+import { collectionPath, orUnreadable, resourcesOf } from "./client/apiResources";
 import type { MetadataOnly } from "../../ports/clusterReads";
 import { readEach } from "../../base/readEach";
-import { selectorText } from "./labelSelector";
-import { listPages } from "./listPages";
+import { selectorText } from "../../drain/objects/labelSelector";
+import { listPages } from "./client/listPages";
 
 /** Evaluates the built-in and the declared health checks. @throws NoAnswerError when no API server responds */
 export async function healthResults(

@@ -3,8 +3,8 @@ import { parse } from "yaml";
 import { z } from "zod";
 import type { KubeadmSettings } from "../../../steps/certificates/certificateScripts";
 import { orUndefined } from "../../ports/apiErrors";
-import type { ApiCaller } from "./apiCaller";
-import { readJson } from "./apiRead";
+import type { ApiCaller } from "./client/apiCaller";
+import { readJson } from "./client/apiRead";
 
 /** Drops every other field: the extra arguments of components may contain secrets. */
 const schema = z.object({

@@ -5,9 +5,9 @@ import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errorLine";
 import { until } from "../../base/until";
 import { ApiError, CONFLICT, NoAnswerError } from "../../ports/apiErrors";
-import type { ApiCaller } from "./apiCaller";
-import { readJson, writeJson } from "./apiRead";
-import { retryOnConflict } from "./retryOnConflict";
+import type { ApiCaller } from "./client/apiCaller";
+import { readJson, writeJson } from "./client/apiRead";
+import { retryOnConflict } from "./client/retryOnConflict";
 
 /** The controller manager signs the request, and may first have to elect a new leader. */
 const DEADLINE = Duration.seconds(90);

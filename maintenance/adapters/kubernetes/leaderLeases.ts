@@ -1,7 +1,7 @@
 import type { V1Lease } from "@kubernetes/client-node";
 import type { LeaderReadings, LeaseFacts } from "../../ports/leaders";
-import type { ApiCaller } from "./apiCaller";
-import { readJson } from "./apiRead";
+import type { ApiCaller } from "./client/apiCaller";
+import { readJson } from "./client/apiRead";
 
 /** Leases of scheduler and controller manager over the Kubernetes API. */
 export function openLeaders(api: ApiCaller): LeaderReadings {

@@ -9,14 +9,14 @@ import type {
 } from "@kubernetes/client-node";
 import { EXCLUSION } from "../../ports/nodes";
 import type { LoadBalancedService } from "../../ports/services";
-import type { ApiCaller } from "./apiCaller";
+import type { ApiCaller } from "./client/apiCaller";
 import { readEach } from "../../base/readEach";
-import { freshReads } from "./clusterReads";
-import { labelTest } from "./labelSelector";
-import { endpointSlices } from "./endpoints";
-import { controllerOf, isReady, serves } from "./podView";
+import { freshReads } from "./client/freshReads";
+import { labelTest } from "../../drain/objects/labelSelector";
+import { endpointSlices } from "../../drain/objects/endpoints";
+import { controllerOf, isReady, serves } from "../../drain/objects/podView";
 import { orEmpty } from "../../ports/apiErrors";
-import { listPages } from "./listPages";
+import { listPages } from "./client/listPages";
 
 const METALLB = "/apis/metallb.io/v1beta1";
 const POOL_ANNOTATION = "metallb.io/ip-allocated-from-pool";

@@ -2,12 +2,12 @@ import type { V1Service, V1Pod } from "@kubernetes/client-node";
 import type { ClusterInventory } from "../../../model/inventory";
 import { settableBalancers } from "../../ports/balancers";
 import type { MovableIngress } from "../../ports/services";
-import type { ApiCaller } from "./apiCaller";
+import type { ApiCaller } from "./client/apiCaller";
 import type { ClusterReads } from "../../ports/clusterReads";
 import { readEach } from "../../base/readEach";
-import { freshReads } from "./clusterReads";
-import { labelTest } from "./labelSelector";
-import { belongsToNode, hostPorts, isFinished, isReady } from "./podView";
+import { freshReads } from "./client/freshReads";
+import { labelTest } from "../../drain/objects/labelSelector";
+import { belongsToNode, hostPorts, isFinished, isReady } from "../../drain/objects/podView";
 import { orEmpty } from "../../ports/apiErrors";
 
 /** The inventory's ingress backends whose servers go up and down as pods move. A DaemonSet's backend is not among them. */

@@ -12,16 +12,16 @@ import {
     CORDONED_BY,
 } from "../../ports/nodes";
 import { orUndefined } from "../../ports/apiErrors";
-import type { ApiCaller } from "./apiCaller";
-import { attachedVolumes } from "./attachedVolumes";
-import { retryOnConflict } from "./retryOnConflict";
-import { patchBody, readJson, writeJson } from "./apiRead";
+import type { ApiCaller } from "./client/apiCaller";
+import { attachedVolumes } from "../../drain/volumes/attachedVolumes";
+import { retryOnConflict } from "./client/retryOnConflict";
+import { patchBody, readJson, writeJson } from "./client/apiRead";
 import type { ClusterReads, MetadataOnly } from "../../ports/clusterReads";
-import { freshReads, METADATA_ONLY } from "./clusterReads";
-import { listPages } from "./listPages";
-import { missingLocalPods, nodeLocalPods, unreadyLocalPods, localPodKey } from "./nodeWork";
+import { freshReads, METADATA_ONLY } from "./client/freshReads";
+import { listPages } from "./client/listPages";
+import { missingLocalPods, nodeLocalPods, unreadyLocalPods, localPodKey } from "../../drain/nodeWork";
 import { nodeFacts, lacksFlannel } from "./node";
-import { podsOnNodes } from "./podsOnNodes";
+import { podsOnNodes } from "../../drain/objects/podsOnNodes";
 import { deletePod } from "./podDeletion";
 import {
     CORDON_TAINT,
@@ -33,10 +33,10 @@ import {
     readResources,
     requestsOf,
     sum,
-} from "./podView";
+} from "../../drain/objects/podView";
 import { readRebooters } from "./rebooters";
 import { readRemediators } from "./remediation";
-import { strandedPods } from "./strandedPods";
+import { strandedPods } from "../../drain/strandedPods";
 
 /** Taints nodes that are still to be rebooted, so that the scheduler prefers the others. */
 export const AVOIDED_TAINT = "quorate.dev/reboot-pending";

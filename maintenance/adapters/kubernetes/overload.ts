@@ -3,8 +3,8 @@ import type { Duration } from "../../../model/duration";
 import { errorLine } from "../../base/errorLine";
 import { OVERLOAD, type Overload } from "../../ports/faults";
 import { ApiError } from "../../ports/apiErrors";
-import type { ApiCaller } from "./apiCaller";
-import { readBody } from "./apiRead";
+import type { ApiCaller } from "./client/apiCaller";
+import { readBody } from "./client/apiRead";
 
 /** The server scans every pod, and returns none, so the load is on its CPU, and neither on its memory nor on the network. */
 const SCAN = { path: "/api/v1/pods", query: { labelSelector: "quorate.dev/drill=overload" } };

@@ -1,5 +1,5 @@
 import type { V1Pod } from "@kubernetes/client-node";
-import { PROBE_LABEL, isProbePod } from "./podView";
+import { PROBE_LABEL, isProbePod } from "../../drain/objects/podView";
 
 /** kubelet stops a pod that a failed check or a killed run has left. */
 const LIFETIME_SECONDS = 3600;

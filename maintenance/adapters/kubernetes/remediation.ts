@@ -1,11 +1,11 @@
 import type { V1LabelSelector, V1Node } from "@kubernetes/client-node";
 import { type NodeHealthCheck, REMEDIATION_EXCLUSION, type Remediators } from "../../ports/nodes";
 import { orUndefined, isForbidden } from "../../ports/apiErrors";
-import type { ApiCaller } from "./apiCaller";
-import { readJson } from "./apiRead";
+import type { ApiCaller } from "./client/apiCaller";
+import { readJson } from "./client/apiRead";
 import type { ClusterReads } from "../../ports/clusterReads";
-import { labelTest } from "./labelSelector";
-import { listPages } from "./listPages";
+import { labelTest } from "../../drain/objects/labelSelector";
+import { listPages } from "./client/listPages";
 
 const MEDIK8S = "/apis/remediation.medik8s.io/v1alpha1";
 /** Cluster API sets these on the Node of each Machine. */

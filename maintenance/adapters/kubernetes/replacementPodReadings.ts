@@ -1,9 +1,9 @@
 import type { ReplacementPodReadings } from "../../ports/replacementPods";
-import type { ApiCaller } from "./apiCaller";
-import { freshReads } from "./clusterReads";
-import { unscheduledPods, unschedulablePods, workloadEvidence } from "./replacementPods";
+import type { ApiCaller } from "./client/apiCaller";
+import { freshReads } from "./client/freshReads";
+import { unscheduledPods, unschedulablePods, workloadEvidence } from "../../drain/replacements/replacementPods";
 import { systemClock } from "../../base/clock";
-import { preemptions } from "./preemptions";
+import { preemptions } from "../../drain/replacements/preemptions";
 
 /** Replacement pods over the Kubernetes API. */
 export function openReplacementPods(api: ApiCaller): ReplacementPodReadings {

@@ -1,14 +1,14 @@
 import type { V1Deployment } from "@kubernetes/client-node";
 import { createHash } from "node:crypto";
-import { ownerKey } from "../../ports/awaitedOwners";
+import { ownerKey } from "../../drain/objects/awaitedOwners";
 import type { RolloutChanges } from "../../ports/rollouts";
 import { ApiError, CONFLICT, NoAnswerError, orUndefined } from "../../ports/apiErrors";
-import type { ApiCaller } from "./apiCaller";
-import { patchBody } from "./apiRead";
-import { freshReads } from "./clusterReads";
+import type { ApiCaller } from "./client/apiCaller";
+import { patchBody } from "./client/apiRead";
+import { freshReads } from "./client/freshReads";
 import { RESTARTED_AT, restartedAt } from "./deployment";
-import { listPages } from "./listPages";
-import { retryOnConflict } from "./retryOnConflict";
+import { listPages } from "./client/listPages";
+import { retryOnConflict } from "./client/retryOnConflict";
 import { deploymentOf, isStaying, lacking } from "./rolloutStatus";
 
 /**

@@ -1,13 +1,13 @@
 import pLimit from "p-limit";
-import { ownerKey } from "../../ports/awaitedOwners";
+import { ownerKey } from "../../drain/objects/awaitedOwners";
 import type { EvictablePod } from "../../ports/pods";
 import type { AbandonedPod, MovingPod, RolloutControl, SinglePod, SurgeSettings } from "../../ports/rollouts";
-import type { ApiCaller } from "./apiCaller";
+import type { ApiCaller } from "./client/apiCaller";
 import type { ClusterReads } from "../../ports/clusterReads";
-import { freshReads } from "./clusterReads";
+import { freshReads } from "./client/freshReads";
 import { restartedAt } from "./deployment";
 import { orEmpty } from "../../ports/apiErrors";
-import { wantedPods } from "./podOwners";
+import { wantedPods } from "../../drain/objects/podOwners";
 import { heldDeployments, restartDenial, rolloutChanges } from "./rolloutChanges";
 import { deploymentOf, isStarting, isStaying, lacking, replicaFailure } from "./rolloutStatus";
 import { surgeObstacle } from "./surgeObstacle";

@@ -6,8 +6,8 @@ import { faultRecordSchema, type FaultStore } from "../../ports/faultRecord";
 import { powerRecordSchema, type PowerStore } from "../../ports/power";
 import type { LeaseRecord, RunLease, RunMirror } from "../../ports/runStore";
 import { ApiError, CONFLICT, NOT_FOUND, orUndefined } from "../../ports/apiErrors";
-import type { ApiCaller } from "./apiCaller";
-import { readJson, writeJson } from "./apiRead";
+import type { ApiCaller } from "./client/apiCaller";
+import { readJson, writeJson } from "./client/apiRead";
 
 // The objects in kube-system in which quorate keeps its state: the Lease that is the cluster lock, and ConfigMaps.
 

@@ -1,9 +1,9 @@
 import type { CoreV1Event, V1Pod } from "@kubernetes/client-node";
 import { redact } from "../../base/redact";
 import type { SandboxFailure } from "../../ports/components";
-import type { ApiCaller } from "./apiCaller";
-import { readBody } from "./apiRead";
-import { listedIn } from "./listResponse";
+import type { ApiCaller } from "./client/apiCaller";
+import { readBody } from "./client/apiRead";
+import { listedIn } from "./client/listResponse";
 
 /** A sample is enough to name a node, and keeps the cost independent of the cluster's size. */
 const LIMIT = "500";

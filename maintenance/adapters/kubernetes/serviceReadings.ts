@@ -1,6 +1,6 @@
 import type { ClusterInventory } from "../../../model/inventory";
 import type { ServiceReadings } from "../../ports/services";
-import type { ApiCaller } from "./apiCaller";
+import type { ApiCaller } from "./client/apiCaller";
 import { loadBalancedServices } from "./loadBalancedServices";
 import { movableIngress } from "./movableIngress";
 

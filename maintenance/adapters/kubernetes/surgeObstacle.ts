@@ -3,8 +3,8 @@ import { specSurgeObstacle, writableSharedVolumes } from "../../../policies/grap
 import type { Value } from "../../../policies/graph/value";
 import type { EvictablePod } from "../../ports/pods";
 import type { ClusterReads } from "../../ports/clusterReads";
-import { labelTest } from "./labelSelector";
-import { quotaObstacle } from "./quotas";
+import { labelTest } from "../../drain/objects/labelSelector";
+import { quotaObstacle } from "../../drain/scheduling/quotas";
 
 /**
  * Why a Deployment cannot start a new pod on another node before its only pod terminates; empty if it can.

@@ -3,8 +3,8 @@ import type { V1ConfigMap } from "@kubernetes/client-node";
 import { refuseNewerFormat, STORED_FORMATS, StoredFormatError } from "../../../model/storedFormat";
 import { unattendedSchema, type UnattendedState, type UnattendedStore } from "../../ports/unattended";
 import { ApiError, CONFLICT, orUndefined } from "../../ports/apiErrors";
-import type { ApiCaller } from "./apiCaller";
-import { readJson, writeJson } from "./apiRead";
+import type { ApiCaller } from "./client/apiCaller";
+import { readJson, writeJson } from "./client/apiRead";
 
 /** The ConfigMap with the state of unattended runs. */
 export const UNATTENDED_NAME = "quorate-unattended";

@@ -1,11 +1,11 @@
 import type { V1APIGroup, V1APIResourceList, V1ObjectMeta } from "@kubernetes/client-node";
 import { Version } from "../../../model/version";
 import { orUndefined } from "../../ports/apiErrors";
-import type { ApiCaller } from "./apiCaller";
-import { readJson } from "./apiRead";
+import type { ApiCaller } from "./client/apiCaller";
+import { readJson } from "./client/apiRead";
 import { readEach } from "../../base/readEach";
-import { METADATA_ONLY } from "./clusterReads";
-import { listPages } from "./listPages";
+import { METADATA_ONLY } from "./client/freshReads";
+import { listPages } from "./client/listPages";
 
 /** A resource in an API version that Kubernetes stops serving. */
 export interface RemovedApi {

@@ -5,12 +5,12 @@ import type {
     V1ValidatingWebhookConfiguration,
 } from "@kubernetes/client-node";
 import { orUndefined } from "../../ports/apiErrors";
-import type { ApiCaller } from "./apiCaller";
-import { readJson } from "./apiRead";
+import type { ApiCaller } from "./client/apiCaller";
+import { readJson } from "./client/apiRead";
 import { readEach } from "../../base/readEach";
-import { parseLean } from "./leanJson";
-import { listPages } from "./listPages";
-import { listedIn } from "./listResponse";
+import { parseLean } from "./client/leanJson";
+import { listPages } from "./client/listPages";
+import { listedIn } from "./client/listResponse";
 
 interface ServiceName {
     readonly namespace: string;

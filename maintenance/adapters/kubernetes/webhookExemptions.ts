@@ -1,9 +1,9 @@
 import type { V1ValidatingWebhook, V1ValidatingWebhookConfiguration } from "@kubernetes/client-node";
 import { errorLine } from "../../base/errorLine";
-import { createBody, patchBody } from "./apiRead";
-import type { ApiCaller } from "./apiCaller";
-import { listPages } from "./listPages";
-import { retryOnConflict } from "./retryOnConflict";
+import { createBody, patchBody } from "./client/apiRead";
+import type { ApiCaller } from "./client/apiCaller";
+import { listPages } from "./client/listPages";
+import { retryOnConflict } from "./client/retryOnConflict";
 
 // A webhook that fails closed on Nodes blocks the uncordon, and kubelet's registration, that its own pods need to start.
 // One that also matches Leases keeps the scheduler from running. No webhook is called for a webhook configuration.

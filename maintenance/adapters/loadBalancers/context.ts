@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
-import type { ApiCaller } from "../kubernetes/apiCaller";
+import type { ApiCaller } from "../kubernetes/client/apiCaller";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, type Remote } from "../ssh/remote";
 import type { Clock } from "../../base/clock";

@@ -4,11 +4,11 @@ import { onlyOwner } from "../../ports/address";
 import type { LaneSources } from "../../ports/laneSources";
 import { systemClock } from "../../base/clock";
 import { openEtcd } from "../etcd/etcdctl";
-import { openApiCaller } from "../kubernetes/apiCaller";
+import { openApiCaller } from "../kubernetes/client/apiCaller";
 import { openEtcdLeader } from "../etcd/etcdLeader";
-import type { ClusterAccess } from "../kubernetes/kubeconfig";
+import type { ClusterAccess } from "../kubernetes/client/kubeconfig";
 import { nodeStates } from "../kubernetes/nodeStates";
-import { apiServers } from "../kubernetes/apiUrls";
+import { apiServers } from "../kubernetes/client/apiUrls";
 import type { Remote } from "../ssh/remote";
 import { endpointPorts } from "../loadBalancers/endpoint";
 

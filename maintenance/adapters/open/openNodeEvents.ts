@@ -2,10 +2,10 @@ import { randomBytes } from "node:crypto";
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import type { NodeEvents } from "../../ports/nodes";
-import { openApiCaller } from "../kubernetes/apiCaller";
-import { writeJson } from "../kubernetes/apiRead";
-import type { ClusterAccess } from "../kubernetes/kubeconfig";
-import { apiServers } from "../kubernetes/apiUrls";
+import { openApiCaller } from "../kubernetes/client/apiCaller";
+import { writeJson } from "../kubernetes/client/apiRead";
+import type { ClusterAccess } from "../kubernetes/client/kubeconfig";
+import { apiServers } from "../kubernetes/client/apiUrls";
 
 /** Short, because a run waits for its last Event before it exits. */
 const TIMEOUT = Duration.seconds(2);

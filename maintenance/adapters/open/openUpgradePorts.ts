@@ -7,8 +7,8 @@ import type { ReadObject } from "../kubeadm/clusterObjects";
 import { openKubeadmControl } from "../kubeadm/kubeadmControl";
 import { kubeadmAddons, kubeadmReleases } from "../kubeadm/kubeadmReleases";
 import { orUndefined } from "../../ports/apiErrors";
-import type { ApiCaller } from "../kubernetes/apiCaller";
-import { readJson } from "../kubernetes/apiRead";
+import type { ApiCaller } from "../kubernetes/client/apiCaller";
+import { readJson } from "../kubernetes/client/apiRead";
 import type { Remote } from "../ssh/remote";
 
 /** The ports that change a cluster's version: to the release that its stack declares, or else to one from packages. */

@@ -1,12 +1,12 @@
 import type { Duration } from "../../../model/duration";
 import { type ClusterInventory, inventoryHosts } from "../../../model/inventory";
 import { openMachines } from "../power/machineControl";
-import { readAdminAccess } from "../kubernetes/accessOverSsh";
-import { openApiCaller } from "../kubernetes/apiCaller";
-import { apiServers } from "../kubernetes/apiUrls";
-import { workloadFaults } from "../kubernetes/clusterFaults";
+import { readAdminAccess } from "../kubernetes/client/accessOverSsh";
+import { openApiCaller } from "../kubernetes/client/apiCaller";
+import { apiServers } from "../kubernetes/client/apiUrls";
+import { workloadFaults } from "../../drain/clusterFaults";
 import { infrastructurePods } from "../kubernetes/clusterWorkloads";
-import { withSshFallback } from "../kubernetes/sshFallback";
+import { withSshFallback } from "../kubernetes/client/sshFallback";
 import { exemptFromWebhooks, restoreWebhooks } from "../kubernetes/webhookExemptions";
 import { inventoryHost } from "../ssh/inventoryHost";
 import type { Remote, Tunnels } from "../ssh/remote";
@@ -15,7 +15,7 @@ import { servingHosts } from "../../ports/recoveryPorts";
 import type { ShutdownStore, WholeCluster } from "../../ports/wholeCluster";
 import { openClusterPorts } from "./openClusterPorts";
 import { openRecoveryPorts } from "./openRecoveryPorts";
-import { freshReads } from "../kubernetes/clusterReads";
+import { freshReads } from "../kubernetes/client/freshReads";
 
 /** Opens the real ports for a shutdown and a start. @param timeout for each request */
 export function openWholeCluster(

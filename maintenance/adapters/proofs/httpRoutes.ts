@@ -1,7 +1,7 @@
 import type { IngressRoute } from "../../ports/hosts";
 import { ApiError } from "../../ports/apiErrors";
-import type { ApiCaller } from "../kubernetes/apiCaller";
-import { listPages } from "../kubernetes/listPages";
+import type { ApiCaller } from "../kubernetes/client/apiCaller";
+import { listPages } from "../kubernetes/client/listPages";
 import { type DeclaredRoute, selectRoutes } from "./ingressRoutes";
 
 interface Metadata {

@@ -5,7 +5,7 @@ import { isAmong, type ServerName } from "../../ports/downServers";
 import type { IngressRoute, CheckResult } from "../../ports/hosts";
 import { hasNoReadyPod, type MovableIngress } from "../../ports/services";
 import { errorLine } from "../../base/errorLine";
-import type { ApiCaller } from "../kubernetes/apiCaller";
+import type { ApiCaller } from "../kubernetes/client/apiCaller";
 import { movableIngress } from "../kubernetes/movableIngress";
 import { httpRoutes } from "./httpRoutes";
 import { ingressRoutes } from "./ingressRoutes";

@@ -2,9 +2,9 @@ import type { Duration } from "../../../model/duration";
 import { RefusedError } from "../../base/refusedError";
 import { accountName } from "../../base/userName";
 import { ApiError, CONFLICT, orUndefined } from "../../ports/apiErrors";
-import type { ApiCaller } from "../kubernetes/apiCaller";
-import { applyBody, createBody, patchBody, readJson, writeJson } from "../kubernetes/apiRead";
-import { signingKeyOf } from "../kubernetes/serviceAccountToken";
+import type { ApiCaller } from "../kubernetes/client/apiCaller";
+import { applyBody, createBody, patchBody, readJson, writeJson } from "../kubernetes/client/apiRead";
+import { signingKeyOf } from "../kubernetes/client/serviceAccountToken";
 import { listBindings, ownerOf, type UserRole } from "./listUsers";
 import { deleteUser, readAccount, type UserBindings } from "./revokeUser";
 import {

@@ -1,7 +1,7 @@
 import { ApiError } from "../../ports/apiErrors";
-import type { ApiCaller } from "../kubernetes/apiCaller";
-import { readBody } from "../kubernetes/apiRead";
-import { listPages } from "../kubernetes/listPages";
+import type { ApiCaller } from "../kubernetes/client/apiCaller";
+import { readBody } from "../kubernetes/client/apiRead";
+import { listPages } from "../kubernetes/client/listPages";
 import {
     ACCOUNTS_PATH,
     type Binding,

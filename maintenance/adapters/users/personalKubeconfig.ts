@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import type { ClusterInventory } from "../../../model/inventory";
 import { RefusedError } from "../../base/refusedError";
-import type { ClusterAccess } from "../kubernetes/kubeconfig";
+import type { ClusterAccess } from "../kubernetes/client/kubeconfig";
 
 /** A kubeconfig's entry for a cluster. */
 export interface ClusterEntry {

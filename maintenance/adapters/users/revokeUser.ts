@@ -1,8 +1,8 @@
 import { RefusedError } from "../../base/refusedError";
 import { accountName } from "../../base/userName";
 import { orUndefined } from "../../ports/apiErrors";
-import type { ApiCaller } from "../kubernetes/apiCaller";
-import { readJson, writeJson } from "../kubernetes/apiRead";
+import type { ApiCaller } from "../kubernetes/client/apiCaller";
+import { readJson, writeJson } from "../kubernetes/client/apiRead";
 import { listBindings, ownerOf } from "./listUsers";
 import { ACCOUNTS_PATH, type Binding, bindingsPath, bindsAccount, isUserObject, type UserObject } from "./userObjects";
 

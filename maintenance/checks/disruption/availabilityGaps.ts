@@ -1,5 +1,5 @@
-import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
-import { type Check, staysUp, warning } from "../check";
+import type { DisruptionFacts } from "../../ports/disruptionFacts";
+import { type Check, staysUp, warning } from "../../base/check";
 
 /** A warning: the operator may accept failed requests. */
 export const availabilityGaps: Check<DisruptionFacts> = {

@@ -1,11 +1,11 @@
 import { type BatchLimit, batchSize } from "../../ports/batchLimit";
 import { outagesOf } from "../../ports/outages";
-import { primariesLast } from "../../ports/primaries";
+import { primariesLast } from "../../drain/evictions/primaries";
 import { byZone, hostZones } from "../../ports/zones";
-import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import { BATCH_CHECKS } from "../checks";
-import { capacity } from "./capacity";
-import { fitTogether } from "./fitTogether";
+import { capacity } from "../../drain/checks/capacity";
+import { fitTogether } from "../../drain/checks/fitTogether";
 import { oneIngress } from "./ingress";
 import { oneMember } from "./oneMember";
 

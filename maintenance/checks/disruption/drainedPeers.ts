@@ -6,7 +6,7 @@ import {
 } from "../../../model/inventory";
 import { drainedText, drainOf, dutiesOf } from "../../ports/drains";
 import type { SharedFacts } from "../facts/sharedFacts";
-import { blocker, type Check } from "../check";
+import { blocker, type Check } from "../../base/check";
 
 /**
  * A host may go down only if no drained host has the same role. For control planes and etcd members, this applies even

@@ -1,5 +1,5 @@
-import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
-import { blocker, staysUp, type Check, type PlannedDisruption } from "../check";
+import type { DisruptionFacts } from "../../ports/disruptionFacts";
+import { blocker, staysUp, type Check, type PlannedDisruption } from "../../base/check";
 
 /** Ingress hosts are taken down one at a time. */
 export const oneIngress: Check<Pick<DisruptionFacts, "inventory">> = {

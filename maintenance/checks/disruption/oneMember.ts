@@ -1,6 +1,6 @@
 import { hasMember } from "../../../model/inventory";
 import type { MemberFacts } from "../facts/sharedFacts";
-import { blocker, type Check } from "../check";
+import { blocker, type Check } from "../../base/check";
 
 /**
  * At most one etcd member goes down at a time. This applies even if a quorum would remain, because etcd must also

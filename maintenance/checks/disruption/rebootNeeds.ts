@@ -1,5 +1,5 @@
-import type { DisruptionFacts } from "../facts/disruption/disruptionFacts";
-import { blocker, staysUp, type Check } from "../check";
+import type { DisruptionFacts } from "../../ports/disruptionFacts";
+import { blocker, staysUp, type Check } from "../../base/check";
 
 /** With `--only-required`, every selected host can report whether it needs a reboot. */
 export const rebootNeeds: Check<DisruptionFacts> = {

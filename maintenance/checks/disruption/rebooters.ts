@@ -1,6 +1,6 @@
 import type { Rebooter } from "../../ports/nodes";
 import type { SharedFacts } from "../facts/sharedFacts";
-import { blocker, type Check, type Finding } from "../check";
+import { blocker, type Check, type Finding } from "../../base/check";
 
 /** Two tools with separate locks can take two control planes down at once. */
 export const otherRebooters: Check<SharedFacts> = {

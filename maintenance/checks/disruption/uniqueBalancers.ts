@@ -1,5 +1,5 @@
 import type { SharedFacts } from "../facts/sharedFacts";
-import { type Check, staysUp, warning } from "../check";
+import { type Check, staysUp, warning } from "../../base/check";
 import { canReplace } from "./drainedPeers";
 
 /**

@@ -14,7 +14,7 @@ import {
     type ClusterFacts,
     type Observation,
 } from "./clusterFacts";
-import type { DisruptionFacts } from "./disruption/disruptionFacts";
+import type { DisruptionFacts } from "../../ports/disruptionFacts";
 
 /** The fields of a node that status, plans and gates all evaluate. */
 export type NodeFacts = Pick<NodeView, "name" | "ready" | "notReadyReason" | "cordoned"> &

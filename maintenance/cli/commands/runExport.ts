@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { stringify } from "yaml";
 import { STORED_FORMATS } from "../../../model/storedFormat";
-import type { ApiCaller } from "../../adapters/kubernetes/apiCaller";
+import type { ApiCaller } from "../../adapters/kubernetes/client/apiCaller";
 import { EXIT } from "../../base/exitCodes";
 import { InterruptedError } from "../../base/interruptedError";
 import type { Io } from "../../base/io";

@@ -1,5 +1,5 @@
 import { ConfigError } from "../../../model/configError";
-import { readApis } from "../../adapters/kubernetes/apiResources";
+import { readApis } from "../../adapters/kubernetes/client/apiResources";
 import { systemClock } from "../../base/clock";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { ConfigError } from "../../../model/configError";
-import { KUBECONFIG_MAX_MIB, kubeconfigPaths, parseKubeconfig } from "../../adapters/kubernetes/kubeconfigFile";
-import { conflictsIn, merged, renamed } from "../../adapters/kubernetes/mergeKubeconfig";
+import { KUBECONFIG_MAX_MIB, kubeconfigPaths, parseKubeconfig } from "../../adapters/kubernetes/client/kubeconfigFile";
+import { conflictsIn, merged, renamed } from "../../adapters/kubernetes/client/mergeKubeconfig";
 import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";
 import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/refusedError";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { ConfigError } from "../../../model/configError";
 import type { Duration } from "../../../model/duration";
-import type { ClusterAccess } from "../../adapters/kubernetes/kubeconfig";
+import type { ClusterAccess } from "../../adapters/kubernetes/client/kubeconfig";
 import { readStackOutputs, type StackOutputs } from "../../adapters/pulumi/stackOutputs";
 import { errorLine } from "../../base/errorLine";
 import { EXIT, messageOf } from "../../base/exitCodes";

@@ -1,6 +1,6 @@
 import type { ClusterInventory } from "../../../model/inventory";
-import { type ClusterAccess, logIn } from "../../adapters/kubernetes/kubeconfig";
-import { ownCertificates } from "../../adapters/kubernetes/ownCertificates";
+import { type ClusterAccess, logIn } from "../../adapters/kubernetes/client/kubeconfig";
+import { ownCertificates } from "../../adapters/kubernetes/client/ownCertificates";
 import { openClusterPorts } from "../../adapters/open/openClusterPorts";
 import type { StackOutputs } from "../../adapters/pulumi/stackOutputs";
 import type { Remote, Tunnels } from "../../adapters/ssh/remote";

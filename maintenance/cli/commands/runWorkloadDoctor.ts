@@ -1,7 +1,7 @@
 import { ConfigError } from "../../../model/configError";
 import { orUndefined, isForbidden } from "../../ports/apiErrors";
-import { type ApiCaller, openApiCaller } from "../../adapters/kubernetes/apiCaller";
-import { readBody } from "../../adapters/kubernetes/apiRead";
+import { type ApiCaller, openApiCaller } from "../../adapters/kubernetes/client/apiCaller";
+import { readBody } from "../../adapters/kubernetes/client/apiRead";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { gatherWorkloadFacts, mayListAllPods } from "../../doctor/workloadFacts";

@@ -4,7 +4,7 @@ import {
     KUBECONFIG_MAX_MIB,
     kubeconfigPaths,
     parseKubeconfig,
-} from "../../adapters/kubernetes/kubeconfigFile";
+} from "../../adapters/kubernetes/client/kubeconfigFile";
 import { readTextFile } from "../../base/textFile";
 import type { UsedKubeconfig } from "./clusterNaming";
 

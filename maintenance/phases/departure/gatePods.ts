@@ -1,9 +1,9 @@
 import { Duration } from "../../../model/duration";
 import { MOVES } from "../../checks/checks";
 import { evaluate } from "../../checks/evaluate";
-import { degradedData } from "../../checks/disruption/faults";
-import { withoutSurging } from "../../checks/disruption/singlePods";
-import { kindToAwait } from "../../ports/awaitedOwners";
+import { degradedData } from "../../drain/checks/faults";
+import { withoutSurging } from "../../drain/checks/singlePods";
+import { kindToAwait } from "../../drain/objects/awaitedOwners";
 import type { EvictablePod, PodFault } from "../../ports/pods";
 import { gatherPodFacts } from "../../checks/facts/disruption/gatherPodFacts";
 import type { Phase } from "../../base/phase";

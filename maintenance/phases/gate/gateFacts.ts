@@ -1,11 +1,11 @@
 import { coalesced } from "../../base/coalesced";
 import { automaticRebootWarning, uncheckedReboots } from "../../checks/automaticReboots";
-import type { Finding } from "../../checks/check";
+import type { Finding } from "../../base/check";
 import { hostLocks, lockableHosts } from "../../ports/recoveryPorts";
 import { lockedCommand } from "../../ports/restore";
 import { queryEach } from "../../base/queryEach";
 import { gatherDisruptionFacts } from "../../checks/facts/disruption/gatherDisruptionFacts";
-import type { GateFacts } from "../../checks/facts/disruption/disruptionFacts";
+import type { GateFacts } from "../../ports/disruptionFacts";
 import { sharedHosts, pulumiActivity } from "../../checks/facts/pulumiActivity";
 import type { HostScope } from "../hostScope";
 

@@ -1,8 +1,8 @@
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
-import { isStateless } from "../../checks/disruption/evictions";
-import { dataVolumes } from "../../checks/disruption/losses";
-import { isServingOwner, kindToAwait, ownerLabel, ownerKey } from "../../ports/awaitedOwners";
+import { isStateless } from "../../drain/checks/evictions";
+import { dataVolumes } from "../../drain/checks/losses";
+import { isServingOwner, kindToAwait, ownerLabel, ownerKey } from "../../drain/objects/awaitedOwners";
 import type { EvictablePod, EvictionResult } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
 import { errorLine } from "../../base/errorLine";

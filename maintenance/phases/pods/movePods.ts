@@ -3,7 +3,7 @@ import { InterruptedError } from "../../base/interruptedError";
 import { unlessLockLost } from "../../base/lockErrors";
 import { oneLine } from "../../base/printable";
 import { untilOrLast } from "../../base/until";
-import { ownerKey } from "../../ports/awaitedOwners";
+import { ownerKey } from "../../drain/objects/awaitedOwners";
 import type { EvictablePod, EvictionResult } from "../../ports/pods";
 import type { HostScope, RollingContext } from "../hostScope";
 import { awaitProxies } from "./awaitProxies";

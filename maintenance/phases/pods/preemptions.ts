@@ -1,6 +1,6 @@
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
-import { ownerKey } from "../../ports/awaitedOwners";
+import { ownerKey } from "../../drain/objects/awaitedOwners";
 import type { EvictablePod } from "../../ports/pods";
 import type { Preemption } from "../../ports/replacementPods";
 import type { HostScope } from "../hostScope";

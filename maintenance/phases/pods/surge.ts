@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { ownerLabel } from "../../ports/awaitedOwners";
+import { ownerLabel } from "../../drain/objects/awaitedOwners";
 import type { HostScope } from "../hostScope";
 import type { MovingPod, SinglePod, SurgedPod } from "../../ports/rollouts";
 import { unlessLockLost } from "../../base/lockErrors";

@@ -2,7 +2,7 @@ import type { V1Pod } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
 import { BlockedError } from "../../base/blockedError";
 import { DeadlineError } from "../../base/until";
-import { ownerLabel, ownerKey } from "../../ports/awaitedOwners";
+import { ownerLabel, ownerKey } from "../../drain/objects/awaitedOwners";
 import type { MovingPod, SurgedPod } from "../../ports/rollouts";
 import type { HostScope } from "../hostScope";
 import { retryUntilAccepted } from "../retryUntilAccepted";

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { coalesced } from "../../base/coalesced";
-import { ownerKey } from "../../ports/awaitedOwners";
+import { ownerKey } from "../../drain/objects/awaitedOwners";
 import type { Workload } from "../../ports/pods";
 import type { UnschedulablePod } from "../../ports/replacementPods";
 import type { HostScope } from "../hostScope";

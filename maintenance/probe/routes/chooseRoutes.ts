@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
-import type { ApiCaller } from "../../adapters/kubernetes/apiCaller";
+import type { ApiCaller } from "../../adapters/kubernetes/client/apiCaller";
 import { shortList } from "../../base/shortList";
 import type { Application } from "../applications";
 import {

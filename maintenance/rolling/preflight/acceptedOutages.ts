@@ -1,4 +1,4 @@
-import { blocker } from "../../checks/check";
+import { blocker } from "../../base/check";
 import { ingressBackendsOf, type Outage } from "../../ports/outages";
 import { plannedOutages } from "../../engine/plannedOutages";
 import { plannedHosts } from "../../engine/plan";

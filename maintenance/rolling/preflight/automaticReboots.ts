@@ -1,5 +1,5 @@
 import { automaticRebootWarning, uncheckedReboots } from "../../checks/automaticReboots";
-import { type Finding, mergeSubjects } from "../../checks/check";
+import { type Finding, mergeSubjects } from "../../base/check";
 import { plannedHosts } from "../../engine/plan";
 import { queryEach } from "../../base/queryEach";
 import type { PreflightCheck } from "./check";

@@ -1,6 +1,6 @@
 import { errorLine } from "../../base/errorLine";
 import { withoutName } from "../../base/withoutName";
-import { type Finding, hostFindings, withSeverity } from "../../checks/check";
+import { type Finding, hostFindings, withSeverity } from "../../base/check";
 import { bootFindings } from "../../checks/packages";
 import type { HostReadings } from "../../ports/hosts";
 import { queryEach } from "../../base/queryEach";

@@ -1,9 +1,9 @@
 import type { Duration } from "../../../model/duration";
-import type { Finding } from "../../checks/check";
+import type { Finding } from "../../base/check";
 import type { Report } from "../../ports/report";
 import type { Action } from "../../engine/action";
 import type { Plan } from "../../engine/plan";
-import type { DisruptionFacts } from "../../checks/facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import type { RollingContext } from "../../phases/hostScope";
 import type { RunSettings } from "../../phases/runSettings";
 

@@ -1,11 +1,11 @@
-import { type Check, type Finding, withSeverity } from "../../checks/check";
+import { type Check, type Finding, withSeverity } from "../../base/check";
 import { DISRUPTION, GATE, PODS, WARNINGS } from "../../checks/checks";
-import { overriddenBudgets } from "../../checks/disruption/evictions";
-import { knownFaults } from "../../checks/disruption/faults";
-import { withoutSurging } from "../../checks/disruption/singlePods";
+import { overriddenBudgets } from "../../drain/checks/evictions";
+import { knownFaults } from "../../drain/checks/faults";
+import { withoutSurging } from "../../drain/checks/singlePods";
 import { evaluate } from "../../checks/evaluate";
 import { drainedHosts, type Plan, plannedHosts, type Step } from "../../engine/plan";
-import type { DisruptionFacts } from "../../checks/facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import type { DisruptionSettings } from "../../phases/hostScope";
 import type { PreflightCheck } from "./check";
 

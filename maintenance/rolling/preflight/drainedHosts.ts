@@ -1,5 +1,5 @@
 import type { ClusterInventory } from "../../../model/inventory";
-import type { Finding } from "../../checks/check";
+import type { Finding } from "../../base/check";
 import { drainedPeers } from "../../checks/disruption/drainedPeers";
 import { type Plan, plannedHosts } from "../../engine/plan";
 import type { PreflightCheck } from "./check";

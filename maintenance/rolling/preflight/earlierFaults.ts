@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { shortList } from "../../base/shortList";
 import { untilOrLast } from "../../base/until";
-import { blocker } from "../../checks/check";
+import { blocker } from "../../base/check";
 import { plannedHosts, plannedNodes } from "../../engine/plan";
 import { remainingFaults } from "../../checks/facts/disruption/remainingFaults";
 import type { PlannedRun, PreflightCheck } from "./check";

@@ -1,4 +1,4 @@
-import { joinWithAnd, warning } from "../../checks/check";
+import { joinWithAnd, warning } from "../../base/check";
 import { hostZones } from "../../ports/zones";
 import type { PreflightCheck } from "./check";
 

@@ -5,7 +5,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { HEALTH_TIMEOUT } from "../../../model/resourceChecks";
 import { errorLine } from "../../base/errorLine";
 import { shortList } from "../../base/shortList";
-import { blocker, type Finding, withSeverity } from "../../checks/check";
+import { blocker, type Finding, withSeverity } from "../../base/check";
 import type { Blocker } from "../../ports/health";
 import type { RollingContext } from "../../phases/hostScope";
 import type { Action } from "../../engine/action";

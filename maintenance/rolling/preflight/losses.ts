@@ -1,10 +1,10 @@
-import { blocker, type Finding, withSeverity } from "../../checks/check";
-import { impactOf } from "../../checks/disruption/impact";
-import { consentAdvice, type LossFinding, type OfferedLosses, offerOf } from "../../checks/disruption/losses";
+import { blocker, type Finding, withSeverity } from "../../base/check";
+import { impactOf } from "../../drain/checks/impact";
+import { consentAdvice, type LossFinding, type OfferedLosses, offerOf } from "../../drain/checks/losses";
 import type { Impact } from "../../ports/impact";
 import { isSingleNode } from "../../ports/outages";
 import { drainedHosts, plannedHosts } from "../../engine/plan";
-import { withLocalData } from "../../checks/facts/disruption/localVolumes";
+import { withLocalData } from "../../drain/volumes/localVolumes";
 import { localLosses, replacementLosses } from "../../phases/pods/losses";
 import type { PlannedRun, PreflightCheck } from "./check";
 

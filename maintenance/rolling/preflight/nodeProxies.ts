@@ -1,5 +1,5 @@
 import { shortList } from "../../base/shortList";
-import { blocker } from "../../checks/check";
+import { blocker } from "../../base/check";
 import { NODE_PROXY_GAP } from "../../ports/gaps";
 import { plannedHosts } from "../../engine/plan";
 import type { PreflightCheck } from "./check";

@@ -1,5 +1,5 @@
 import { shortList } from "../../base/shortList";
-import { blocker, type Finding, withSeverity } from "../../checks/check";
+import { blocker, type Finding, withSeverity } from "../../base/check";
 import { type NodeHealthCheck, REMEDIATION_EXCLUSION, type Remediators } from "../../ports/nodes";
 import { allPhases, sequenceFor } from "../../engine/action";
 import { cordon } from "../../phases/node/cordon";

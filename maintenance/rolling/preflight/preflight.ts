@@ -2,7 +2,7 @@ import { ConfigError } from "../../../model/configError";
 import { StoredFormatError } from "../../../model/storedFormat";
 import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
-import { blocker, type Finding, findingLines } from "../../checks/check";
+import { blocker, type Finding, findingLines } from "../../base/check";
 import { automaticReboots } from "./automaticReboots";
 import { bootReadiness } from "./bootReadiness";
 import type { PlannedRun, PreflightCheck } from "./check";

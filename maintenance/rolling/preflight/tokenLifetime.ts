@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { blocker } from "../../checks/check";
+import { blocker } from "../../base/check";
 import type { PreflightCheck } from "./check";
 
 /** The default of `--health-timeout`, for which one step may wait. */

@@ -6,7 +6,7 @@ import { errorLine } from "../../base/errorLine";
 import type { Failures, Phase } from "../../base/phase";
 import { shortList } from "../../base/shortList";
 import { untilOrLast } from "../../base/until";
-import { type Finding, findingsOf } from "../../checks/check";
+import { type Finding, findingsOf } from "../../base/check";
 import type { Reachable } from "../../ports/hosts";
 import { allPhases, sequenceFor, type Sequences } from "../../engine/action";
 import { queryEach } from "../../base/queryEach";

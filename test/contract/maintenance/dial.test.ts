@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { Agent, createServer, get } from "node:https";
 import { text } from "node:stream/consumers";
-import { dialDirectly, useDial } from "../../../maintenance/adapters/kubernetes/dial";
+import { dialDirectly, useDial } from "../../../maintenance/adapters/kubernetes/client/dial";
 import { Duration } from "../../../model/duration";
 import { testCa } from "../../fakes/testCertificates";
 

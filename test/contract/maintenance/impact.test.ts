@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { freshReads } from "../../../maintenance/adapters/kubernetes/clusterReads";
+import { freshReads } from "../../../maintenance/adapters/kubernetes/client/freshReads";
 import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
 import { openRolloutControl } from "../../../maintenance/adapters/kubernetes/rolloutControl";
-import { sharedReads } from "../../../maintenance/adapters/kubernetes/sharedReads";
-import { tryReplacements } from "../../../maintenance/adapters/kubernetes/tryReplacements";
+import { sharedReads } from "../../../maintenance/adapters/kubernetes/client/sharedReads";
+import { tryReplacements } from "../../../maintenance/drain/replacements/tryReplacements";
 import { rebootImpact, rebootImpactText } from "../../../maintenance/doctor/rebootImpact";
 import { Duration } from "../../../model/duration";
 import { ClusterInUse, WORKERS } from "./clusterInUse";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { departureOf } from "../../../maintenance/actions/leave/departure";
-import { freshReads } from "../../../maintenance/adapters/kubernetes/clusterReads";
+import { freshReads } from "../../../maintenance/adapters/kubernetes/client/freshReads";
 import { openReplacementPods } from "../../../maintenance/adapters/kubernetes/replacementPodReadings";
-import { tryReplacements } from "../../../maintenance/adapters/kubernetes/tryReplacements";
+import { tryReplacements } from "../../../maintenance/drain/replacements/tryReplacements";
 import { rebootCluster } from "../../../maintenance/cli/session";
 import { Duration } from "../../../model/duration";
 import { REBOOT_W1 } from "../../unit/maintenance/actions/reboot/sampleRebootOptions";

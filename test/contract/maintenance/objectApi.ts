@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ApiObject } from "../../../maintenance/export/apiObject";
 import { declared } from "../../../maintenance/export/declared";
-import { collectionPath, type ApiResource } from "../../../maintenance/adapters/kubernetes/apiResources";
+import { collectionPath, type ApiResource } from "../../../maintenance/adapters/kubernetes/client/apiResources";
 import { parse } from "yaml";
 import { canonicalJson } from "./awkwardValues";
 import { refusal, startRebootApi, type FakeResponse, type ReceivedRequest, type RebootApi } from "./rebootApi";

@@ -3,8 +3,8 @@ import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { setTimeout } from "node:timers/promises";
 import { Duration } from "../../../model/duration";
-import { openApiCaller, type ApiCaller } from "../../../maintenance/adapters/kubernetes/apiCaller";
-import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/kubeconfig";
+import { openApiCaller, type ApiCaller } from "../../../maintenance/adapters/kubernetes/client/apiCaller";
+import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { testCa } from "../../fakes/testCertificates";
 
 /** A request that the fake API server has received. */

@@ -1,4 +1,4 @@
-import { openApiCaller } from "../../../maintenance/adapters/kubernetes/apiCaller";
+import { openApiCaller } from "../../../maintenance/adapters/kubernetes/client/apiCaller";
 import { accessTo } from "../../../maintenance/cli/clusterAccess";
 import { readStackOutputs } from "../../../maintenance/adapters/pulumi/stackOutputs";
 import { chooseRoutes } from "../../../maintenance/probe/routes/chooseRoutes";

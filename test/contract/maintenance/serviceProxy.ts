@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:https";
-import { openApiCaller } from "../../../maintenance/adapters/kubernetes/apiCaller";
-import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/kubeconfig";
+import { openApiCaller } from "../../../maintenance/adapters/kubernetes/client/apiCaller";
+import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { Duration } from "../../../model/duration";
 import { kubeconfigOf } from "../../fakes/apiServer";
 import { testCa } from "../../fakes/testCertificates";

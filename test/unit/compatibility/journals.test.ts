@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { ROLLING_ACTIONS } from "../../../maintenance/actions/actions";
-import { missingLocalPods } from "../../../maintenance/adapters/kubernetes/nodeWork";
+import { missingLocalPods } from "../../../maintenance/drain/nodeWork";
 import { executePlan, rollBackRun } from "../../../maintenance/engine/execution";
 import { findRun } from "../../../maintenance/rolling/findRun";
 import { parseJournal } from "../../../maintenance/engine/journal/journal";

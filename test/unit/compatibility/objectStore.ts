@@ -1,5 +1,5 @@
 import { ApiError } from "../../../maintenance/ports/apiErrors";
-import type { ApiCaller } from "../../../maintenance/adapters/kubernetes/apiCaller";
+import type { ApiCaller } from "../../../maintenance/adapters/kubernetes/client/apiCaller";
 
 /** An API that holds these Leases and ConfigMaps, and finds each only by its namespace and name. */
 export function apiWith(...objects) {

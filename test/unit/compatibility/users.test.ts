@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { ApiError } from "../../../maintenance/ports/apiErrors";
-import type { ApiCaller } from "../../../maintenance/adapters/kubernetes/apiCaller";
+import type { ApiCaller } from "../../../maintenance/adapters/kubernetes/client/apiCaller";
 import { listUsers } from "../../../maintenance/adapters/users/listUsers";
 import { revokeUser } from "../../../maintenance/adapters/users/revokeUser";
 import { releasedJson } from "./released";

@@ -1,7 +1,7 @@
 import type { V1Lease } from "@kubernetes/client-node";
 import { Duration } from "../../../../model/duration";
 import { restartKubeVipScript, stopKubeVipScript } from "../../../../steps/kubeVip/kubeVipScripts";
-import { listPages } from "../../kubernetes/listPages";
+import { listPages } from "../../kubernetes/client/listPages";
 import { inventoryHost } from "../../ssh/inventoryHost";
 import { execOk } from "../../ssh/remote";
 import { errorLine } from "../../../base/errorLine";

@@ -1,7 +1,7 @@
 import { errorLine } from "../../../base/errorLine";
 import { type BatchLimit, batchSize } from "../../../ports/batchLimit";
 import type { ClusterPorts } from "../../../ports/clusterPorts";
-import type { BatchFacts, DisruptionFacts } from "./disruptionFacts";
+import type { BatchFacts, DisruptionFacts } from "../../../ports/disruptionFacts";
 
 /** The workers that a run is going to group into batches. */
 interface BatchesWanted {

@@ -3,9 +3,9 @@ import { inventoryHosts, type ClusterInventory } from "../../../../model/invento
 import { errorLine } from "../../../base/errorLine";
 import { untilOrLast } from "../../../base/until";
 import { distributionOf } from "../../../ports/distributions/distribution";
-import type { DisruptionFacts } from "./disruptionFacts";
+import type { DisruptionFacts } from "../../../ports/disruptionFacts";
 import type { ClusterPorts } from "../../../ports/clusterPorts";
-import { ownerKey } from "../../../ports/awaitedOwners";
+import { ownerKey } from "../../../drain/objects/awaitedOwners";
 import { boundTest, type BudgetView, type EvictablePod, type PodFault } from "../../../ports/pods";
 import { baselineOf } from "../../../ports/runBaseline";
 import type { NodeView } from "../../../ports/nodes";
@@ -14,8 +14,8 @@ import type { Report } from "../../../ports/report";
 import type { SurgeSettings } from "../../../ports/rollouts";
 import { hostZones } from "../../../ports/zones";
 import { readDownServers } from "./readDownServers";
-import { tryEvictions } from "./tryEvictions";
-import { gatherRisks } from "./gatherImpactFacts";
+import { tryEvictions } from "../../../drain/evictions/tryEvictions";
+import { gatherRisks } from "../../../drain/gatherImpactFacts";
 import { queryEach } from "../../../base/queryEach";
 
 /** The time allowed for a pod that is being replaced to become ready. */

@@ -1,7 +1,7 @@
 import type { ClusterPorts } from "../../../ports/clusterPorts";
 import type { SurgeSettings } from "../../../ports/rollouts";
 import { queryPods } from "./gatherDisruptionFacts";
-import type { PodFacts } from "./disruptionFacts";
+import type { PodFacts } from "../../../ports/disruptionFacts";
 
 /**
  * Gathers only the facts about evicting one host's pods. It uses only the API, so no other host has to be reachable.

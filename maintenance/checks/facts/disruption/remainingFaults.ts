@@ -1,7 +1,7 @@
 import pLimit from "p-limit";
 import type { ClusterInventory } from "../../../../model/inventory";
 import { errorLine } from "../../../base/errorLine";
-import { kindToAwait, ownerLabel, ownerKey } from "../../../ports/awaitedOwners";
+import { kindToAwait, ownerLabel, ownerKey } from "../../../drain/objects/awaitedOwners";
 import type { ClusterPorts } from "../../../ports/clusterPorts";
 import { ABANDONED_BY, drainOf } from "../../../ports/drains";
 import type { Disrupted } from "../../../ports/faultRecord";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { GATE, HEALTH, DISRUPTION } from "../../../../maintenance/checks/checks";
 import { reasons } from "../../../../maintenance/checks/evaluate";
-import type { DisruptionFacts } from "../../../../maintenance/checks/facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../../../../maintenance/ports/disruptionFacts";
 import { sampleDisruptionFacts } from "./disruption/sampleDisruptionFacts";
 
 /** A cluster with an external load balancer, so quorate has no load balancer that reports which API servers are up. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { parseProgress } from "../../../../maintenance/adapters/host/rotationOutput";
-import { findingLines } from "../../../../maintenance/checks/check";
+import { findingLines } from "../../../../maintenance/base/check";
 import { rotation } from "../../../../maintenance/checks/rotation";
 import { querySucceeded } from "../../../../maintenance/checks/facts/queryResult";
 import { kubeadmInventory } from "../../../fakes/kubeadmCluster";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { closeSync, mkdtempSync, openSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readKubeconfig } from "../../../../maintenance/adapters/kubernetes/kubeconfig";
+import { readKubeconfig } from "../../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { addUser } from "../../../../maintenance/adapters/users/addUser";
 import { clusterEntry } from "../../../../maintenance/adapters/users/personalKubeconfig";
 import { accountName, parseUserName } from "../../../../maintenance/base/userName";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import { openApiCaller } from "../../../../maintenance/adapters/kubernetes/apiCaller";
-import { readKubeconfig } from "../../../../maintenance/adapters/kubernetes/kubeconfig";
+import { openApiCaller } from "../../../../maintenance/adapters/kubernetes/client/apiCaller";
+import { readKubeconfig } from "../../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { OtherMachineError } from "../../../../maintenance/adapters/ssh/remote";
 import { admitCommand } from "../../../../maintenance/cli/admitCommand";
 import { program } from "../../../../maintenance/cli/main";

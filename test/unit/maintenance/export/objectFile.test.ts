@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { parseYaml } from "../../../../maintenance/export/kubernetesYaml";
 import { objectFile } from "../../../../maintenance/export/objectFile";
-import type { ApiResource } from "../../../../maintenance/adapters/kubernetes/apiResources";
+import type { ApiResource } from "../../../../maintenance/adapters/kubernetes/client/apiResources";
 import { yamlDocuments } from "../../../../steps/yaml";
 import { awkwardSpec } from "../../../contract/maintenance/awkwardValues";
 import { manyObjects } from "../../../contract/maintenance/manyObjects";

@@ -1,5 +1,5 @@
 import { REBOOT } from "../../../../maintenance/actions/reboot/reboot";
-import { EvictionQueues } from "../../../../maintenance/ports/evictionQueues";
+import { EvictionQueues } from "../../../../maintenance/drain/evictions/evictionQueues";
 import type { ServerView } from "../../../../maintenance/ports/balancers";
 import type { ClusterPorts } from "../../../../maintenance/ports/clusterPorts";
 import type { NodeLocalPods } from "../../../../maintenance/ports/nodes";

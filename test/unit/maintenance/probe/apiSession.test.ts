@@ -5,7 +5,7 @@ import { apiSession, renewCredentials } from "../../../../maintenance/probe/apiS
 import { keptWrites } from "../../../../maintenance/probe/keptWrites";
 import { readLane, writeLane, type Api } from "../../../../maintenance/probe/runLanes";
 import { unwatched } from "../../../../maintenance/probe/stallWatch";
-import type { ClusterAccess } from "../../../../maintenance/adapters/kubernetes/kubeconfig";
+import type { ClusterAccess } from "../../../../maintenance/adapters/kubernetes/client/kubeconfig";
 
 /** A credential plugin whose tokens are `t1`, `t2` and so on, and which can be made to fail. */
 function countingAccess() {

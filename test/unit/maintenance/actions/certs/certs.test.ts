@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ownCertificates } from "../../../../../maintenance/adapters/kubernetes/ownCertificates";
+import { ownCertificates } from "../../../../../maintenance/adapters/kubernetes/client/ownCertificates";
 import { EXIT } from "../../../../../maintenance/base/exitCodes";
 import { listCerts } from "../../../../../maintenance/cli/commands/runCertsList";
 import { run } from "../../../../../maintenance/cli/main";

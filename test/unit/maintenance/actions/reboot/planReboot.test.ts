@@ -4,7 +4,7 @@ import { oneIngress } from "../../../../../maintenance/checks/disruption/ingress
 import type { PlanOptions } from "../../../../../maintenance/actions/reboot/planReboot";
 import { checkedReboot } from "../../../../fakes/checkedPlans";
 import { plannedHosts, type RunPlan } from "../../../../../maintenance/engine/plan";
-import type { DisruptionFacts } from "../../../../../maintenance/checks/facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../../../../../maintenance/ports/disruptionFacts";
 import { inventoryWithExternalEtcd } from "../../../../fakes/sampleCluster";
 import { sampleNode, samplePod, sampleDisruptionFacts } from "../../checks/disruption/sampleDisruptionFacts";
 

@@ -3,7 +3,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { V1CertificateSigningRequest } from "@kubernetes/client-node";
 import { openCertificateControl } from "../../../../../maintenance/adapters/host/certificateControl";
 import { ApiError } from "../../../../../maintenance/ports/apiErrors";
-import type { ApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import type { ApiCaller } from "../../../../../maintenance/adapters/kubernetes/client/apiCaller";
 import { DetachedHost } from "../../../../fakes/detachedHost";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { inventoryWithExternalEtcd, sampleInventory } from "../../../../fakes/sampleCluster";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import type { V1Container, V1ContainerPort, V1Pod } from "@kubernetes/client-node";
-import type { ApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import type { ApiCaller } from "../../../../../maintenance/adapters/kubernetes/client/apiCaller";
 import { dnsQuery } from "../../../../../steps/proofs/dnsQuery";
 import { openHostControl } from "../../../../../maintenance/adapters/host/hostControl";
 import { ingressTargets } from "../../../../../maintenance/adapters/proofs/ingressCheck";
 import { networkTargets } from "../../../../../maintenance/adapters/proofs/podNetworkCheck";
-import { requestsOf } from "../../../../../maintenance/adapters/kubernetes/podView";
+import { requestsOf } from "../../../../../maintenance/drain/objects/podView";
 import {
     HostKeyError,
     RemoteError,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { rmSync, symlinkSync } from "node:fs";
 import { parseAllDocuments, stringify } from "yaml";
 import { openCertificateControl } from "../../../../../maintenance/adapters/host/certificateControl";
-import type { ApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import type { ApiCaller } from "../../../../../maintenance/adapters/kubernetes/client/apiCaller";
 import { isRenewable } from "../../../../../maintenance/ports/certificates";
 import type { HostLayout } from "../../../../../model/hostLayout";
 import { installKubeletScript } from "../../../../../steps/certificates/certificateScripts";

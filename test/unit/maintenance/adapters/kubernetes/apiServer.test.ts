@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { openApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
-import { readBody } from "../../../../../maintenance/adapters/kubernetes/apiRead";
+import { openApiCaller } from "../../../../../maintenance/adapters/kubernetes/client/apiCaller";
+import { readBody } from "../../../../../maintenance/adapters/kubernetes/client/apiRead";
 import { readReadiness } from "../../../../../maintenance/adapters/kubernetes/apiServer";
-import { dialDirectly } from "../../../../../maintenance/adapters/kubernetes/dial";
-import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/kubeconfig";
+import { dialDirectly } from "../../../../../maintenance/adapters/kubernetes/client/dial";
+import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { Duration } from "../../../../../model/duration";
 import { startApiServer, type TestApiServer } from "../../../../fakes/apiServer";
 import { testCa, type TestCa } from "../../../../fakes/testCertificates";

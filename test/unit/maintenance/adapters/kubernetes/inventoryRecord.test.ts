@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { ApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import type { ApiCaller } from "../../../../../maintenance/adapters/kubernetes/client/apiCaller";
 import { readInventoryRecord } from "../../../../../maintenance/adapters/kubernetes/inventoryRecord";
 import { inventoryWithHook } from "../../../../fakes/sampleCluster";
 

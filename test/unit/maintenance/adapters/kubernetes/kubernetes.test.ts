@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/kubeconfig";
+import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { systemClock } from "../../../../../maintenance/base/clock";
 import { openClusterPorts } from "../../../../../maintenance/adapters/open/openClusterPorts";
 import { kubernetesFacts } from "../../../../../maintenance/checks/facts/gatherFacts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { setTimeout } from "node:timers/promises";
 import { ApiError } from "../../../../../maintenance/ports/apiErrors";
-import { openServerCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
-import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/kubeconfig";
+import { openServerCaller } from "../../../../../maintenance/adapters/kubernetes/client/apiCaller";
+import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { startOverload } from "../../../../../maintenance/adapters/kubernetes/overload";
 import { Duration } from "../../../../../model/duration";
 import { kubeconfigOf, startApiServer } from "../../../../fakes/apiServer";

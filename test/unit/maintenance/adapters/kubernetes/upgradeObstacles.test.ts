@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { openApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
-import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/kubeconfig";
+import { openApiCaller } from "../../../../../maintenance/adapters/kubernetes/client/apiCaller";
+import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { removedApisInUse } from "../../../../../maintenance/adapters/kubernetes/upgradeObstacles";
 import { webhooksWithoutBackend } from "../../../../../maintenance/adapters/kubernetes/webhookBackends";
 import { Duration } from "../../../../../model/duration";

@@ -6,7 +6,7 @@ import type { TLSSocket } from "node:tls";
 import type { V1Ingress } from "@kubernetes/client-node";
 import type { IngressRoute } from "../../../../../maintenance/ports/hosts";
 import { ApiError } from "../../../../../maintenance/ports/apiErrors";
-import type { ApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
+import type { ApiCaller } from "../../../../../maintenance/adapters/kubernetes/client/apiCaller";
 import { whyIngressInconclusive, ingressCheck } from "../../../../../maintenance/adapters/proofs/ingressCheck";
 import type { Remote } from "../../../../../maintenance/adapters/ssh/remote";
 import type { ClusterInventory } from "../../../../../model/inventory";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { DISRUPTION } from "../../../../../maintenance/checks/checks";
 import { reasons } from "../../../../../maintenance/checks/evaluate";
-import type { DisruptionFacts } from "../../../../../maintenance/checks/facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../../../../../maintenance/ports/disruptionFacts";
 import type { EtcdView } from "../../../../../maintenance/ports/etcd";
 import { sampleDisruptionFacts } from "./sampleDisruptionFacts";
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { GATE, DISRUPTION } from "../../../../../maintenance/checks/checks";
 import { reasons } from "../../../../../maintenance/checks/evaluate";
-import { capacity } from "../../../../../maintenance/checks/disruption/capacity";
+import { capacity } from "../../../../../maintenance/drain/checks/capacity";
 import { checkedReboot } from "../../../../fakes/checkedPlans";
-import type { DisruptionFacts } from "../../../../../maintenance/checks/facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../../../../../maintenance/ports/disruptionFacts";
 import type { ServerView } from "../../../../../maintenance/ports/balancers";
 import type { EtcdMemberView, EtcdView } from "../../../../../maintenance/ports/etcd";
 import { sampleNode, samplePod, sampleDisruptionFacts } from "./sampleDisruptionFacts";

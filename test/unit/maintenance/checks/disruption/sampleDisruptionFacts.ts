@@ -1,4 +1,4 @@
-import type { DisruptionFacts } from "../../../../../maintenance/checks/facts/disruption/disruptionFacts";
+import type { DisruptionFacts } from "../../../../../maintenance/ports/disruptionFacts";
 import type { ServerView } from "../../../../../maintenance/ports/balancers";
 import type { NodeView } from "../../../../../maintenance/ports/nodes";
 import type { EvictablePod } from "../../../../../maintenance/ports/pods";

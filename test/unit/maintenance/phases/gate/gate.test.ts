@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
 import { gate } from "../../../../../maintenance/phases/gate/gate";
-import { EvictionQueues } from "../../../../../maintenance/ports/evictionQueues";
+import { EvictionQueues } from "../../../../../maintenance/drain/evictions/evictionQueues";
 import type { DrainPolicy, HostScope } from "../../../../../maintenance/phases/hostScope";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { samplePod } from "../../checks/disruption/sampleDisruptionFacts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { LockLostError } from "../../../../../maintenance/base/lockErrors";
-import { primaryBudgets } from "../../../../../maintenance/ports/primaries";
+import { primaryBudgets } from "../../../../../maintenance/drain/evictions/primaries";
 import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
 import { recordWorkloads } from "../../../../../maintenance/phases/workloadRecord";
 import { Duration } from "../../../../../model/duration";

@@ -5,7 +5,7 @@ import { checkedReboot } from "../../../../../fakes/checkedPlans";
 import { parseDescribed } from "../../../../../../maintenance/adapters/host/described";
 import { parseKeepalived } from "../../../../../../maintenance/adapters/loadBalancers/keepalived/keepalivedSetup";
 import { availabilityGaps } from "../../../../../../maintenance/adapters/loadBalancers/gaps/availabilityGaps";
-import { findingLines } from "../../../../../../maintenance/checks/check";
+import { findingLines } from "../../../../../../maintenance/base/check";
 import { PREFLIGHT } from "../../../../../../maintenance/rolling/preflight/preflight";
 import { gapsText } from "../../../../../../maintenance/report/gapsText";
 import { balancerInventory, balancersSchema } from "../../../../../../model/clusterFileBalancers";

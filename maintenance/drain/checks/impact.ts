@@ -1,0 +1,37 @@
+import { checkPlannedDrain } from "../../../policies/checkWorkloads";
+import { shortList } from "../../base/shortList";
+import { ownerLabel, ownerKey } from "../objects/awaitedOwners";
+import type { Impact } from "../../ports/impact";
+import type { ImpactFacts } from "../gatherImpactFacts";
+import type { DisruptionFacts } from "../../ports/disruptionFacts";
+import { blocker, type Check, staysUp } from "../../base/check";
+import { liveWorkloads } from "./liveWorkloads";
+
+const NOT_SURGED = "is evicted; quorate starts the replacement first, except with --no-surge";
+
+/** What users will notice when these nodes are drained: one entry for each rule and workload, the most serious first. Pure. */
+export function impactOf(facts: ImpactFacts, drained: readonly string[], { surge = false } = {}): Impact[] {
+    return checkPlannedDrain({ workloads: liveWorkloads(facts, drained) }).flatMap((finding) => {
+        const { check, effect, namespace, workload, pods, detail, fix, handled } = finding;
+        if (effect === "blocks-drain" || effect === "risk" || (handled && surge)) return [];
+        return { check, effect, namespace, workload, pods, detail: handled ? NOT_SURGED : detail, fix };
+    });
+}
+
+/** Reports the workloads that would stay down after an eviction. A pod that is not ready has nothing to lose. */
+export const replacementsAdmitted: Check<Pick<DisruptionFacts, "pods" | "replacements">> = {
+    name: "replacements-admitted",
+    title: "the replacement of every evicted pod would be admitted, and has its Secrets and ConfigMaps",
+
+    findings(view) {
+        const rejected = (view.replacements ?? []).filter(({ kind }) => kind === "rejected");
+        if (rejected.length === 0) return [];
+        const goingDown = view.pods.filter(({ node, serves }) => serves && !staysUp(view, node));
+        const labels = new Map(goingDown.map((pod) => [ownerKey(pod), ownerLabel(pod)]));
+        return [...Map.groupBy(rejected, ({ reason }) => reason)].flatMap(([reason, same]) => {
+            const names = shortList(same.flatMap(({ workload }) => labels.get(workload) ?? []));
+            const found = `new pods of ${names} could not start after a drain of ${view.goingDown.join(" and ")} (${reason})`;
+            return names === "" ? [] : [blocker(found, "fix that, or scale the workload to 0")];
+        });
+    },
+};

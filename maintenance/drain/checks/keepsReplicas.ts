@@ -1,0 +1,70 @@
+import { isServingOwner, ownerLabel, ownerKey } from "../objects/awaitedOwners";
+import type { BudgetView, EvictablePod, ServingPod } from "../../ports/pods";
+import type { DisruptionFacts } from "../../ports/disruptionFacts";
+import { blocker, type Check, joinWithAnd, type PlannedDisruption } from "../../base/check";
+import { groupedOnce } from "../../base/groupedOnce";
+import { isStateless } from "./evictions";
+
+const podsByNode = groupedOnce(({ node }: EvictablePod) => node);
+const budgetsByNamespace = groupedOnce(({ namespace }: BudgetView) => namespace);
+const servingByNode = groupedOnce(({ node }: ServingPod) => node);
+const servingByWorkload = groupedOnce(({ nodeWorkload = "" }: ServingPod) => nodeWorkload);
+
+type View = DisruptionFacts & PlannedDisruption;
+
+/**
+ * A batch leaves every workload a ready replica on another host, and takes two replicas with state only if a PDB covers them. A
+ * drain cannot ensure that: a replacement may have to wait for the uncordon, and a DaemonSet's pod has none.
+ */
+export const keepsReplicas: Check<DisruptionFacts> = {
+    name: "keeps-replicas",
+    title: "no batch has all replicas of a workload",
+
+    findings: (view) =>
+        [...workloadConflicts(view), ...daemonSetConflicts(view), ...quotaConflicts(view)].map((found) =>
+            blocker(found, "take them down one at a time"),
+        ),
+};
+
+function workloadConflicts({ goingDown, pods, risks, budgets }: View): string[] {
+    const leaving = goingDown
+        .flatMap((host) => podsByNode(pods).get(host) ?? [])
+        .filter(({ serves, owner }) => serves && isServingOwner(owner));
+    const hasBudget = ({ namespace, uid }: EvictablePod): boolean =>
+        (budgetsByNamespace(budgets).get(namespace) ?? []).some((budget) => budget.pods.includes(uid));
+    return [...Map.groupBy(leaving, ownerKey).values()].flatMap((own) => {
+        const hosts = hostsOf(own);
+        const [pod] = own;
+        if (pod === undefined || hosts.length < 2) return [];
+        if (own.length >= (risks?.[pod.uid]?.readyReplicas ?? Infinity))
+            return `${joinWithAnd(hosts)} have all ready pods of ${ownerLabel(pod)}`;
+        if (isStateless(pod) || own.every(hasBudget)) return [];
+        return `${joinWithAnd(hosts)} have pods of ${ownerLabel(pod)}, which has no PodDisruptionBudget`;
+    });
+}
+
+/** An only pod whose surge exceeds a quota is evicted instead. */
+function quotaConflicts({ goingDown, pods, risks }: View): string[] {
+    const surging = goingDown
+        .flatMap((host) => podsByNode(pods).get(host) ?? [])
+        .filter(({ uid }) => risks?.[uid]?.sharesQuota);
+    return [...Map.groupBy(surging, ({ namespace }) => namespace)].flatMap(([namespace, own]) => {
+        const hosts = hostsOf(own);
+        if (hosts.length < 2) return [];
+        return `${joinWithAnd(hosts)} have single replicas, whose second pods may exceed a ResourceQuota in ${namespace}`;
+    });
+}
+
+function hostsOf(pods: readonly { readonly node: string }[]): string[] {
+    return [...new Set(pods.map(({ node }) => node))];
+}
+
+function daemonSetConflicts({ goingDown, serving = [] }: View): string[] {
+    const leaving = goingDown.flatMap((host) => servingByNode(serving).get(host) ?? []);
+    return [...Map.groupBy(leaving, ({ nodeWorkload }) => nodeWorkload)].flatMap(([workload, own]) => {
+        const hosts = hostsOf(own);
+        if (workload === undefined || hosts.length < 2) return [];
+        const isAll = own.length === servingByWorkload(serving).get(workload)?.length;
+        return isAll ? `${joinWithAnd(hosts)} have all serving pods of ${workload}` : [];
+    });
+}

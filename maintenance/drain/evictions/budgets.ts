@@ -1,0 +1,60 @@
+import type { ClusterReads } from "../../ports/clusterReads";
+
+import type { BudgetView, EvictablePod } from "../../ports/pods";
+
+import { labelSearch } from "../objects/labelSelector";
+
+import { serves, isFinished } from "../objects/podView";
+
+import type { V1Pod } from "@kubernetes/client-node";
+
+/** The PDBs of the whole cluster, or of one namespace. */
+export async function readBudgets(reads: ClusterReads, within?: string): Promise<BudgetView[]> {
+    const items = await reads.list("policy/v1/poddisruptionbudgets", { namespace: within });
+    const namespaces = [...new Set(items.map(({ metadata }) => metadata?.namespace ?? ""))];
+    const searchIn = new Map(
+        await Promise.all(
+            namespaces.map(
+                async (namespace) => [namespace, labelSearch(await reads.list("v1/pods", { namespace }))] as const,
+            ),
+        ),
+    );
+    return items.map(({ metadata, spec, status }) => {
+        const namespace = metadata?.namespace ?? "";
+        // An empty selector selects every pod, and a missing one none.
+        const selected = (spec?.selector && searchIn.get(namespace)?.(spec.selector)) ?? [];
+        const unready = selected
+            .filter(isUnready)
+            .map((pod) => ({ name: pod.metadata?.name ?? "", node: pod.spec?.nodeName ?? "" }));
+        const disrupted = Object.keys(status?.disruptedPods ?? {});
+        const allowedAfterExpiry = Math.max(0, selected.filter(serves).length - (status?.desiredHealthy ?? Infinity));
+        return {
+            namespace,
+            name: metadata?.name ?? "",
+            disruptionsAllowed: status?.disruptionsAllowed ?? 0,
+            ...((metadata?.ownerReferences ?? []).length > 0 && { isManaged: true }),
+            pods: selected.map((pod) => pod.metadata?.uid ?? ""),
+            ...(unready.length > 0 && { unready }),
+            ...(disrupted.length > 0 && { disrupted: { pods: disrupted, allowedAfterExpiry } }),
+        };
+    });
+}
+
+function isUnready(pod: V1Pod): boolean {
+    const isLeaving = isFinished(pod) || pod.metadata?.deletionTimestamp !== undefined;
+    return pod.spec?.nodeName !== undefined && !isLeaving && !serves(pod);
+}
+
+/** The PDB that the server's message names, or else those that select the pod and overlap or are exhausted. */
+export async function blockingBudgets(
+    reads: ClusterReads,
+    { namespace, uid }: EvictablePod,
+    reason: string,
+): Promise<string> {
+    const named = /disruption budget (\S+)/i.exec(reason)?.[1];
+    const selecting = (await readBudgets(reads, namespace)).filter(({ pods }) => pods.includes(uid));
+    const known = selecting.filter(({ name }) => name === named);
+    const exhausted = selecting.filter(({ disruptionsAllowed }) => disruptionsAllowed === 0);
+    const overlapping = selecting.length > 1 ? selecting : exhausted;
+    return (known.length > 0 ? known : overlapping).map(({ name }) => `${namespace}/${name}`).join(" and ");
+}

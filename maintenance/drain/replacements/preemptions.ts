@@ -1,0 +1,44 @@
+import type { V1ObjectReference, V1Pod } from "@kubernetes/client-node";
+import { isServingOwner } from "../objects/awaitedOwners";
+import type { Preemption } from "../../ports/replacementPods";
+import { readEach } from "../../base/readEach";
+import { orEmpty } from "../../ports/apiErrors";
+import { ownerNames } from "../objects/podOwners";
+import type { ClusterReads } from "../../ports/clusterReads";
+
+/**
+ * The preemptions of which the API still has the scheduler's event, and whose new pod still exists. Victims with a
+ * negative priority are left out, because they only hold a place for others.
+ */
+export async function preemptions(reads: ClusterReads): Promise<Preemption[]> {
+    const events = await orEmpty(reads.list("v1/events", { fields: { reason: "Preempted" } }));
+    const pods = events.length === 0 ? [] : await reads.list("v1/pods");
+    const byUid = new Map(pods.map((pod) => [pod.metadata?.uid, pod]));
+    const found = await readEach(events, async ({ metadata, involvedObject: victim, related, message = "" }) => {
+        // The scheduler of Kubernetes 1.36 names the new pod only in the message.
+        const preemptor = byUid.get(related?.uid ?? /by pod (\S+)/.exec(message)?.[1] ?? "");
+        const successor = preemptor && siblingOf(victim, pods);
+        if (preemptor === undefined || (successor?.spec?.priority ?? 0) < 0) return [];
+        const [owner = "", victimOwner = ""] = await ownerNames(
+            reads,
+            successor ? [preemptor, successor] : [preemptor],
+        );
+        const { namespace = "", name } = preemptor.metadata ?? {};
+        return {
+            id: metadata.uid ?? "",
+            pod: `${victim.namespace}/${victim.name}`,
+            ...(isServingOwner(victimOwner) && { workload: { namespace: victim.namespace ?? "", owner: victimOwner } }),
+            by: { pod: `${namespace}/${name}`, namespace, owner },
+        };
+    });
+    return found.flat();
+}
+
+/** The pod itself or, if it is gone, another of its controller. */
+function siblingOf({ namespace, name = "" }: V1ObjectReference, pods: readonly V1Pod[]): V1Pod | undefined {
+    const neighbors = pods.filter(({ metadata }) => metadata?.namespace === namespace);
+    return (
+        neighbors.find(({ metadata }) => metadata?.name === name) ??
+        neighbors.find(({ metadata }) => metadata?.generateName === name.replace(/[^-]*$/, ""))
+    );
+}

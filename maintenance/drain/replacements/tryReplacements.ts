@@ -1,0 +1,130 @@
+import type { V1PodSpec, V1StatefulSet, V1Pod } from "@kubernetes/client-node";
+import pLimit from "p-limit";
+import { Duration } from "../../../model/duration";
+import { errorLine } from "../../base/errorLine";
+import type { ReplacementResult } from "../../ports/impact";
+import { ownerKey } from "../objects/awaitedOwners";
+import type { EvictablePod, PodControl } from "../../ports/pods";
+import { ApiError, FORBIDDEN, SERVER_ERROR, TOO_MANY_REQUESTS } from "../../ports/apiErrors";
+import type { ClusterReads, TimedReads } from "../../ports/clusterReads";
+import { readEach } from "../../base/readEach";
+import { missingReferences } from "./missingReferences";
+import { readOwner } from "../objects/podOwners";
+
+/**
+ * No further dry run starts once one of these limits is reached. A webhook that hangs delays each one by up to 30 s.
+ */
+const LIMITS = { workloads: 200, time: Duration.seconds(15) };
+const PARALLEL = 4;
+
+type Verdict = Omit<ReplacementResult, "workload">;
+
+/** Creates one replacement pod for each workload in a server-side dry run, and returns those that could not start. */
+export async function tryReplacements(
+    ports: TimedReads & { readonly pods: Pick<PodControl, "tryCreate"> },
+    pods: readonly EvictablePod[],
+    limits: typeof LIMITS = LIMITS,
+): Promise<ReplacementResult[]> {
+    const { reads, clock } = ports;
+    const samples = oneOfEachWorkload(pods);
+    const objects = await readEach(samples.slice(0, limits.workloads), (pod) => replacementOf(reads, pod));
+    const deadline = clock.monotonic() + limits.time.milliseconds;
+    const reason = `dry runs are limited to ${limits.workloads} workloads and ${limits.time}`;
+    const limit = pLimit(PARALLEL);
+    const missing = missingReferences(reads);
+    const tryOne = async (pod: EvictablePod, index: number): Promise<ReplacementResult[]> => {
+        const workload = ownerKey(pod);
+        if (index >= objects.length || clock.monotonic() > deadline)
+            return [{ workload, kind: "unchecked", reason, cause: "limit" }];
+        const object = objects[index];
+        if (object === undefined) return [];
+        const admission = await ports.pods
+            .tryCreate(object)
+            .then((refusal) => refusal && verdictOf(refusal), unchecked);
+        const lacking =
+            admission?.kind === "rejected" ? undefined : await missing(pod.namespace, object.spec).catch(unchecked);
+        const verdict = lacking?.kind === "rejected" ? lacking : (admission ?? lacking);
+        return verdict ? [{ workload, ...verdict }] : [];
+    };
+    return (await Promise.all(samples.map((pod, index) => limit(tryOne, pod, index)))).flat();
+}
+
+/** Like {@link tryReplacements} with only GET requests: finds missing Secrets, ConfigMaps and ServiceAccounts. */
+export async function checkReferences(
+    reads: ClusterReads,
+    pods: readonly EvictablePod[],
+): Promise<ReplacementResult[]> {
+    const missing = missingReferences(reads, { withAccount: true });
+    const results = await readEach(oneOfEachWorkload(pods), async (pod) => {
+        const object = await replacementOf(reads, pod);
+        const verdict = object && (await missing(pod.namespace, object.spec).catch(notListed));
+        return verdict ? [{ workload: ownerKey(pod), ...verdict }] : [];
+    });
+    return results.flat();
+}
+
+function notListed(error: unknown): Verdict {
+    const resource = error instanceof ApiError && /cannot list resource "(\w+)"/.exec(error.reason)?.[1];
+    return resource ? unchecked(error, `no permission to list ${resource}`) : unchecked(error);
+}
+
+/** Admission mostly differs by namespace, so the first workload of every namespace comes before any second one. */
+function oneOfEachWorkload(pods: readonly EvictablePod[]): EvictablePod[] {
+    const replaced = pods.filter(({ owner, ending }) => owner !== "" && !ending);
+    const samples = [...new Map(replaced.map((pod) => [ownerKey(pod), pod])).values()];
+    return [...Map.groupBy(samples, ({ namespace }) => namespace).values()]
+        .flatMap((own) => own.map((pod, rank) => ({ pod, rank })))
+        .sort((a, b) => a.rank - b.rank)
+        .map(({ pod }) => pod);
+}
+
+/** From the owner's template, which no webhook has mutated yet; without one, from the pod. Undefined if the pod is gone. */
+async function replacementOf(
+    reads: ClusterReads,
+    evicted: EvictablePod,
+): Promise<(V1Pod & { spec: V1PodSpec }) | undefined> {
+    const { namespace, name, owner } = evicted;
+    const pod = await reads.read("v1/pods", name, namespace);
+    if (pod === undefined) return undefined;
+    const controller = (await (owner.startsWith("Job/")
+        ? reads.read("batch/v1/jobs", owner.slice("Job/".length), namespace)
+        : readOwner(reads, evicted))) as V1StatefulSet | undefined;
+    const { template, volumeClaimTemplates = [] } = controller?.spec ?? {};
+    const spec = template?.spec ?? withoutAssigned(pod.spec);
+    const claimed = new Set(volumeClaimTemplates.map(({ metadata }) => metadata?.name));
+    const volumes = [
+        ...(pod.spec?.volumes ?? []).filter((volume) => claimed.has(volume.name)),
+        ...(spec.volumes ?? []).filter((volume) => !claimed.has(volume.name)),
+    ];
+    const metadata = {
+        namespace,
+        generateName: pod.metadata?.generateName ?? `${name}-`,
+        labels: { ...pod.metadata?.labels, ...template?.metadata?.labels },
+        annotations: (template ?? pod).metadata?.annotations ?? {},
+        ownerReferences: pod.metadata?.ownerReferences ?? [],
+    };
+    return { apiVersion: "v1", kind: "Pod", metadata, spec: { ...spec, volumes } };
+}
+
+/** Fields of a pod that the scheduler, admission or `kubectl debug` sets, and that a new pod must not have. */
+const ASSIGNED = ["nodeName", "priority", "preemptionPolicy", "overhead", "ephemeralContainers"];
+
+function withoutAssigned(spec: V1PodSpec | undefined): V1PodSpec {
+    return Object.fromEntries(Object.entries(spec ?? {}).filter(([key]) => !ASSIGNED.includes(key))) as V1PodSpec;
+}
+
+function verdictOf(refusal: ApiError): Verdict | undefined {
+    const reason = refusal.reason.replace(/^(pods "[^"]*" is forbidden|Internal error occurred): /, "");
+    // The old pod still counts against the quota, which is the last admission plugin.
+    if (reason.startsWith("exceeded quota")) return undefined;
+    if (/User ".*" cannot create resource "pods"/.test(reason))
+        return { kind: "unchecked", reason: "this kubeconfig may not create pods" };
+    const isAdmission = refusal.isDenial || refusal.code === FORBIDDEN || reason.includes("failed calling webhook");
+    return isAdmission ? { kind: "rejected", reason } : unchecked(refusal, reason);
+}
+
+/** A missing permission, or a request that the API does not take, would fail every attempt. */
+function unchecked(error: unknown, reason = errorLine(error)): Verdict {
+    const isLasting = error instanceof ApiError && error.code < SERVER_ERROR && error.code !== TOO_MANY_REQUESTS;
+    return { kind: "unchecked", reason, ...(!isLasting && { cause: "failure" }) };
+}

@@ -1,0 +1,134 @@
+import type {
+    V1NodeSelector,
+    V1NodeSelectorRequirement,
+    V1PersistentVolume,
+    V1Node,
+    V1Taint,
+    V1Pod,
+} from "@kubernetes/client-node";
+import type { PodObstacle } from "../../ports/pods";
+import { tolerates } from "../objects/podView";
+
+/** Why the scheduler could place a pod's replacement on no other node, and what to do. */
+export type SchedulingProblem = Pick<PodObstacle, "why" | "next" | "isBound" | "hasLocalData">;
+
+/** Taints for node conditions, which are temporary. */
+const CONDITION_TAINT_PREFIX = "node.kubernetes.io/";
+
+const DOWN_TAINTS = ["not-ready", "unreachable", "out-of-service"].map((name) => `${CONDITION_TAINT_PREFIX}${name}`);
+
+/** Whether a node is neither cordoned nor down. */
+export function isSchedulable({ spec }: V1Node): boolean {
+    return spec?.unschedulable !== true && !spec?.taints?.some(({ key }) => DOWN_TAINTS.includes(key));
+}
+
+/**
+ * Why a pod could run on no other node, given its volumes, its node selector and affinity, and the nodes' taints.
+ * Undefined if another node fits. Inter-pod affinity and capacity are not evaluated.
+ * @param volumes the PersistentVolumes of its PVCs
+ * @param isExcluded rules out further nodes
+ */
+export function schedulingProblem(
+    pod: V1Pod,
+    volumes: readonly V1PersistentVolume[],
+    nodes: readonly V1Node[],
+    isExcluded: (node: V1Node) => boolean = () => false,
+): SchedulingProblem | undefined {
+    const isOther = (node: V1Node) => node.metadata?.name !== pod.spec?.nodeName && !isExcluded(node);
+    const fits = (node: V1Node) =>
+        isOther(node) &&
+        volumes.every(({ spec }) => selectsNode(spec?.nodeAffinity?.required, node)) &&
+        matchesNodeAffinity(pod, node) &&
+        untoleratedTaints(pod, node).length === 0;
+    if (nodes.some(fits)) return undefined;
+    const others = nodes.filter(isOther);
+    const reached = volumes.map(({ metadata, spec }) => ({
+        name: metadata?.name ?? "",
+        nodes: others.filter((node) => selectsNode(spec?.nodeAffinity?.required, node)),
+    }));
+    const bound = reached.find(({ nodes }) => nodes.length === 0);
+    if (bound !== undefined) {
+        return {
+            why: `has the volume ${bound.name}, which no other node can reach`,
+            next: "move its data to another node",
+            isBound: true,
+            hasLocalData: true,
+        };
+    }
+    const withVolumes = others.filter((node) => reached.every(({ nodes }) => nodes.includes(node)));
+    const matching = withVolumes.filter((node) => matchesNodeAffinity(pod, node));
+    if (matching.length === 0) {
+        return {
+            why: "may run on no other node by its node selector or affinity",
+            next: "add those labels to another node, or relax the selector or affinity",
+            isBound: true,
+        };
+    }
+    const taints = new Set(
+        matching.flatMap((node) => untoleratedTaints(pod, node)).map(({ key, effect }) => `${key}:${effect}`),
+    );
+    return {
+        why: `does not tolerate the taints of the other nodes (${[...taints].join(", ")})`,
+        next: "add a worker, or tolerations",
+        // If it tolerates no other node at all, the cluster lacks capacity.
+        ...(others.some((node) => untoleratedTaints(pod, node).length === 0) && { isBound: true }),
+    };
+}
+
+/** Returns the names of the nodes that a pod's selector, affinity and tolerations allow. Pods that are alike share a set. */
+export function eligibleNodes(nodes: readonly V1Node[]): (pod: V1Pod) => ReadonlySet<string> {
+    const known = new Map<string, ReadonlySet<string>>();
+    return (pod) => {
+        const key = JSON.stringify([pod.spec?.nodeSelector, pod.spec?.affinity?.nodeAffinity, pod.spec?.tolerations]);
+        const isEligible = (node: V1Node) =>
+            matchesNodeAffinity(pod, node) && untoleratedTaints(pod, node).length === 0;
+        const names = known.get(key) ?? new Set(nodes.filter(isEligible).map(({ metadata }) => metadata?.name ?? ""));
+        known.set(key, names);
+        return names;
+    };
+}
+
+function matchesNodeAffinity({ spec }: V1Pod, node: V1Node): boolean {
+    const labels = node.metadata?.labels ?? {};
+    return (
+        Object.entries(spec?.nodeSelector ?? {}).every(([key, value]) => labels[key] === value) &&
+        selectsNode(spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution, node)
+    );
+}
+
+/** Terms are ORed, and a term without requirements matches nothing (core/v1, NodeSelectorTerm). */
+export function selectsNode(selector: V1NodeSelector | undefined, { metadata }: V1Node): boolean {
+    if (selector === undefined) return true;
+    const fields = { "metadata.name": metadata?.name ?? "" };
+    return selector.nodeSelectorTerms.some(
+        ({ matchExpressions = [], matchFields = [] }) =>
+            matchExpressions.length + matchFields.length > 0 &&
+            matchExpressions.every((requirement) => isMet(requirement, metadata?.labels ?? {})) &&
+            matchFields.every((requirement) => isMet(requirement, fields)),
+    );
+}
+
+function isMet(
+    { key, operator, values = [] }: V1NodeSelectorRequirement,
+    labels: Readonly<Record<string, string>>,
+): boolean {
+    const value = labels[key];
+    const [bound = ""] = values;
+    return {
+        In: value !== undefined && values.includes(value),
+        NotIn: value === undefined || !values.includes(value),
+        Exists: value !== undefined,
+        DoesNotExist: value === undefined,
+        Gt: value !== undefined && Number(value) > Number(bound),
+        Lt: value !== undefined && Number(value) < Number(bound),
+    }[operator as "In"];
+}
+
+function untoleratedTaints({ spec }: V1Pod, node: V1Node): V1Taint[] {
+    return (node.spec?.taints ?? []).filter(
+        (taint) =>
+            taint.effect !== "PreferNoSchedule" &&
+            !taint.key.startsWith(CONDITION_TAINT_PREFIX) &&
+            !(spec?.tolerations ?? []).some((toleration) => tolerates(toleration, taint)),
+    );
+}

@@ -1,0 +1,154 @@
+import type { V1LabelSelector, V1Service, V1TopologySpreadConstraint, V1Node, V1Pod } from "@kubernetes/client-node";
+import { ownerKey } from "../objects/awaitedOwners";
+import type { Workload } from "../../ports/pods";
+import type { Spread, SpreadWorkload } from "../../ports/spread";
+import type { ClusterReads } from "../../ports/clusterReads";
+import { labelSearch, labelTest } from "../objects/labelSelector";
+import { orEmpty } from "../../ports/apiErrors";
+import { eligibleNodes } from "./placement";
+import { ownerNames } from "../objects/podOwners";
+import { belongsToNode, controllerOf, hostPorts, isFinished, toleratesCordon } from "../objects/podView";
+import { evictablePod } from "../evictablePods";
+
+/** What all workloads are evaluated against. */
+interface Cluster {
+    readonly nodes: readonly V1Node[];
+    readonly eligible: (pod: V1Pod) => ReadonlySet<string>;
+    readonly selected: (selector: V1LabelSelector) => readonly V1Pod[];
+    readonly localServices: readonly V1Service[];
+    /** The selectors of all pods' required anti-affinity, in any namespace. */
+    readonly repelled: readonly V1LabelSelector[];
+}
+
+/** Those of these workloads that declare a spread, and where their pods run. Lists all pods of the cluster. */
+export async function spreadWorkloads(reads: ClusterReads, wanted: readonly Workload[]): Promise<SpreadWorkload[]> {
+    const keys = new Set(wanted.map(ownerKey));
+    const active = (await reads.list("v1/pods")).filter((pod) => !isFinished(pod) && !pod.metadata?.deletionTimestamp);
+    const declaring = active.filter((pod) => !belongsToNode(pod) && constraintsOf(pod).length > 0);
+    if (declaring.length === 0) return [];
+    const [owners, nodes, services] = await Promise.all([
+        ownerNames(reads, declaring),
+        reads.list("v1/nodes"),
+        orEmpty(reads.list("v1/services")),
+    ]);
+    const repelled = active.flatMap((pod) => requiredAntiAffinity(pod).flatMap((term) => term.labelSelector ?? []));
+    const cluster: Cluster = {
+        nodes,
+        eligible: eligibleNodes(nodes),
+        selected: labelSearch(active),
+        localServices: services.filter(
+            ({ spec }) => spec?.externalTrafficPolicy === "Local" || spec?.internalTrafficPolicy === "Local",
+        ),
+        repelled: [...new Map(repelled.map((selector) => [JSON.stringify(selector), selector])).values()],
+    };
+    const owned = declaring.map((object, index) => ({ object, pod: evictablePod(object, owners[index] ?? "") }));
+    return [...Map.groupBy(owned, ({ pod }) => ownerKey(pod))].flatMap(([key, own]) => {
+        const [first] = own;
+        if (first === undefined || !keys.has(key)) return [];
+        const { namespace, owner } = first.pod;
+        const isRollingOut = own.some(({ object }) => controllerOf(object)?.uid !== controllerOf(first.object)?.uid);
+        return {
+            namespace,
+            owner,
+            pods: own.map(({ pod }) => pod),
+            ...placementOf(first.object, cluster),
+            ...(isRollingOut && { obstacle: "a rollout is in progress" }),
+        };
+    });
+}
+
+function placementOf(pod: V1Pod, cluster: Cluster): Omit<SpreadWorkload, keyof Workload | "pods"> {
+    const { namespace, labels = {} } = pod.metadata ?? {};
+    const eligible = cluster.eligible(pod);
+    const nodes = cluster.nodes.filter((node) => isOpen(node) && eligible.has(nameOf(node))).map(nameOf);
+    const spreads = constraintsOf(pod).map((constraint) => spreadOf(constraint, pod, nodes, cluster));
+    const isLocal = ({ metadata, spec }: V1Service): boolean =>
+        metadata?.namespace === namespace && !!spec?.selector && labelTest({ matchLabels: spec.selector })(labels);
+    // With a preferred spread, a pod that fits nowhere else returns to its node. A strict one forbids that.
+    const mayStayPending = spreads.some(({ strict }) => strict) && hasOtherRules(pod, cluster);
+    return {
+        spreads,
+        nodes,
+        hasNodeTraffic: hostPorts(pod).length > 0 || cluster.localServices.some(isLocal),
+        obstacle: mayStayPending ? "its strict spread and other scheduling rules may leave a pod Pending" : undefined,
+    };
+}
+
+/** Rules that only the scheduler evaluates. */
+function hasOtherRules(pod: V1Pod, { repelled }: Cluster): boolean {
+    const { affinity, resourceClaims = [], topologySpreadConstraints = [] } = pod.spec ?? {};
+    const together = affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+    const ofOthers = topologySpreadConstraints.filter((each) => isStrict(each) && !selectsOwn(each, pod));
+    return (
+        [together, requiredAntiAffinity(pod), resourceClaims, hostPorts(pod), ofOthers].some(({ length }) => length) ||
+        repelled.some((selector) => labelTest(selector)(pod.metadata?.labels ?? {}))
+    );
+}
+
+function requiredAntiAffinity({ spec }: V1Pod) {
+    return spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+}
+
+/** A preferred anti-affinity to its own replicas counts as a preferred spread with a skew of 1. */
+function constraintsOf(pod: V1Pod): V1TopologySpreadConstraint[] {
+    const { affinity, topologySpreadConstraints = [] } = pod.spec ?? {};
+    const apart = (affinity?.podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [])
+        .map(({ podAffinityTerm }) => podAffinityTerm)
+        .filter((term) => term.namespaceSelector || (term.namespaces?.includes(pod.metadata?.namespace ?? "") ?? true))
+        .map((term) => ({ ...term, maxSkew: 1, whenUnsatisfiable: "ScheduleAnyway" }));
+    // A constraint says how much skew is acceptable, which an anti-affinity over the same key cannot.
+    const declared = topologySpreadConstraints.filter((each) => selectsOwn(each, pod));
+    const isNew = ({ topologyKey }: V1TopologySpreadConstraint) => !declared.some((c) => c.topologyKey === topologyKey);
+    return [...declared, ...apart.filter((each) => selectsOwn(each, pod) && isNew(each))];
+}
+
+function selectsOwn({ labelSelector }: V1TopologySpreadConstraint, { metadata }: V1Pod): boolean {
+    return labelSelector !== undefined && labelTest(labelSelector)(metadata?.labels ?? {});
+}
+
+function isStrict({ whenUnsatisfiable }: V1TopologySpreadConstraint): boolean {
+    return whenUnsatisfiable === "DoNotSchedule";
+}
+
+/** As in kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints. @param open the nodes that can take the pod */
+function spreadOf(
+    constraint: V1TopologySpreadConstraint,
+    pod: V1Pod,
+    open: readonly string[],
+    cluster: Cluster,
+): Spread {
+    const { topologyKey, maxSkew, minDomains = 1, labelSelector, matchLabelKeys = [] } = constraint;
+    const { namespace, labels = {} } = pod.metadata ?? {};
+    const own = Object.entries(labels).filter(([key]) => matchLabelKeys.includes(key));
+    const selector = { ...labelSelector, matchLabels: { ...labelSelector?.matchLabels, ...Object.fromEntries(own) } };
+    const honorsTaints = constraint.nodeTaintsPolicy === "Honor";
+    const spec = {
+        containers: [],
+        ...(constraint.nodeAffinityPolicy !== "Ignore" && pod.spec),
+        tolerations: honorsTaints ? (pod.spec?.tolerations ?? []) : [{ operator: "Exists" }],
+    };
+    const counted = isStrict(constraint) ? cluster.eligible({ spec }) : new Set(open);
+    const domains = cluster.nodes.flatMap((node) => {
+        const domain = node.metadata?.labels?.[topologyKey];
+        const isCounted = counted.has(nameOf(node)) && (isOpen(node) || !honorsTaints || toleratesCordon(pod));
+        return domain !== undefined && isCounted ? [[nameOf(node), domain] as const] : [];
+    });
+    return {
+        id: JSON.stringify([namespace, selector]),
+        maxSkew,
+        strict: isStrict(constraint) ? { minDomains } : undefined,
+        domains: new Map(domains),
+        placed: cluster
+            .selected(selector)
+            .flatMap(({ metadata, spec }) => (metadata?.namespace === namespace ? (spec?.nodeName ?? []) : [])),
+    };
+}
+
+/** Neither cordoned, nor tainted for a condition such as disk pressure. */
+function isOpen({ spec }: V1Node): boolean {
+    return spec?.unschedulable !== true && !spec?.taints?.some(({ key }) => key.startsWith("node.kubernetes.io/"));
+}
+
+function nameOf({ metadata }: V1Node): string {
+    return metadata?.name ?? "";
+}

@@ -1,0 +1,113 @@
+import type { V1PersistentVolume, V1Pod } from "@kubernetes/client-node";
+import { doNotEvictMark, isSafeToEvict, lacksClaim, localVolumes, mountsOf } from "../../../policies/graph/localState";
+import type { Value } from "../../../policies/graph/value";
+import { allContainersOf } from "../../../policies/graph/workloads";
+import type { LocalState, PodVolume } from "../../ports/impact";
+import type { EvictablePod } from "../../ports/pods";
+import type { ClusterReads } from "../../ports/clusterReads";
+import { readEach } from "../../base/readEach";
+import { schedulingProblem } from "../scheduling/placement";
+import { readOwner } from "../objects/podOwners";
+import { podsOnNodes } from "../objects/podsOnNodes";
+import { lastingClaimsOf } from "../objects/podView";
+
+/** With another `--root-dir`, a volume is not found, and so does not count as empty. */
+const KUBELET_PODS = "/var/lib/kubelet/pods";
+/**
+ * Their operators move a pod's work off the node: KubeVirt migrates a virtual machine when its pod is evicted, and Longhorn
+ * allows the eviction of an instance manager once the volumes are safe.
+ */
+const MOVED_BY_OPERATOR = /^(VirtualMachineInstance\.kubevirt\.io|\w+\.longhorn\.io)\//;
+
+/** What a pod's object says about the state that its eviction destroys. @param owner as `EvictablePod.owner` */
+export function localState({ metadata: { annotations } = {}, spec }: V1Pod, owner: string): LocalState {
+    const doNotEvict = doNotEvictMark(annotations);
+    const mark = doNotEvict !== undefined && { doNotEvict };
+    if (MOVED_BY_OPERATOR.test(owner)) return { ...mark, isSafeToEvict: true };
+    const podSpec = spec as Value;
+    const volumes = localVolumes({ annotations, podSpec, lacksClaim: lacksClaim(owner, podSpec) });
+    return {
+        ...mark,
+        ...(isSafeToEvict(annotations) && { isSafeToEvict: true }),
+        ...(volumes.length > 0 && { localVolumes: volumes }),
+        ...((spec?.restartPolicy ?? "Always") !== "Always" && !owner.startsWith("Job/") && { runsOnce: true }),
+    };
+}
+
+/**
+ * By UID, the local volumes of these pods, each with its place on the host. They include the claims on a `hostPath` without
+ * node affinity, which has other files on every node. A pod that is gone has no entry.
+ * @param forGood whether the host is being removed, so that no pod returns to it
+ */
+export async function podVolumes(
+    reads: ClusterReads,
+    pods: readonly EvictablePod[],
+    forGood: boolean,
+): Promise<Map<string, PodVolume[]>> {
+    const [objects, all] = await Promise.all([
+        podsOnNodes(reads, [...new Set(pods.map(({ node }) => node))]),
+        pods.some(({ claims }) => claims.length > 0) ? reads.list("v1/persistentvolumes") : [],
+    ]);
+    const byUid = new Map(objects.map((pod) => [pod.metadata?.uid, pod]));
+    const bound = all.filter(({ status }) => status?.phase === "Bound");
+    const byClaim = new Map(
+        bound.map((each) => [`${each.spec?.claimRef?.namespace}/${each.spec?.claimRef?.name}`, each]),
+    );
+    const entries = await readEach(pods, async (pod) => {
+        const object = byUid.get(pod.uid);
+        if (object === undefined) return [];
+        const own = (pod.localVolumes ?? []).map((volume) => placed(volume, object, byClaim));
+        const volumes = [...own, ...hostPathClaims(object, byClaim)];
+        const isOnHost = ({ kind, scratch }: PodVolume): boolean => kind === "hostPath" && scratch === undefined;
+        const returns = !forGood && volumes.some(isOnHost) && (await isPinned(reads, pod, object, byClaim));
+        const judged = volumes.map((volume) => {
+            if (returns && isOnHost(volume)) return { ...volume, scratch: "the pod returns to this node" };
+            return pod.started ? volume : { ...volume, scratch: "the pod has not started" };
+        });
+        return [[pod.uid, judged] as const];
+    });
+    return new Map(entries.flat());
+}
+
+/** By PVC, as `namespace/name`. */
+type Volumes = ReadonlyMap<string, V1PersistentVolume>;
+
+function placed(volume: PodVolume, { metadata = {}, status = {} }: V1Pod, claims: Volumes): PodVolume {
+    const { kind, name, hostPath } = volume;
+    const root = `${KUBELET_PODS}/${metadata.uid}`;
+    const writers = volume.writers.map((container) => `${root}/containers/${container}`);
+    if (hostPath !== undefined) return { ...volume, place: { directory: hostPath } };
+    if (kind === "emptyDir")
+        return { ...volume, place: { directory: `${root}/volumes/kubernetes.io~empty-dir/${name}`, writers } };
+    if (kind === "ephemeral") {
+        const { spec, metadata: own } = claims.get(`${metadata.namespace}/${metadata.name}-${name}`) ?? {};
+        const directory =
+            (spec?.hostPath ?? spec?.local)?.path ?? `${root}/volumes/kubernetes.io~csi/${own?.name}/mount`;
+        return { ...volume, place: { directory, writers } };
+    }
+    const statuses = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
+    const { state, containerID } = statuses.find((each) => `container:${each.name}` === name) ?? {};
+    // A container that starts again gets a new file system in any case.
+    if (!state?.running) return { ...volume, scratch: volume.scratch ?? "the container is not running" };
+    return { ...volume, place: { container: containerID?.replace(/^.*\//, "") ?? "" } };
+}
+
+/** No annotation of a pod gives up a claim. */
+function hostPathClaims({ metadata, spec }: V1Pod, claims: Volumes): PodVolume[] {
+    return (spec?.volumes ?? []).flatMap(({ name, persistentVolumeClaim: source }): PodVolume | [] => {
+        const claim = `${metadata?.namespace}/${source?.claimName}`;
+        const { hostPath, nodeAffinity } = claims.get(claim)?.spec ?? {};
+        const isWritten = mountsOf(allContainersOf(spec as Value), name).some(({ isWritable }) => isWritable);
+        if (hostPath === undefined || nodeAffinity !== undefined || source?.readOnly || !isWritten) return [];
+        const text = `hostPath ${hostPath.path}`;
+        return { name: `pvc:${claim}`, kind: "hostPath", text, writers: [], place: { directory: hostPath.path } };
+    });
+}
+
+/** Whether no other node could ever run the pod. One that is cordoned, down or occupied now may take it a moment later. */
+async function isPinned(reads: ClusterReads, pod: EvictablePod, object: V1Pod, claims: Volumes): Promise<boolean> {
+    const [nodes, owner] = await Promise.all([reads.list("v1/nodes"), readOwner(reads, pod)]);
+    if (owner?.spec?.template?.spec?.nodeName !== undefined) return true;
+    const volumes = lastingClaimsOf(object).flatMap((claim) => claims.get(claim) ?? []);
+    return nodes.length > 0 && schedulingProblem(object, volumes, nodes) !== undefined;
+}
