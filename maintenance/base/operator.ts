@@ -1,4 +1,4 @@
-import { homedir, userInfo } from "node:os";
+import { homedir, hostname, userInfo } from "node:os";
 import { ConfigError } from "../../model/configError";
 
 /** Lookups in the system's user database. Both throw for a UID without an entry, which is common in containers. */
@@ -14,6 +14,11 @@ export function operatorName(environment: NodeJS.ProcessEnv, users: UserDatabase
     const name = attempt(() => users.name()) || environment.USER || String(process.getuid?.() ?? "unknown");
     // Names from a directory service may contain spaces.
     return name.replace(/\s+/g, "_");
+}
+
+/** The operator and this machine, as `user@host`. */
+export function operatorAddress(environment: NodeJS.ProcessEnv): string {
+    return `${operatorName(environment)}@${hostname()}`;
 }
 
 /** The user's home. @throws ConfigError when there is none */

@@ -22,6 +22,7 @@ import { outputsSource } from "./clusterSource";
 import { type ClusterOptions, dataFormat } from "./options/commonOptions";
 import { resolveHosts, resolveOneHost } from "./hostSelection";
 import { withHosts } from "./hostsOfCluster";
+import { keepConsent } from "./keepConsent";
 import { matchedRemote, REFUSES } from "./matchClusterFile";
 import { openRemote } from "./openRemote";
 import { checkCertificates, startProber } from "./proberProcess";
@@ -116,6 +117,7 @@ export function sessionOf(options: SessionOptions, io: Io): Session {
         notifier,
         supervisor,
         format,
+        keepConsent: (entries, inventory) => keepConsent(entries, inventory, options.cluster, io),
         proberOptions: proberOptionsOf(options),
         startProber: probe ? prober : undefined,
     };

@@ -57,6 +57,18 @@ export function openSavedFile(path: string): SavedFile {
     };
 }
 
+/** Adds entries to the key `disposable`, and returns what to report. @throws if the file cannot be read or written */
+export function saveDisposable(path: string, entries: readonly string[]): string {
+    const kind = { ...KIND, source: "--cluster" };
+    const bytes = readBytes(path, kind);
+    const text = decodeText(bytes, path, kind);
+    const file: Partial<ClusterFileInput> = parseClusterYaml(text, path);
+    const edit = editYaml(text, { ...file, disposable: [...new Set([...(file.disposable ?? []), ...entries])] });
+    readClusterText(edit.text, path);
+    replaceFile(path, encodeLike(bytes, edit.text));
+    return `updated ${path}`;
+}
+
 /**
  * Keeps the default values that the operator has written out, although discovery omits defaults.
  * @param effective `found` with all defaults

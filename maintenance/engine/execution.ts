@@ -7,6 +7,7 @@ import type { Window } from "../base/window";
 import type { NodeEvents } from "../ports/nodes";
 import { remediesFor } from "../ports/distributions/distribution";
 import type { Context, RollingContext } from "../phases/hostScope";
+import { lostIn } from "../phases/pods/lostState";
 import { announcedOutages } from "../probe/announcedOutages";
 import type { RequestCounts } from "../probe/requestCounts";
 import { outageLines } from "../report/runVerdict";
@@ -174,6 +175,12 @@ async function execute<C extends Context>(
         if (isRolling && !(error instanceof LockLostError)) reporter.line(errorLine(error));
         throw withAdvice(error, run, next);
     } finally {
+        for (const { host, lines } of lostIn(journal.entries))
+            for (const line of lines) {
+                reporter.warn(line);
+                notifier?.add(line);
+                events?.lost(host, line);
+            }
         stopObserving?.();
         outages?.close();
         display.close();

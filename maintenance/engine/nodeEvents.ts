@@ -19,11 +19,11 @@ interface Run extends Pick<Context, "inventory"> {
     readonly runId: string;
 }
 
-/** Records on each Node when a run starts and ends its work there. `flush` returns once all Events are sent. */
+/** Records on each Node when a run starts and ends its work there, and what it has lost. `flush` returns once all Events are sent. */
 export function nodeEventReporter(
     create: NodeEvents,
     { inventory, action, runId }: Run,
-): RunReporter & { flush(): Promise<unknown> } {
+): RunReporter & { lost(node: string, what: string): void; flush(): Promise<unknown> } {
     const nodes = new Set(inventoryNodes(inventory).map(({ name }) => name));
     const active = new Set<string>();
     const sent: Promise<void>[] = [];
@@ -45,6 +45,7 @@ export function nodeEventReporter(
                 if (active.delete(node)) record(node, type, reason, why === "" ? what : `${what}: ${why}`);
             }
         },
+        lost: (node, what) => record(node, "Warning", "LocalStateLost", what),
         flush: () => Promise.all(sent),
     };
 }

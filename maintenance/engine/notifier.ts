@@ -17,8 +17,8 @@ const REFUSALS: readonly number[] = [EXIT.usage, EXIT.unhealthy, EXIT.locked];
 const sentSchema = z.array(z.object({ command: z.string(), key: z.string(), at: z.number() }));
 type SentNotices = z.output<typeof sentSchema>;
 
-/** Warning lines are ignored when failures are compared, because they vary while the cause stays the same. */
-const WARNING_LINES = /\n {2}warning: .*/g;
+/** Warning lines and the sizes of volumes are ignored when failures are compared: they vary while the cause stays. */
+const VARYING = /\n {2}warning: .*| \(\d+ \w+, changed \w+ ago\)/g;
 
 /** One command line. */
 interface Invocation {
@@ -77,7 +77,7 @@ export class Notifier {
         const { url, command, unattended } = this.invocation;
         const { cluster, runId, text, cause } = this;
         if (url === undefined || (unattended && exitCode === EXIT.ok && text === "")) return;
-        const key = digest(url, cause ?? `${command} ${withoutNumbers(text.replace(WARNING_LINES, ""))}`);
+        const key = digest(url, cause ?? `${command} ${withoutNumbers(text.replace(VARYING, ""))}`);
         const isFailure = exitCode !== EXIT.ok;
         if (isFailure && !this.hasNews && this.readSent().some((sent) => sent.key === key)) return;
         const withoutRun = REFUSALS.includes(exitCode) ? "refused" : isFailure ? "stopped" : "finished";

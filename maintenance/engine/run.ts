@@ -59,6 +59,8 @@ export interface Proposal<C extends Context> {
     readonly heading?: string;
     /** Printed below the plan. */
     readonly notice?: string;
+    /** The entries of `disposable` for the losses that a "yes" accepts. */
+    readonly disposable?: readonly string[] | undefined;
     /** The plan for `-o json`; by default a {@link PlanSummary}. */
     readonly data?: object;
     /** For an action that takes the host lock. */
@@ -113,6 +115,9 @@ export async function run<C extends Context>(job: Job<C>, session: Session): Pro
     const plannedAt = readClock(job.clock);
     if (needsReview && first?.plan.steps.length)
         await unlessStopped(() => confirm(first.action.noun, proposedText(first, session), io), session);
+    const { disposable = [], context } = first ?? {};
+    if (context && disposable.length > 0)
+        await unlessStopped(async () => session.keepConsent?.(disposable, context.inventory), session);
     const current = async () => {
         await job.checkLocked?.();
         if (first === undefined) return plan();

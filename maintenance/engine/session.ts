@@ -14,6 +14,7 @@ import type { DataFormat } from "../report/dataText";
 import type { Notifier } from "./notifier";
 import type { Prober } from "./prober";
 import type { Supervisor } from "./unattended/supervisor";
+import type { Context } from "../phases/hostScope";
 
 /** The operator's options for a run. The commands in `cli/` create it. */
 export interface Session {
@@ -33,6 +34,8 @@ export interface Session {
     readonly supervisor?: Supervisor | undefined;
     /** The operator's options for the prober, each with its value and quoted for a shell: what `quorate resume` needs again. */
     readonly proberOptions?: readonly string[];
+    /** Offers to add these entries to the key `disposable`. */
+    readonly keepConsent?: (entries: readonly string[], inventory: Context["inventory"]) => Promise<void>;
     /** Prints what the prober would measure. */
     readonly previewMeasurement?: () => Promise<unknown>;
     /** Why there is no prober, unless the operator has turned it off. */

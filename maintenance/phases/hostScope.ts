@@ -50,6 +50,8 @@ export interface DisruptionSettings extends SurgeSettings {
     readonly disposable?: readonly string[] | undefined;
     /** The losses that the operator has confirmed at the prompt. */
     readonly confirmedLosses?: readonly string[] | undefined;
+    /** Who has started a run with such consent. */
+    readonly operator?: string | undefined;
     readonly deadlines: DisruptionDeadlines;
     readonly baseline?: RunBaseline | undefined;
     /** With the operator's CNI plugin, what each node reached when the run was planned. A strict run has it, too. */
@@ -92,7 +94,7 @@ export type Scope<C extends Context> = C & HostRunScope;
 
 /** What an action supplies to the engine. */
 export interface Context {
-    readonly inventory: Pick<ClusterInventory, "clusterName" | "installer" | "hosts" | "outOfService">;
+    readonly inventory: Pick<ClusterInventory, "clusterName" | "installer" | "hosts" | "outOfService" | "disposable">;
     readonly settings: unknown;
     readonly ports: { readonly clock: Clock };
 }

@@ -16,6 +16,7 @@ const storedSettings = z.object({
     acceptDowntime: z.boolean().optional(),
     disposable: z.array(z.string()).optional(),
     confirmedLosses: z.array(z.string()).optional(),
+    operator: z.string().optional(),
     deadlines: z.object({
         sessions: storedDuration,
         drain: storedDuration,

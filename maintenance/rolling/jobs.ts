@@ -17,6 +17,7 @@ import type { Planned, PlannedRun } from "./preflight/check";
 import { announcedOutages } from "./preflight/acceptedOutages";
 import { runsToSettle } from "./preflight/earlierFaults";
 import { refuseUnknownGates } from "./preflight/gates";
+import { operatorAddress } from "../base/operator";
 import type { OfferedLosses } from "../drain/checks/losses";
 import { offeredLosses, plannedImpact } from "./preflight/losses";
 import { preflight, refuseProblems } from "./preflight/preflight";
@@ -183,6 +184,8 @@ export function leaseJob(
             const confirmed = offered?.ids.length ? { confirmedLosses: offered.ids } : {};
             const found = run ? await preflight({ ...run, settings: { ...settings, ...confirmed } }) : findings;
             const selection = run ? selectionAdvice(run, request.role !== undefined && request.host.length === 0) : "";
+            if (request.dryRun && plan.steps.length > 0 && found.some(({ severity }) => severity === "problem"))
+                io.stderr.write(`quorate: this plan is refused\n${text}\n`);
             refuseProblems(action.noun, found, skipAdvice(needed) + selection);
             const trial = await tryVerification(planned, verification);
             refuseProblems(action.noun, [...found, ...trial.findings]).forEach((warning) => warn(warning));
@@ -193,6 +196,9 @@ export function leaseJob(
                 ...settings,
                 ...trial.stored,
                 ...confirmed,
+                ...((settings.disposable ?? confirmed.confirmedLosses) && {
+                    operator: operatorAddress(io.environment),
+                }),
                 ...(settledRuns && { settledRuns }),
                 announced: drainFacts && announcedWorkloads(drainFacts, plan),
                 healthWarnings: drainFacts?.health && healthWarnings(drainFacts.health),
@@ -203,6 +209,7 @@ export function leaseJob(
                 action,
                 plan,
                 text: [text, ...(offered?.lines ?? [])].join("\n"),
+                disposable: offered?.entries,
                 heading: planHeading(action),
                 ...planNotice({ ...context, plan }, run ? announcedOutages(run) : [], drainFacts, servingPods, impact),
             };

@@ -1,7 +1,6 @@
-import { hostname } from "node:os";
 import { isNode } from "../../../model/hosts";
 import type { Io } from "../../base/io";
-import { operatorName } from "../../base/operator";
+import { operatorAddress } from "../../base/operator";
 import { withoutName } from "../../base/withoutName";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { blocker, type Finding, findingsOf, problem, withSeverity } from "../../base/check";
@@ -86,7 +85,7 @@ async function areDrained({ ports }: RollingContext, hosts: readonly string[]): 
 /** @throws ConfigError for an unknown host */
 export function drainJob(cluster: MaintenanceCluster, host: string, options: HostRequest, io: Io): Job<RollingContext> {
     refuseUnknownHosts([host], withoutDeclared(cluster, options).inventory);
-    const drain = { by: `${operatorName(io.environment)}@${hostname()}`, reason: options.reason };
+    const drain = { by: operatorAddress(io.environment), reason: options.reason };
     const settings = { ...drainSettings(options), drain };
     const request = { ...options, host: [host] };
     return rollingJob(

@@ -1,11 +1,10 @@
-import { hostname } from "node:os";
 import { ROLES } from "../../../model/cluster/hosts";
 import { hasOwnCni } from "../../../model/cluster/network";
 import { Duration } from "../../../model/duration";
 import { isNode } from "../../../model/hosts";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import type { Io } from "../../base/io";
-import { operatorName } from "../../base/operator";
+import { operatorAddress } from "../../base/operator";
 import { untilOrLast } from "../../base/until";
 import type { StrandedPods } from "../../ports/nodes";
 import type { Report } from "../../ports/report";
@@ -89,7 +88,7 @@ export function fenceJob(
         const settings: FenceSettings = {
             ...found.settings,
             ...(await lastKnownState(context, alive, pods)),
-            drain: { by: `${operatorName(io.environment)}@${hostname()}`, reason },
+            drain: { by: operatorAddress(io.environment), reason },
             fence: request.isOff
                 ? { method: "operator" }
                 : {

@@ -1,4 +1,3 @@
-import { hostname } from "node:os";
 import { isNode } from "../../../model/hosts";
 import { hasMember } from "../../../model/inventory";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
@@ -7,7 +6,7 @@ import { errorLine } from "../../base/errorLine";
 import type { Io } from "../../base/io";
 import { unlessLockLost } from "../../base/lockErrors";
 import { isOwnMachine } from "../../base/machineName";
-import { operatorName } from "../../base/operator";
+import { operatorAddress } from "../../base/operator";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import type { ClusterPorts } from "../../ports/clusterPorts";
@@ -155,7 +154,7 @@ export function rebootHungJob(
         if (alive.bootId === undefined || alive.node?.ready !== false)
             throw new RefusedError("repair", [`the state of ${name} has just changed`], "run again");
         await refuseObstacles(context, alive.bootId);
-        const drain = { by: `${operatorName(io.environment)}@${hostname()}`, reason: request.reason ?? "repair" };
+        const drain = { by: operatorAddress(io.environment), reason: request.reason ?? "repair" };
         const settings = { ...found.settings, ...(await lastKnownState(context, alive, pods)), drain };
         const retry = `${name} stays out of service; run \`${command} ${name}\` again`;
         const action: Action = {

@@ -3,6 +3,8 @@ import { Duration } from "../../../model/duration";
 import { unlessLockLost } from "../../base/lockErrors";
 import { type EvictablePod, podNames } from "../../ports/pods";
 import type { RunningCluster } from "../../ports/wholeCluster";
+import { acceptedBy, isAccepted } from "../../drain/checks/losses";
+import { noteLosses } from "../../phases/pods/lostState";
 import { readPodOrder, type Wave } from "./podOrder";
 import { missingAfter, PARALLEL } from "./shared";
 import { preparation, RETRY, type ShutdownScope, type ShutdownSettings } from "./shutdownContext";
@@ -28,6 +30,12 @@ export const deletePods = preparation(
             return [];
         });
         if (unread.length > 0 || state.order === undefined) return unread;
+        // Not "lost": a pod that is not deleted may keep its state.
+        await noteLosses(
+            scope.notes,
+            state.order.losses.filter((loss) => isAccepted(loss, consent)),
+            (loss) => `gave up ${loss.what}; accepted by ${acceptedBy(loss, consent, consent.disposable)}`,
+        );
         const { first, primaries, replicas, storage } = state.order.waves;
         const ofFirst = await deleteWave(scope, api, "first", first);
         const ofPrimaries = await deleteWave(scope, api, "primaries", primaries);

@@ -37,7 +37,7 @@ export async function readPodOrder(api: RunningCluster, nodes: readonly string[]
         api.infrastructurePods(),
     ]);
     const losses = await allLosses(api, pods);
-    const spared = new Set(losses.flatMap((loss) => (isAccepted(loss, consent) ? [] : (loss.uid ?? []))));
+    const spared = new Set(losses.flatMap((loss) => (isAccepted(loss, consent) ? [] : (loss.pod?.uid ?? []))));
     return { ...podOrder(pods, budgets, infrastructure, spared), losses };
 }
 

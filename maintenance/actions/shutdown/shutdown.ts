@@ -8,7 +8,7 @@ import { lockedCommand } from "../../ports/restore";
 import { restoreId } from "../../ports/restoreRevision";
 import { isShutdownLock, type ShutdownRecord, type WholeCluster } from "../../ports/wholeCluster";
 import { findingLines } from "../../base/check";
-import { isAccepted, type LossFinding, type OfferedLosses, offerOf } from "../../drain/checks/losses";
+import { type Consent, isAccepted, type LossFinding, type OfferedLosses, offerOf } from "../../drain/checks/losses";
 import type { Action } from "../../engine/action";
 import { isUnfinished, type LockState } from "../../engine/lock/hostLock";
 import type { Job, Proposal } from "../../engine/run";
@@ -36,8 +36,8 @@ export interface ShutdownRequest {
     readonly deadline?: Duration | undefined;
     /** When the command has started, by the monotonic clock. */
     readonly startedAt: number;
-    /** Whether the operator will confirm the plan at a prompt. */
-    readonly isAsked?: boolean;
+    /** The operator, if the plan will be confirmed at a prompt. */
+    readonly asked?: string | undefined;
 }
 
 /**
@@ -46,7 +46,7 @@ export interface ShutdownRequest {
  * restore then keeps its lock.
  */
 export function shutdownJob(cluster: WholeCluster, request: ShutdownRequest): Job<ShutdownContext> {
-    const { deadline, startedAt, isAsked } = request;
+    const { deadline, startedAt, asked } = request;
     const { inventory, recovery } = cluster;
     const limit = new TimeLimit(recovery.clock, deadline, startedAt);
     const claim: RecoveryPorts["restore"]["claim"] = (host, lock, instead) =>
@@ -54,8 +54,8 @@ export function shutdownJob(cluster: WholeCluster, request: ShutdownRequest): Jo
     const restore = deadline === undefined ? recovery.restore : { ...recovery.restore, claim };
     const ports = { ...recovery, restore, lease: () => Promise.resolve(undefined) };
     // Only the first plan offers losses: a later one may start without another prompt.
-    let offered = isAsked ? undefined : offerOf([]);
-    const offer = (losses: readonly LossFinding[]) => (offered ??= offerOf(losses));
+    let offered = asked ? undefined : offerOf([]);
+    const offer = (losses: readonly LossFinding[]) => ({ ...(offered ??= offerOf(losses)), operator: asked });
     return {
         clusterName: inventory.clusterName,
         clock: recovery.clock,
@@ -69,7 +69,7 @@ async function planShutdown(
     cluster: WholeCluster,
     limit: TimeLimit,
     found: LockState,
-    offer: (losses: readonly LossFinding[]) => OfferedLosses,
+    offer: (losses: readonly LossFinding[]) => OfferedLosses & Consent,
 ): Promise<Proposal<ShutdownContext>> {
     const { inventory, recovery, machines } = cluster;
     const { disposable } = inventory;
@@ -90,7 +90,7 @@ async function planShutdown(
     ]);
     const losses = seen?.order?.losses.filter((loss) => !isAccepted(loss, { disposable }));
     const offered = offer(limit.total === undefined ? (losses ?? []) : []);
-    const consent = { disposable, confirmedLosses: offered.ids };
+    const consent = { disposable, confirmedLosses: offered.ids, operator: offered.operator };
     const open = losses?.filter((loss) => !isAccepted(loss, consent));
     if (api !== undefined && limit.total === undefined) refuseLosses(inventory, open);
     warnings.push(...findingLines(open ?? []).map((line) => `${line}; it stays on its node, which may prevent that`));
@@ -142,6 +142,7 @@ async function planShutdown(
             planText(inventory, settings, [...warnings, ...problems, ...(seen?.warnings ?? [])]),
             ...offered.lines,
         ].join("\n"),
+        disposable: offered.entries,
         result: () => resultOf(inventory, settings),
     };
 }

@@ -3,6 +3,7 @@ import type { Phase } from "../../base/phase";
 import { SHUTDOWN_COMMAND } from "../../ports/wholeCluster";
 import type { Action } from "../../engine/action";
 import { summary } from "../../phases/awaitNonePending";
+import { withdrawLosses } from "../../phases/pods/lostState";
 import { deletePods } from "./deletePods";
 import { powerOffServers, powerOffWorkers } from "./powerOff";
 import { cordonAll, missingAfter, startCommand, uncordonAll } from "./shared";
@@ -52,6 +53,7 @@ const cordon = preparation(
         async undo(scope) {
             const { api } = scope.settings;
             if (api === undefined) return;
+            await withdrawLosses(scope.notes, api);
             const failures = [
                 ...(await uncordonAll(scope, api, RETRY)),
                 ...(await missingAfter(scope, RETRY, () => api.restoreWebhooks().then(() => []))),

@@ -1,9 +1,8 @@
-import { hostname } from "node:os";
 import { ConfigError } from "../../../model/configError";
 import { Duration } from "../../../model/duration";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
-import { operatorName } from "../../base/operator";
+import { operatorAddress } from "../../base/operator";
 import { activePause, faultAdvice, faultText, pauseText, type UnattendedState } from "../../ports/unattended";
 import { dataText } from "../../report/dataText";
 import { unattendedReport } from "../../report/unattendedReport";
@@ -31,7 +30,7 @@ export async function runPause(options: PauseOptions, io: Io): Promise<void> {
         throw new ConfigError("command line", [
             { path: "--for", message: `is ${length}; expected more than 0s, and at most 365d` },
         ]);
-    const by = `${operatorName(io.environment)}@${hostname()}`;
+    const by = operatorAddress(io.environment);
     await update(options, io, (state, now) => ({
         ...state,
         pause: { by, reason, until: new Date(now.getTime() + length.milliseconds).toISOString() },

@@ -15,6 +15,7 @@ import { matchedRemote, REFUSES } from "../matchClusterFile";
 import { openRemote } from "../openRemote";
 import type { ChangeOptions } from "../options/runOptions";
 import { sessionOf } from "../session";
+import { operatorAddress } from "../../base/operator";
 
 /** The options of `quorate shutdown`. */
 export type ShutdownOptions = ChangeOptions & Pick<ShutdownRequest, "deadline">;
@@ -40,8 +41,8 @@ export function shutDownCluster(
     io: Io,
 ): Promise<number> {
     const takeOver = options.takeOver === true || options.deadline !== undefined;
-    const isAsked = io.ask !== undefined && !options.yes && !options.dryRun;
-    return run(shutdownJob(cluster, { ...options, isAsked }), sessionOf({ ...options, takeOver }, io));
+    const asked = io.ask && !options.yes && !options.dryRun ? operatorAddress(io.environment) : undefined;
+    return run(shutdownJob(cluster, { ...options, asked }), sessionOf({ ...options, takeOver }, io));
 }
 
 /** `quorate start` on a cluster that is open. The operator confirms only the first of its two jobs. */

@@ -3,7 +3,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { oneLine } from "../../base/printable";
 import { ownerLabel } from "../objects/awaitedOwners";
 import type { PodVolume } from "../../ports/impact";
-import type { EvictablePod, PodObstacle } from "../../ports/pods";
+import type { EvictablePod, PodIdentity, PodObstacle } from "../../ports/pods";
 import { remediesFor } from "../../ports/distributions/distribution";
 import { blocker, type Finding, findingLines } from "../../base/check";
 
@@ -14,8 +14,9 @@ export interface LossFinding extends Finding {
     readonly entries?: readonly [string, ...string[]];
     /** As `namespace/Kind/name`; missing if the loss is not that of a pod. */
     readonly workload?: string;
-    /** Of that pod. */
-    readonly uid?: string;
+    readonly pod?: PodIdentity;
+    /** What is lost, as a noun phrase. */
+    readonly what?: string;
     /** Identifies the loss, whichever pod of the workload has it. A "yes" at the prompt accepts these. */
     readonly id?: string;
     /** It ends when the pod has finished its work, so the host is deferred and not refused. */
@@ -28,12 +29,21 @@ export interface Consent {
     readonly disposable?: readonly string[] | undefined;
     /** As {@link LossFinding.id}. */
     readonly confirmedLosses?: readonly string[] | undefined;
+    /** Who has started the run. */
+    readonly operator?: string | undefined;
 }
 
 /** Whether the operator has accepted a loss. */
 export function isAccepted(loss: LossFinding, { disposable = [], confirmedLosses = [] }: Consent): boolean {
     const entries = loss.entries ?? [];
     return entries.some((entry) => isDisposable(disposable, entry)) || confirmedLosses.some((id) => id === loss.id);
+}
+
+/** Who has accepted a loss, and how. @param configured the key `disposable` */
+export function acceptedBy(loss: LossFinding, consent: Consent, configured: readonly string[] | undefined): string {
+    const { confirmedLosses, operator = "the operator" } = consent;
+    if (isAccepted(loss, { disposable: configured })) return "the key `disposable`";
+    return `${operator} ${isAccepted(loss, { confirmedLosses }) ? "at the prompt" : "with --disposable"}`;
 }
 
 /**
@@ -88,22 +98,24 @@ export function lossesOf(
     obstacles: readonly Pick<PodObstacle, "failsJob" | "why">[],
 ): LossFinding[] {
     if (pod.ending) return [];
-    const { namespace, node: host } = pod;
-    const owner = pod.owner || `Pod/${pod.name}`;
+    const { namespace, name, uid, node: host } = pod;
+    const owner = pod.owner || `Pod/${name}`;
+    const label = `${ownerLabel({ namespace, owner })} on ${host}`;
     const isRunningJob = pod.runsOnce === true || owner.startsWith("Job/");
-    const loss = (what: string, shown: string, volume?: string): LossFinding => ({
-        ...blocker(oneLine(`${ownerLabel({ namespace, owner })} on ${host} ${shown}`), ""),
+    const loss = (clause: string, shown: string, volume?: PodVolume): LossFinding => ({
+        ...blocker(oneLine(`${label} ${shown}`), ""),
         host,
-        entries: entriesFor(namespace, owner, volume),
+        entries: entriesFor(namespace, owner, volume?.name),
         workload: `${namespace}/${owner}`,
-        uid: pod.uid,
-        id: `${namespace}/${owner} ${what}`,
+        pod: { namespace, name, uid },
+        what: oneLine(volume ? `the data of ${label} in ${volumeText(volume)}` : `pod ${namespace}/${name} on ${host}`),
+        id: `${namespace}/${owner} ${clause}`,
         ...(isRunningJob && { isRunningJob }),
     });
     const lost = (text: string): string => `would lose its data in ${text}`;
     return [
-        ...lostWork(pod, obstacles).map((what) => loss(what, what)),
-        ...dataVolumes(pod).map((volume) => loss(lost(volume.text), lost(volumeText(volume)), volume.name)),
+        ...lostWork(pod, obstacles).map((clause) => loss(clause, clause)),
+        ...dataVolumes(pod).map((volume) => loss(lost(volume.text), lost(volumeText(volume)), volume)),
     ];
 }
 
@@ -116,6 +128,8 @@ export function lostClaim(host: string, claim: string): LossFinding {
 /** The losses that a "yes" at the prompt accepts. */
 export interface OfferedLosses {
     readonly ids: readonly string[];
+    /** The entries of `disposable` that would accept them in every run, apart from those of running Jobs. */
+    readonly entries: readonly string[];
     /** For the plan; it lists every one of them. */
     readonly lines: readonly string[];
 }
@@ -125,6 +139,7 @@ export function offerOf(found: readonly LossFinding[]): OfferedLosses {
     const lines = findingLines(found).map((line) => `  ${line}`);
     return {
         ids: [...new Set(found.flatMap(({ id }) => id ?? []))],
+        entries: entriesOf(found, false),
         lines: found.length === 0 ? [] : ['"yes" accepts these losses:', ...lines],
     };
 }
@@ -139,14 +154,7 @@ export function consentAdvice(
     inventory: Pick<ClusterInventory, "installer" | "disposable">,
     hasOption = true,
 ): string {
-    const entriesOf = (isJob: boolean): string[] => [
-        ...new Set(
-            findings.flatMap(({ entries, isRunningJob = false }) =>
-                entries && isRunningJob === isJob ? entries[0] : [],
-            ),
-        ),
-    ];
-    const [jobs, others] = [entriesOf(true), entriesOf(false)];
+    const [jobs, others] = [entriesOf(findings, true), entriesOf(findings, false)];
     const option = (entries: readonly string[]) => `\`--disposable '${entries.join()}'\``;
     const giveUp = hasOption ? `with ${option(jobs)}` : `by adding ${jobs.join(", ")} to the key \`disposable\``;
     const set = remediesFor(inventory).setKey(disposableLines([...(inventory.disposable ?? []), ...others]));
@@ -156,4 +164,10 @@ export function consentAdvice(
     ]
         .filter(Boolean)
         .join("; ");
+}
+
+/** The advised entries for the losses of running Jobs, or for all others. */
+function entriesOf(findings: readonly LossFinding[], ofJobs: boolean): string[] {
+    const own = findings.filter(({ isRunningJob = false }) => isRunningJob === ofJobs);
+    return [...new Set(own.flatMap(({ entries }) => entries?.[0] ?? []))];
 }

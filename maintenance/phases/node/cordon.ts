@@ -3,6 +3,7 @@ import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
 import type { HostScope } from "../hostScope";
 import { refuseLosses } from "../pods/losses";
+import { withdrawLosses } from "../pods/lostState";
 import { recordWorkloads } from "../workloadRecord";
 import { withdrawOrDefer } from "../traffic/entryPoint";
 import { serviceAddresses } from "../traffic/serviceAddresses";
@@ -31,6 +32,7 @@ export const cordon: Phase<HostScope> = {
  */
 export const cordonForDrain: Phase<HostScope> = {
     ...cordon,
+    undo: (scope) => uncordon.run(scope).then(() => withdrawLosses(scope.notes, scope.ports)),
     async run(scope) {
         // Skip this in a resumed run, which has already checked the network, and may have stopped kubelet since.
         if (scope.settings.strict && !scope.hasFinished(cordon.name))

@@ -4,7 +4,7 @@ import { oneLine } from "../../base/printable";
 import { blocker, findingLines } from "../../base/check";
 import { fitTogether, type FitFacts } from "../../drain/checks/fitTogether";
 import { replacementsAdmitted } from "../../drain/checks/impact";
-import { type Consent, isAccepted, type LossFinding, lossesOf } from "../../drain/checks/losses";
+import { acceptedBy, type Consent, isAccepted, type LossFinding, lossesOf } from "../../drain/checks/losses";
 import { ownerLabel, ownerKey } from "../../drain/objects/awaitedOwners";
 import type { ReplacementResult } from "../../ports/impact";
 import { isSingleNode } from "../../ports/outages";
@@ -13,6 +13,7 @@ import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import { type LocalDataPorts, withLocalData } from "../../drain/volumes/localVolumes";
 import type { HostScope, RollingContext } from "../hostScope";
 import { retryUntilAccepted } from "../retryUntilAccepted";
+import { noteLosses } from "./lostState";
 import { notePreemptions } from "./preemptions";
 
 // What a drain would destroy, for the preflight, for the moment before each host, and for the drain itself.
@@ -100,15 +101,19 @@ async function tryEvery(pods: readonly EvictablePod[], control: PodControl): Pro
  * @throws RefusedError, which rolls the host back; DeadlineError if the API cannot be read
  */
 export async function refuseLosses(scope: HostScope, pods?: readonly EvictablePod[]): Promise<void> {
-    const { host, ports, action, settings } = scope;
-    let found: readonly LossFinding[] = [];
+    const { host, inventory, ports, action, settings, notes } = scope;
+    let all: readonly LossFinding[] = [];
     const wait = { what: `the pods on ${host.name} to be checked for local state`, deadline: settings.deadlines.drain };
     await retryUntilAccepted(scope, wait, async () => {
         const leaving = pods ?? (await ports.pods.evictable([host.name]));
-        found = await localLosses(scope, leaving);
+        all = await allLosses(ports, leaving);
         if (pods === undefined) await notePreemptions(scope, leaving);
     });
-    if (found.length === 0) return;
+    const found = all.filter((loss) => !isAccepted(loss, consentOf(scope)));
+    const describe = (loss: LossFinding) =>
+        `lost ${loss.what}; accepted by ${acceptedBy(loss, settings, inventory.disposable)}`;
+    // The pods of the only node are not evicted. They stop with it.
+    if (found.length === 0) return noteLosses(notes, pods || isSingleNode(inventory) ? all : [], describe);
     const subject = `${action.noun} of ${host.name}`;
     if (pods === undefined) throw new DeferredError(subject, findingLines(found), "no pod was evicted");
     throw new RefusedError(

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { globSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { parse } from "yaml";
 import { departureOf } from "../../../maintenance/actions/leave/departure";
 import { freshReads } from "../../../maintenance/adapters/kubernetes/client/freshReads";
@@ -294,11 +296,64 @@ describe("a drain that would destroy something", () => {
         assert.deepEqual([cluster.boots(), removed(), cluster.isCordoned("w1")], [[0, 0, 0], ["web-0"], false]);
     });
 
+    it("shows its plan in a dry run that is refused", async () => {
+        cluster.add("Deployment/db", "db-0", "w1", DATA);
+        assert.match(
+            await exits(4, ...REBOOT, "--dry-run"),
+            /this plan is refused\n.*w1.*w2.*w3.*would lose its data/s,
+        );
+    });
+
+    it("is not notified again only because the volume has grown", async () => {
+        cluster.add("Deployment/db", "db-0", "w1", DATA);
+        for (const bytes of [10, 10, 2 ** 30]) {
+            const sent = host.notices.length;
+            cluster.ports.hosts.volumeUsage = showing(1, bytes);
+            await exits(4, ...TIMER);
+            if (bytes > 10) assert.equal(host.notices.length, sent);
+        }
+    });
+
+    describe("with consent", () => {
+        const LOST = /lost the data of Deployment shop\/db on w1 in emptyDir data at \/data \(5 B.*; accepted by (.*)/;
+        beforeEach(() => {
+            cluster.ports.hosts.volumeUsage = showing(1, 5);
+            cluster.add("Deployment/db", "db-0", "w1", DATA);
+            cluster.add("Deployment/db", "db-1", "w2");
+        });
+
+        it("is named at the run's end, in its log and in an Event, also after an interruption", async () => {
+            const events = [];
+            cluster.webhook = (_pod, isDryRun) => void (isDryRun || cluster.interrupt());
+            const options = { ...REBOOT_W1, disposable: ["shop/db/data"] };
+            const nodeEvents = () => async (event) => void events.push(event);
+            const { code, text } = await cluster.command((opened, io) =>
+                rebootCluster({ ...opened, nodeEvents }, options, io),
+            );
+            assert.equal(code, 130, text);
+            assert.match(LOST.exec(text.slice(text.indexOf("half done")))[1], /^\S+@\S+ with --disposable$/);
+            assert.match(readFileSync(globSync(join(cluster.folder, "**/run.log"))[0], "utf8"), LOST);
+            const { node, message } = events.find(({ reason }) => reason === "LocalStateLost");
+            assert.deepEqual([node, LOST.test(message)], ["w1", true]);
+        });
+
+        it("is in a timer's notification", async () => {
+            cluster.world.inventory.disposable = ["shop/db"];
+            await exits(0, ...TIMER);
+            assert.equal(LOST.exec(host.notices.at(-1).text)[1], "the key `disposable`");
+        });
+
+        it("is not named if the pod has stayed", async () => {
+            cluster.webhook = (_pod, isDryRun) => !isDryRun && "not now";
+            assert.doesNotMatch(await exits(4, "reboot", "w1", "--yes", "--disposable", "shop/db"), LOST);
+        });
+    });
+
     describe("at the prompt", () => {
-        const confirming = (meanwhile) => {
+        const confirming = (meanwhile, more = {}) => {
             const questions = [];
             const ask = async (question) => (questions.push(question), meanwhile(), "yes");
-            const options = { ...REBOOT_W1, host: [], role: ["worker"], yes: false };
+            const options = { ...REBOOT_W1, host: [], role: ["worker"], yes: false, ...more };
             return cluster
                 .command((opened, io) => rebootCluster(opened, options, { ...io, ask }))
                 .then((result) => ({ ...result, questions }));
@@ -310,6 +365,23 @@ describe("a drain that would destroy something", () => {
             assert.equal(code, 0, text);
             assert.match(questions[0], /"yes" accepts these losses:\n {2}StatefulSet shop\/db on w1 would lose/);
             assert.ok(removed().length > 1);
+            assert.match(text, /in every run, set this under `quorate:cluster`.*- shop\/db\/data\n/s);
+            assert.match(text, /lost the data of StatefulSet shop\/db on w1 .*; accepted by \S+@\S+ at the prompt/);
+        });
+
+        it("is saved in the cluster file by a second yes, which keeps the rest of the file", async () => {
+            const path = join(cluster.folder, "cluster.yaml");
+            const before = `# mine\n${readFileSync("test/fixtures/released/cluster-file/0.5.0-disposable.yaml", "utf8")}`;
+            writeFileSync(path, before);
+            const { code, text, questions } = await confirming(() => undefined, { cluster: path });
+            assert.equal(code, 0, text);
+            assert.match(questions[1], /add shop\/db\/data to `disposable` in .*cluster.yaml\? $/);
+            const after = readFileSync(path, "utf8");
+            assert.deepEqual(parse(after), {
+                ...parse(before),
+                disposable: [...parse(before).disposable, "shop/db/data"],
+            });
+            assert.match(after, /^# mine\n/);
         });
 
         for (const seconds of [1, 120])

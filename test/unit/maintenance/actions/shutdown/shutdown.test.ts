@@ -62,7 +62,11 @@ describe("quorate shutdown", () => {
                 assert.ok(text.includes(`- ${volume.entry}\n`), text);
                 assert.deepEqual(cluster.changes, []);
                 cluster.world.inventory.disposable = [volume.entry];
-                await shutDown(cluster);
+                const done = await exits(cluster, 0, "shutdown --yes");
+                assert.match(
+                    done.text,
+                    /gave up the data of .* shop\/db on w1 in .*; accepted by the key `disposable`/,
+                );
                 assert.deepEqual([cluster.did("delete").includes("db-1"), [...cluster.withoutKubelet]], [true, []]);
             });
 
