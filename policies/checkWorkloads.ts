@@ -5,7 +5,7 @@ import { at, text } from "./graph/value";
 import { isOperated } from "./graph/workloads";
 import type { RuleConfiguration, RuleEntry } from "./rules/configuration";
 import { EFFECTS, type Effect, type Finding } from "./rules/finding";
-import { volumesOf } from "./rules/localData";
+import { volumesOf, whyHarmless } from "./rules/localData";
 import { type Check, type WorkloadText, evaluate } from "./rules/rule";
 import { LIVE_RULES, PLAN_RULES, WORKLOAD_RULES } from "./rules/workloadRules";
 
@@ -39,7 +39,7 @@ export interface SkippedCheck extends ObjectName {
     readonly why: string;
 }
 
-/** A local volume that holds no data. */
+/** A local volume that holds no data, or that an annotation gives up. */
 export interface ScratchVolume extends ObjectName {
     /** For example `emptyDir tmp at /tmp`. */
     readonly volume: string;
@@ -97,8 +97,8 @@ export function checkWorkloads(objects: readonly object[], options: WorkloadOpti
 }
 
 function scratchOf(resource: GraphResource): ScratchVolume[] {
-    const reasons = volumesOf(resource).flatMap(({ text, scratch }) => (scratch ? [[text, scratch] as const] : []));
-    return [...new Map(reasons)].map(([volume, why]) => ({ ...objectNameOf(resource), volume, why }));
+    const reasons = new Map(volumesOf(resource).map((each) => [each.text, whyHarmless(each)]));
+    return [...reasons].flatMap(([volume, why]) => (why ? { ...objectNameOf(resource), volume, why } : []));
 }
 
 /**

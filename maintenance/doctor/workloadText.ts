@@ -75,7 +75,7 @@ export function reportLines(parts: ReportParts, { paint, all }: TextStyle): stri
         ...(!all && exempted.length > 0
             ? [`${paint.title("Exempted:")} ${plural(exempted.length, "finding")}; see --all`]
             : []),
-        ...part("Local volumes without data:", [
+        ...part("Local volumes that need no consent:", [
             ...scratch
                 .slice(0, limit)
                 .map((each) => `  ${verbatim(oneLine(`${label(each)}: ${each.volume} (${each.why})`))}`),

@@ -33,7 +33,7 @@ export interface WorkloadVerdict {
     readonly risks: readonly DoctorFinding[];
     readonly exempted: readonly WorkloadFinding[];
     readonly notChecked: readonly NotChecked[];
-    /** The local volumes that hold no data. Every other one has a finding. */
+    /** The local volumes that need no consent. Every other one has a finding. */
     readonly scratch: readonly ScratchVolume[];
 }
 

@@ -32,6 +32,8 @@ export interface LocalVolume {
     readonly scratch?: string | undefined;
     /** It is a temporary volume of a StatefulSet without a claim, so it holds data only if it is large. */
     readonly isTemporary?: boolean;
+    /** An annotation of the pod accepts its loss. A chart may set one by default, so the volume may still hold data. */
+    readonly isGivenUp?: boolean;
     /** The running containers that may write to it. */
     readonly writers: readonly string[];
     readonly hostPath?: string | undefined;
@@ -55,6 +57,7 @@ export function evictionAnnotations(annotations: Value): Value {
 
 /** A pod or a pod template. */
 export interface PodShape {
+    readonly labels: Value;
     readonly annotations: Value;
     readonly podSpec: Value;
     /** It belongs to a StatefulSet, and has no PVC: its state must be somewhere else. */
@@ -75,9 +78,7 @@ export function localVolumes(pod: PodShape): LocalVolume[] {
         ...(pod.lacksClaim ? containersOf(pod.podSpec).flatMap(ownFileSystem) : []),
     ];
     return all.map((volume) =>
-        isSafeToEvict(pod.annotations) || listed.includes(volume.name)
-            ? { ...volume, scratch: "the pod's annotation calls it safe to evict" }
-            : volume,
+        isSafeToEvict(pod.annotations) || listed.includes(volume.name) ? { ...volume, isGivenUp: true } : volume,
     );
 }
 
@@ -115,7 +116,11 @@ function describe(pod: PodShape, volume: Value): LocalVolume | undefined {
     const all = mountsOf(allContainersOf(pod.podSpec), name);
     // A replacement's init containers fill its own volumes again. On the host, they may add to what is there.
     const written = (kind === "hostPath" ? all : mountsOf(containersOf(pod.podSpec), name)).filter((m) => m.isWritable);
-    const rows = WELL_KNOWN.filter(({ images }) => all.some(({ container }) => hasImage(container, images)));
+    const rows = WELL_KNOWN.filter(
+        ({ images, labels = {} }) =>
+            all.some(({ container }) => hasImage(container, images)) &&
+            Object.entries(labels).every(([key, value]) => at(pod.labels, key) === value),
+    );
     const rowOf = ({ path }: Mount) => rows.find(({ paths }) => paths.some((each) => matchesWildcard(path, each)));
     const unlisted = written.filter((mount) => rowOf(mount) === undefined);
     const [lasting] = unlisted.filter(({ path }) => !TEMPORARY.test(path) || BELOW_TMP.test(path));

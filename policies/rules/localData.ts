@@ -24,7 +24,7 @@ export const localData = resourceRule({
     consequence: { effect: "loses-data", heading: "Loses local data" },
     concerns: makesPods,
     check: (resource) => {
-        const volumes = volumesOf(resource).filter(({ scratch }) => scratch === undefined);
+        const volumes = volumesOf(resource).filter((volume) => whyHarmless(volume) === undefined);
         const isUnlikely = ({ isSeen, kind, isTemporary }: JudgedVolume) =>
             !isSeen && (isTemporary === true || kind === "container");
         if (resource.live === undefined && hasUnknownVolumes(resource)) return skipIf(resource, UNKNOWN_VALUES);
@@ -48,6 +48,11 @@ interface JudgedVolume extends LocalVolume {
     /** Its host was asked for its files. */
     readonly isSeen?: boolean | undefined;
     readonly pods?: readonly { readonly name: string; readonly node: string }[];
+}
+
+/** Why a volume is no finding. One that an annotation gives up becomes one if its host shows files. */
+export function whyHarmless({ scratch, isGivenUp, isSeen }: JudgedVolume): string | undefined {
+    return scratch ?? (isGivenUp && !isSeen ? "it may hold data, which the pod's annotation gives up" : undefined);
 }
 
 /** The local volumes that a drain takes from a workload: as a cluster shows them, or else as its manifest does. */

@@ -19,6 +19,8 @@ export interface LossFinding extends Finding {
     readonly what?: string;
     /** Identifies the loss, whichever pod of the workload has it. A "yes" at the prompt accepts these. */
     readonly id?: string;
+    /** An annotation of the pod accepts it. */
+    readonly isGivenUp?: true;
     /** It ends when the pod has finished its work, so the host is deferred and not refused. */
     readonly isRunningJob?: true;
 }
@@ -35,13 +37,18 @@ export interface Consent {
 
 /** Whether the operator has accepted a loss. */
 export function isAccepted(loss: LossFinding, { disposable = [], confirmedLosses = [] }: Consent): boolean {
-    const entries = loss.entries ?? [];
-    return entries.some((entry) => isDisposable(disposable, entry)) || confirmedLosses.some((id) => id === loss.id);
+    const { entries = [], isGivenUp = false } = loss;
+    return (
+        isGivenUp ||
+        entries.some((entry) => isDisposable(disposable, entry)) ||
+        confirmedLosses.some((id) => id === loss.id)
+    );
 }
 
 /** Who has accepted a loss, and how. @param configured the key `disposable` */
 export function acceptedBy(loss: LossFinding, consent: Consent, configured: readonly string[] | undefined): string {
     const { confirmedLosses, operator = "the operator" } = consent;
+    if (loss.isGivenUp) return "the pod's annotation safe-to-evict";
     if (isAccepted(loss, { disposable: configured })) return "the key `disposable`";
     return `${operator} ${isAccepted(loss, { confirmedLosses }) ? "at the prompt" : "with --disposable"}`;
 }
@@ -110,6 +117,7 @@ export function lossesOf(
         pod: { namespace, name, uid },
         what: oneLine(volume ? `the data of ${label} in ${volumeText(volume)}` : `pod ${namespace}/${name} on ${host}`),
         id: `${namespace}/${owner} ${clause}`,
+        ...(volume?.isGivenUp && { isGivenUp: true }),
         ...(isRunningJob && { isRunningJob }),
     });
     const lost = (text: string): string => `would lose its data in ${text}`;

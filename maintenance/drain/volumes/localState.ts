@@ -20,12 +20,12 @@ const KUBELET_PODS = "/var/lib/kubelet/pods";
 const MOVED_BY_OPERATOR = /^(VirtualMachineInstance\.kubevirt\.io|\w+\.longhorn\.io)\//;
 
 /** What a pod's object says about the state that its eviction destroys. @param owner as `EvictablePod.owner` */
-export function localState({ metadata: { annotations } = {}, spec }: V1Pod, owner: string): LocalState {
+export function localState({ metadata: { labels, annotations } = {}, spec }: V1Pod, owner: string): LocalState {
     const doNotEvict = doNotEvictMark(annotations);
     const mark = doNotEvict !== undefined && { doNotEvict };
     if (MOVED_BY_OPERATOR.test(owner)) return { ...mark, isSafeToEvict: true };
     const podSpec = spec as Value;
-    const volumes = localVolumes({ annotations, podSpec, lacksClaim: lacksClaim(owner, podSpec) });
+    const volumes = localVolumes({ labels, annotations, podSpec, lacksClaim: lacksClaim(owner, podSpec) });
     return {
         ...mark,
         ...(isSafeToEvict(annotations) && { isSafeToEvict: true }),

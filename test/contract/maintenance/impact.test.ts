@@ -82,11 +82,11 @@ describe("a plan's forecast of user impact", () => {
         ["an emptyDir for /tmp", "Deployment", TWO, podMounting({ emptyDir: {} }, "/tmp"), /^$/],
         ["a read-only emptyDir", "Deployment", TWO, podMounting({ emptyDir: {} }, "/conf", { readOnly: true }), /^$/],
         [
-            "a disposable emptyDir",
+            "an emptyDir that an annotation gives up",
             "Deployment",
             TWO,
             { ...EMPTY_DIR, annotations: { [`${SAFE}-local-volumes`]: "a,data" } },
-            /^$/,
+            /^loses-data: emptyDir data at \/data/,
         ],
         ["a running Job", "Job", ["w1"], {}, /^loses-work: is interrupted$/],
         [

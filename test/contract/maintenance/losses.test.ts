@@ -343,6 +343,11 @@ describe("a drain that would destroy something", () => {
             assert.equal(LOST.exec(host.notices.at(-1).text)[1], "the key `disposable`");
         });
 
+        it("is named if only the pod's annotation has accepted it", async () => {
+            cluster.pods[0].annotations = { [SAFE]: "true" };
+            assert.equal(LOST.exec(await exits(0, "reboot", "w1", "--yes"))[1], "the pod's annotation safe-to-evict");
+        });
+
         it("is not named if the pod has stayed", async () => {
             cluster.webhook = (_pod, isDryRun) => !isDryRun && "not now";
             assert.doesNotMatch(await exits(4, "reboot", "w1", "--yes", "--disposable", "shop/db"), LOST);

@@ -80,7 +80,7 @@ describe("quorate doctor -f", () => {
     it("passes a scratch volume with the reason, and fails any other, whose files only a run can see", async () => {
         const scratch = await doctor(safeApplication("web", withData("/tmp")));
         assert.equal(scratch.code, 0);
-        assert.match(scratch.out, /without data:\n.*web: emptyDir \w+ at \/tmp \(it is a temporary directory\)/);
+        assert.match(scratch.out, /need no consent:\n.*web: emptyDir \w+ at \/tmp \(it is a temporary directory\)/);
         const { code, out } = await doctor(safeApplication("web", withData("/opt/app/work")));
         assert.equal(code, 4);
         assert.match(out, /Loses local data, if it has any.*a run looks at the files.*at \/opt\/app\/work/s);

@@ -4,7 +4,7 @@ import rows from "../../../../policies/graph/wellKnownVolumes.json";
 describe("each row of the table of well-known volumes", () => {
     it("has the five fields, a name, and a reason that completes a message", () => {
         assert.notEqual(rows.length, 0);
-        for (const row of rows) {
+        for (const { labels: _, ...row } of rows) {
             assert.deepEqual(Object.keys(row), ["application", "images", "paths", "why", "source"]);
             assert.match(row.application, /^\S.*\S$/);
             assert.match(row.why, /^\S.*[a-zA-Z]$/);

@@ -9,7 +9,7 @@ const at = (...paths) => ({ containers: paths.map((path) => mounting(path)) });
 function dataOf(source, spec = at("/data"), annotations = {}, owner = "Deployment/app") {
     const volumes = [{ name: "data", ...source }, ...(spec.volumes ?? [])];
     const { localVolumes = [] } = localState({ metadata: { annotations }, spec: { ...spec, volumes } }, owner);
-    return localVolumes.filter(({ scratch }) => scratch === undefined).map(({ text }) => text);
+    return localVolumes.filter(({ scratch, isGivenUp }) => !scratch && !isGivenUp).map(({ text }) => text);
 }
 
 describe("a pod's local volumes", () => {
@@ -72,7 +72,14 @@ describe("a pod's local volumes", () => {
             assert.equal(count(image, "/controller"), 1, image);
     });
 
-    it("hold no data if an annotation calls them safe to evict", () => {
+    it("are scratch by a row with labels only in a pod that has them", () => {
+        const spec = { volumes: [{ name: "data" }], containers: [{ ...mounting("/data"), image: "redis:8" }] };
+        const why = (labels) => localState({ metadata: { labels }, spec }, "Deployment/a").localVolumes[0].scratch;
+        assert.match(why({ "app.kubernetes.io/name": "argocd-redis-ha" }), /^Argo CD Redis: /);
+        assert.equal(why({ "app.kubernetes.io/name": "redis" }), undefined);
+    });
+
+    it("need no consent if an annotation calls them safe to evict", () => {
         const count = (annotations) => dataOf(EMPTY_DIR, undefined, annotations).length;
         assert.equal(count({ [SAFE_TO_EVICT]: "true" }), 0);
         assert.equal(count({ [`${SAFE_TO_EVICT}-local-volumes`]: "cache, data" }), 0);
