@@ -126,9 +126,9 @@ describe("the rounds of workers, with default options", () => {
     for (const command of [REBOOT, "certs renew --yes"])
         it(`never have all replicas of a workload in \`${command}\``, async () => {
             withWorkers(15);
-            place("db", "w4", "w5");
+            place("db", "w4", "w5", "w14");
             assert.ok((await plan(command)).share("w4", "w5"));
-            withRisks({ readyReplicas: 2 });
+            operator.world.pods.delete("db-2");
             assert.ok(!(await plan(command)).share("w4", "w5"));
         });
 

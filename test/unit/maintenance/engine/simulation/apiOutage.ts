@@ -3,6 +3,7 @@ import type { World } from "./world";
 import { isMemberUp, isOnly, isReady, isUp } from "./worldRules";
 
 const API_PORTS = [
+    "reads",
     "nodes",
     "pods",
     "replacementPods",

@@ -11,7 +11,7 @@ import { runToCompletion, eachSeed, repairHosts } from "./drive";
 import { anHourLater, electLeader, takeDown } from "./clusterEvents";
 import { assertAllBooted, assertNothingBroken, assertNothingLeft, changeable } from "./invariants";
 import { random } from "./random";
-import { settle } from "./simRollouts";
+import { settle } from "./simControllers";
 import { Killed, openSession, planAll } from "./simSession";
 import { handWrittenWorld, idleWorld, randomWorld } from "./world";
 

@@ -8,11 +8,14 @@ import { HEALTH_TIMEOUT } from "../../../../../model/resourceChecks";
 import { CLEAN_PACKAGES } from "../../../../fakes/sampleReleases";
 import { withApiOutages } from "./apiOutage";
 import type { Random } from "./random";
-import { pods } from "./simPods";
+import { isReserved, settle } from "./simControllers";
+import { podChanges, podReadings } from "./simPods";
 import { boot, INGRESS_MILLISECONDS, outOfService, power, READY_MILLISECONDS, turnOff } from "./simPower";
+import { simReads } from "./simReads";
 import { withReleases } from "./simReleases";
 import { withRotation } from "./simRotation";
-import { rollouts, settle } from "./simRollouts";
+import { rollouts } from "./simRollouts";
+import { SimStore } from "./simStore";
 import { ALLOCATABLE, POD_REQUESTS, type SimHost, type World } from "./world";
 import {
     brokenByPodStop,
@@ -61,6 +64,8 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             alive();
             world.isForwarding = false;
         };
+    const store = new SimStore(world);
+    const reads = simReads(store, request);
     const ports: Omit<ClusterPorts, "releases"> = {
         balancers: {
             ...balancers(world, request),
@@ -94,7 +99,8 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
             forget: request(() => undefined),
         },
         nodes: nodes(world, request),
-        pods: pods(world, random, request),
+        reads,
+        pods: { ...podReadings(reads, request), ...podChanges(world, store, random, request) },
         rollouts: rollouts(world, request),
         replacementPods: {
             unscheduled: () => Promise.resolve([]),
@@ -284,7 +290,7 @@ function nodes(world: World, request: Request): ClusterPorts["nodes"] {
         ...(node.taintedAt !== undefined && { outOfService: true }),
         notReadyTaints: [],
         avoided: node.avoided,
-        reserved: node.host.role === "control-plane",
+        reserved: isReserved(world, node),
         bootId: isUp(world, node) ? String(node.boots) : "",
         allocatable: ALLOCATABLE,
         requested: { cpu: (perNode.get(node.host.name) ?? 0) * POD_REQUESTS.cpu, memory: 0 },

@@ -1,6 +1,6 @@
 import { PowerError, powerRecordSchema } from "../../../../../maintenance/ports/power";
+import { nameOf, replace } from "./simControllers";
 import type { Request } from "./simPorts";
-import { schedule } from "./simRollouts";
 import type { SimHost, World } from "./world";
 import { isUp } from "./worldRules";
 
@@ -104,9 +104,9 @@ export function outOfService(world: World, request: Request) {
         }),
         strandedPods: request((name: string) => {
             const { taintedAt = Infinity } = world.hosts.get(name)!;
-            if (world.now >= taintedAt + GC_MILLISECONDS) podsOn(name).forEach((pod) => schedule(world, pod));
+            if (world.now >= taintedAt + GC_MILLISECONDS) podsOn(name).forEach((pod) => replace(world, pod));
             return {
-                leaving: podsOn(name).map(({ uid }) => `default/${uid}`),
+                leaving: podsOn(name).map((pod) => `default/${nameOf(pod)}`),
                 tolerating: [],
                 claims: [],
                 unready: [],

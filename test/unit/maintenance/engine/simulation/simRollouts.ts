@@ -1,33 +1,9 @@
 import type { ClusterPorts } from "../../../../../maintenance/ports/clusterPorts";
 import type { EvictablePod, EvictedPod } from "../../../../../maintenance/ports/pods";
+import { podsOf, presentPod, schedule, settle, uidOf } from "./simControllers";
 import type { Request } from "./simPorts";
-import type { SimPod, World } from "./world";
-import { healthyPods, isReady } from "./worldRules";
-
-const POD_START_MILLISECONDS = 3000;
-const HOLD_MILLISECONDS = 120_000;
-
-/** Schedules a pod. It stays pending while every node is cordoned. */
-export function schedule(world: World, pod: SimPod): void {
-    const open = (pod.pinnedTo ? [world.hosts.get(pod.pinnedTo)!] : [...world.hosts.values()]).filter(
-        (node) => node.host.role === "worker" && node.cordonedBy === undefined && isReady(world, node),
-    );
-    const siblings = ({ host }) =>
-        podsOf(world, pod.owner).filter((one) => one !== pod && one.node === host.name).length;
-    if (world.spread?.get(pod.owner)) open.sort((one, other) => siblings(one) - siblings(other));
-    pod.node = (open.find(({ avoided }) => !avoided) ?? open[0])?.host.name;
-    pod.readyAt = world.now + POD_START_MILLISECONDS;
-}
-
-/** Runs the controllers up to now: pending pods are scheduled, and old pods stop once their replacements are ready. */
-export function settle(world: World): void {
-    for (const pod of world.pods.values()) if (pod.node === undefined) schedule(world, pod);
-    for (const owner of world.singles) {
-        const pods = podsOf(world, owner);
-        const isHeld = pods[0]?.isHeld && world.now < (pods[1]?.readyAt ?? 0) + HOLD_MILLISECONDS;
-        if (pods.length > 1 && healthyPods(world, owner) === pods.length && !isHeld) world.pods.delete(pods[0]!.uid);
-    }
-}
+import type { World } from "./world";
+import { healthyPods } from "./worldRules";
 
 /** The simulated port for surging single-replica Deployments with a rollout restart. */
 export function rollouts(world: World, request: Request): ClusterPorts["rollouts"] {
@@ -36,7 +12,7 @@ export function rollouts(world: World, request: Request): ClusterPorts["rollouts
         singles: request((pods: readonly EvictablePod[]) => {
             settle(world);
             return pods
-                .filter(({ uid, owner }) => world.singles.has(nameOf(owner)) && world.pods.has(uid))
+                .filter(({ uid, owner }) => world.singles.has(nameOf(owner)) && presentPod(world, uid))
                 .map(({ namespace, name, uid, owner, node }) => ({ namespace, name, uid, owner, node, obstacle: "" }));
         }),
         unfinished: request((pods: readonly EvictedPod[]) => {
@@ -46,7 +22,7 @@ export function rollouts(world: World, request: Request): ClusterPorts["rollouts
         starting: request((pods: readonly EvictablePod[]) => {
             settle(world);
             return pods
-                .filter(({ uid, owner }) => world.pods.get(uid)?.isHeld && healthyPods(world, nameOf(owner)) < 2)
+                .filter(({ uid, owner }) => presentPod(world, uid)?.isHeld && healthyPods(world, nameOf(owner)) < 2)
                 .map(({ uid }) => uid);
         }),
         held: request(() =>
@@ -54,19 +30,19 @@ export function rollouts(world: World, request: Request): ClusterPorts["rollouts
         ),
         release: request((node, pods) => {
             for (const pod of world.pods.values())
-                if (pod.node === (node ?? pod.node) && (pods?.some(({ uid }) => uid === pod.uid) ?? true))
+                if (pod.node === (node ?? pod.node) && (pods?.some(({ uid }) => uid === uidOf(pod)) ?? true))
                     delete pod.isHeld;
         }),
         revert: request(({ uid, owner, at }) => {
             settle(world);
-            if (!world.pods.has(uid) || !orders.delete(`${nameOf(owner)} ${at}`)) return;
-            delete world.pods.get(uid).isHeld;
-            for (const pod of podsOf(world, nameOf(owner))) if (pod.uid !== uid) world.pods.delete(pod.uid);
+            if (!presentPod(world, uid) || !orders.delete(`${nameOf(owner)} ${at}`)) return;
+            delete presentPod(world, uid).isHeld;
+            for (const pod of podsOf(world, nameOf(owner))) if (uidOf(pod) !== uid) world.pods.delete(pod.uid);
         }),
         abandoned: request((pods: readonly EvictablePod[]) => {
             settle(world);
             return pods
-                .filter(({ uid, owner }) => world.pods.has(uid) && !isInProgress(world, nameOf(owner)))
+                .filter(({ uid, owner }) => presentPod(world, uid) && !isInProgress(world, nameOf(owner)))
                 .map(({ uid }) => ({ uid, reason: "was reverted" }));
         }),
         restart: request(({ at, ...pod }) => {
@@ -87,10 +63,6 @@ export function rollouts(world: World, request: Request): ClusterPorts["rollouts
 
 function isInProgress(world: World, owner: string): boolean {
     return podsOf(world, owner).length > 1 || healthyPods(world, owner) === 0;
-}
-
-function podsOf(world: World, owner: string): SimPod[] {
-    return [...world.pods.values()].filter((pod) => pod.owner === owner);
 }
 
 function nameOf(owner: string): string {

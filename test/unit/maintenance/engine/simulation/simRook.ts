@@ -1,10 +1,11 @@
 import type { HealthResult } from "../../../../../maintenance/ports/health";
-import type { BudgetView, StorageLayout } from "../../../../../maintenance/ports/pods";
 import { resourceChecks } from "../../../../../model/resourceChecks";
 import type { SimPod, World } from "./world";
 import { degradedCopies } from "./worldRules";
 
 const NAMESPACE = "rook-ceph";
+const OSD = "rook-ceph-osd";
+const DOMAIN_LABEL = "topology-location-zone";
 
 /** How long Rook takes, in milliseconds. */
 export interface RookDelays {
@@ -19,6 +20,7 @@ export interface RookDelays {
  * for each other domain, which allows none.
  */
 export class SimRook {
+    readonly pools = [{ metadata: { namespace: NAMESPACE, name: "blocks" }, spec: { failureDomain: "zone" } }];
     private readonly osds: SimPod[] = [];
     private draining: string | undefined;
     private changedAt: number | undefined;
@@ -32,30 +34,24 @@ export class SimRook {
         for (const { name: node } of world.inventory.hosts.filter(({ role }) => role === "worker")) {
             const uid = `osd-${node}`;
             const place = { node, pinnedTo: node, domain: domainOf(node) };
-            const osd = { uid, owner: uid, namespace: NAMESPACE, storage: false, readyAt: 0, ...place };
+            const labels = { app: OSD, [DOMAIN_LABEL]: place.domain };
+            const osd = { uid, owner: uid, namespace: NAMESPACE, labels, storage: false, readyAt: 0, ...place };
             this.osds.push(osd);
             world.pods.set(uid, osd);
         }
     }
 
-    layout(): StorageLayout {
-        return { domains: Object.fromEntries(this.osds.map(({ uid, domain = "" }) => [uid, domain])), dataless: [] };
-    }
-
-    budgets(): BudgetView[] {
+    /** The PDBs that Rook has now. */
+    budgets(): object[] {
         const degraded = this.reconcile();
-        const budget = (name: string, osds: readonly SimPod[], disruptionsAllowed: number): BudgetView => ({
-            namespace: NAMESPACE,
-            name,
-            disruptionsAllowed,
-            isManaged: true,
-            pods: osds.map(({ uid }) => uid),
+        const budget = (name: string, labels: object, disruptionsAllowed: number) => ({
+            metadata: { namespace: NAMESPACE, name, ownerReferences: [{ kind: "CephCluster", name: "ceph" }] },
+            spec: { selector: { matchLabels: { app: OSD, ...labels } } },
+            status: { disruptionsAllowed },
         });
-        if (this.draining === undefined) return [budget("rook-ceph-osd", this.osds, degraded === undefined ? 1 : 0)];
-        const others = this.osds.filter(({ domain }) => domain !== this.draining);
-        return [...Map.groupBy(others, ({ domain }) => domain)].map(([domain, osds]) =>
-            budget(`rook-ceph-osd-${domain}`, osds, 0),
-        );
+        if (this.draining === undefined) return [budget(OSD, {}, degraded === undefined ? 1 : 0)];
+        const others = new Set(this.osds.map(({ domain }) => domain).filter((domain) => domain !== this.draining));
+        return [...others].map((domain) => budget(`${OSD}-${domain}`, { [DOMAIN_LABEL]: domain }, 0));
     }
 
     /** The result of the built-in health check. */

@@ -63,18 +63,26 @@ export interface SimHost {
     ingressReadyAt: number;
 }
 
+/** One replica of a workload. Its pods follow each other, each with a new UID; simObjects.ts renders them. */
 export interface SimPod {
+    /** The name and UID of its first pod. */
     readonly uid: string;
     readonly owner: string;
+    /** Default: a Deployment. */
+    readonly kind?: "Deployment" | "StatefulSet";
+    readonly labels?: Readonly<Record<string, string>>;
+    /** Whether a drain evicts it first. If it is pinned or of a StatefulSet, that is because it has a claim. */
     readonly storage: boolean;
     /** Default: `default`. The pinned pods of a namespace hold replicas of the same data. */
     readonly namespace?: string;
     /** Copies in one failure domain may be down together. */
     readonly domain?: string;
-    /** The only node that it can run on. */
+    /** The only node that it can run on: by its volume if it has a claim, and otherwise by a node selector. */
     readonly pinnedTo?: string;
     node: string | undefined;
-    /** The node of the pod that it replaces. */
+    /** How many of its pods have been deleted. */
+    replaced?: number;
+    /** The node of its previous pod. */
     evictedFrom?: string;
     readyAt: number;
 }

@@ -7,7 +7,7 @@ import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { RUN_ID, SETTINGS } from "../../engine/simulation/simSession";
-import { settle } from "../../engine/simulation/simRollouts";
+import { settle } from "../../engine/simulation/simControllers";
 import { idleWorld, type World } from "../../engine/simulation/world";
 import { healthyPods } from "../../engine/simulation/worldRules";
 import { RebootingHost } from "../rebootingHost";
