@@ -1,5 +1,5 @@
-import { ApiError, NOT_FOUND, type ApiCaller } from "../../../../../maintenance/adapters/kubernetes/apiCaller";
-import type { ClusterReads } from "../../../../../maintenance/adapters/kubernetes/clusterReads";
+import { ApiError, NOT_FOUND, type ApiCaller } from "../../../../../maintenance/adapters/kubernetes/client/apiCaller";
+import type { ClusterReads } from "../../../../../maintenance/ports/clusterReads";
 import { openPodControl } from "../../../../../maintenance/adapters/kubernetes/podControl";
 import type { ClusterPorts } from "../../../../../maintenance/ports/clusterPorts";
 import type { EvictablePod, EvictionResult } from "../../../../../maintenance/ports/pods";

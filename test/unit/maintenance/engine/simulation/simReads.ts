@@ -1,4 +1,4 @@
-import type { ClusterReads } from "../../../../../maintenance/adapters/kubernetes/clusterReads";
+import type { ClusterReads } from "../../../../../maintenance/ports/clusterReads";
 import type { Request } from "./simPorts";
 import type { SimStore } from "./simStore";
 
