@@ -45,16 +45,13 @@ export function recordedCaller(kubeconfig: string): ApiCaller {
 export function recordedPorts(api: ApiCaller): ClusterPorts {
     const members = CONTROL_PLANES.map((host) => ({ host, id: host, started: true, learner: false, unhealthy: "" }));
     const ports = {
+        reads: freshReads(api),
         nodes: openNodeControl(api),
         pods: openPodControl(api),
         rollouts: openRolloutControl(api),
         survey() {
             const reads = sharedReads(freshReads(api), systemClock);
-            return {
-                nodes: openNodeControl(api, reads),
-                pods: openPodControl(api, reads),
-                rollouts: openRolloutControl(api, reads),
-            };
+            return { reads, nodes: openNodeControl(api, reads), rollouts: openRolloutControl(api, reads) };
         },
         clock: systemClock,
         health: { results: () => Promise.resolve([]) },

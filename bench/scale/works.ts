@@ -2,7 +2,7 @@ import { gate } from "../../maintenance/phases/gate/gate";
 import { gatherDisruptionFacts } from "../../maintenance/checks/facts/disruption/gatherDisruptionFacts";
 import { REBOOT } from "../../maintenance/actions/reboot/reboot";
 import { planReboot } from "../../maintenance/actions/reboot/planReboot";
-import type { ClusterPorts } from "../../maintenance/ports/clusterPorts";
+import { type ClusterPorts, withCachedReads } from "../../maintenance/ports/clusterPorts";
 import { type HostScope, newBatchScope } from "../../maintenance/phases/hostScope";
 import { awaitNode } from "../../maintenance/phases/node/awaitNode";
 import { volumesDetached } from "../../maintenance/phases/pods/volumesDetached";
@@ -13,6 +13,9 @@ import { DRAINED, RUN_ID, WORKERS } from "./size";
 import { impactOf } from "../../maintenance/drain/checks/impact";
 import { disruptionFindings } from "../../maintenance/rolling/preflight/clusterHealth";
 import { refuseProblems } from "../../maintenance/rolling/preflight/preflight";
+import type { EvictablePod } from "../../maintenance/ports/pods";
+import { evictable } from "../../maintenance/drain/evictablePods";
+import { unsettled } from "../../maintenance/drain/replacements/missingReplicas";
 
 /** A piece of work that is measured. */
 export interface Work {
@@ -37,12 +40,12 @@ export const PLAN_TARGET = 3000;
 export function works(ports: ClusterPorts, inventory: ClusterInventory): readonly Work[] {
     const scope = drainedHost(ports, inventory);
     const full = WORKERS[0] ?? "";
-    let evicted: Awaited<ReturnType<ClusterPorts["pods"]["evictable"]>> = [];
+    let evicted: readonly EvictablePod[] = [];
     const look = (title: string, run: () => Promise<unknown>): Work => ({ title, target: LOOK_TARGET, run });
     return [
         look("gate before a host is touched", () => gate("gate").run(scope)),
-        look("wait for evicted pods to end", async () => (evicted = await ports.pods.evictable([full]))),
-        look("wait for their replacements", () => ports.pods.unsettled(evicted)),
+        look("wait for evicted pods to end", async () => (evicted = await evictable(ports.reads, [full]))),
+        look("wait for their replacements", () => unsettled(ports.reads, evicted)),
         look("wait for volumes to detach from", () => volumesDetached.run(scope)),
         look("gate after the drain", () => gate("gate-again", { afterDrain: true }).run(scope)),
         look("wait for the node's own pods", () => awaitNode.run(scope)),
@@ -84,7 +87,7 @@ function unexpected(line: string): void {
 export async function planAll(ports: ClusterPorts, inventory: ClusterInventory): Promise<void> {
     const drained = inventory.hosts.map(({ name }) => name);
     const wanted = { drained, rebootRequiredOf: [], inProgress: [], beforePlan: { report: unexpected } };
-    const facts = await gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
+    const facts = await gatherDisruptionFacts(inventory, withCachedReads(ports), wanted);
     const selection = { hosts: [], roles: [], onlyRequired: false };
     const options = { selection, maxParallelWorkers: 1, policy: "block", surge: false, runId: RUN_ID } as const;
     const { plan, findings } = planReboot(facts, options);

@@ -12,12 +12,17 @@ import { partialReads } from "../adapters/kubernetes/client/partialReads";
 import { openPodControl } from "../adapters/kubernetes/podControl";
 import { openRolloutControl } from "../adapters/kubernetes/rolloutControl";
 import { sharedReads } from "../adapters/kubernetes/client/sharedReads";
-import { checkReferences } from "../drain/replacements/tryReplacements";
+import { checkReferences, tryReplacements } from "../drain/replacements/tryReplacements";
 import { systemClock } from "../base/clock";
 import type { DrainFacts } from "../drain/checks/liveFacts";
 import { baselineOf } from "../ports/runBaseline";
 import { type LocalDataPorts, withLocalData } from "../drain/volumes/localVolumes";
 import { liveObjects } from "./liveObjects";
+import { evictable } from "../drain/evictablePods";
+import { podObstacles } from "../drain/podObstacles";
+import { readBudgets } from "../drain/evictions/budgets";
+import { podRisks } from "../drain/podRisks";
+import { servingPods } from "../drain/servingPods";
 
 /** What the API reveals about a drain of each node. */
 export interface WorkloadFacts extends DrainFacts {
@@ -60,22 +65,22 @@ export async function gatherWorkloadFacts(api: ApiCaller, scope: WorkloadScope):
     const partial = partialReads(freshReads(api), namespace);
     // With a stopped clock no list expires, so all rules see the same objects.
     const reads = sharedReads(partial, { ...systemClock, monotonic: () => 0 });
-    const control = openPodControl(api, reads);
+    const ports = { reads, clock: systemClock, pods: openPodControl(api) };
     const [allPods, allNodes] = await Promise.all([reads.list("v1/pods"), reads.list("v1/nodes")]);
     const names = scope.nodes ?? [...new Set(allPods.flatMap(({ spec }) => spec?.nodeName ?? []))];
-    const pods = await withLocalData({ pods: control, hosts: scope.hosts }, await control.evictable(names));
+    const pods = await withLocalData({ reads, hosts: scope.hosts }, await evictable(reads, names));
     const [nodes, obstacles, budgets, risks, singles, serving] = await Promise.all([
         openNodeControl(api, reads).list(),
-        control.obstacles(names),
-        control.budgets(),
-        control.risks(pods),
+        podObstacles(ports, names),
+        readBudgets(reads),
+        podRisks(reads, pods),
         openRolloutControl(api, reads).singles(pods),
-        control.serving(names),
+        servingPods(reads, names),
     ]);
     const blocked = await budgetRefusals(reads, pods, budgets);
     const [objects, replacements, inventory] = await Promise.all([
         liveObjects(api, reads),
-        scope.dryRun ? control.tryReplacements(pods) : checkReferences(reads, pods),
+        scope.dryRun ? tryReplacements(ports, pods) : checkReferences(reads, pods),
         readInventoryRecord(api).catch(() => undefined),
     ]);
     return {

@@ -3,6 +3,13 @@ import { boundTest, type EvictablePod, type PodIdentity, settledDisruptions, typ
 import { primaryBudgets } from "../drain/evictions/primaries";
 import { baselineOf, type RunBaseline } from "../ports/runBaseline";
 import type { HostScope } from "./hostScope";
+import { evictable } from "../drain/evictablePods";
+import { podObstacles } from "../drain/podObstacles";
+import { podFaults } from "../drain/podFaults";
+import { readBudgets } from "../drain/evictions/budgets";
+import { podRisks } from "../drain/podRisks";
+import { countReplicas } from "../drain/replacements/missingReplicas";
+import { unscheduledPods } from "../drain/replacements/replacementPods";
 
 // Records in the journal which workloads have pods on a node before it is cordoned, so that the run can wait for them
 // to recover. A pod is "bound" if it can run only on that node.
@@ -33,19 +40,19 @@ export interface WorkloadRecord extends Workload {
 export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | undefined): Promise<void> {
     const { host, ports, notes } = scope;
     if (notes.read(WORKLOADS_NOTE) !== undefined) return;
-    const pods = (await ports.pods.evictable([host.name])).filter(({ owner }) => isServingOwner(owner));
+    const pods = (await evictable(ports.reads, [host.name])).filter(({ owner }) => isServingOwner(owner));
     if (pods.length === 0) return;
     const before = baseline?.ready ?? {};
-    const isBound = boundTest(await ports.pods.obstacles([host.name]));
+    const isBound = boundTest(await podObstacles(ports, [host.name]));
     const operated = pods.filter((pod) => pod.storage || isBound(pod) || kindToAwait(pod.owner) === undefined);
     const namespaces = [...new Set(operated.map(({ namespace }) => namespace))];
     const [faults, budgets] = await Promise.all([
-        pods.some((pod) => ownerKey(pod) in before) ? ports.pods.faults([host.name]) : [],
-        Promise.all(namespaces.map((namespace) => ports.pods.budgets(namespace))).then((all) => all.flat()),
+        pods.some((pod) => ownerKey(pod) in before) ? podFaults(ports, [host.name]) : [],
+        Promise.all(namespaces.map((namespace) => readBudgets(ports.reads, namespace))).then((all) => all.flat()),
     ]);
     // A custom resource replaces the pods of a service, but maybe not those that run to completion.
     const custom = pods.filter(({ owner }) => kindToAwait(owner) === undefined);
-    const risks = custom.length === 0 ? {} : await ports.pods.risks(custom);
+    const risks = custom.length === 0 ? {} : await podRisks(ports.reads, custom);
     const now = baselineOf(faults).ready;
     const exhausted = new Set(budgets.flatMap((budget) => (settledDisruptions(budget) > 0 ? [] : budget.pods)));
     const records: WorkloadRecord[] = [];
@@ -65,7 +72,7 @@ export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | 
                 readyBefore: stricter(before[key], now[key]),
             });
         else if (hasBudget || bound.length > 0 || own.some(({ uid }) => risks[uid]?.runsToCompletion === false)) {
-            const { ready, unready } = await ports.pods.replicas(record);
+            const { ready, unready } = await countReplicas(ports.reads, record);
             const isWorse = baseline !== undefined && unready > 0 && ready < (before[key] ?? Infinity);
             if (isWorse && bound.length > 0)
                 throw new Error(`${ownerLabel(record)} has ${ready} of ${ready + unready} pods ready`);
@@ -73,7 +80,7 @@ export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | 
             if (hasBudget || bound.length > 0 || ready > 1) records.push({ ...record, hasBudget, readyBefore: ready });
         }
     }
-    const unscheduled = await ports.replacementPods.unscheduled();
+    const unscheduled = await unscheduledPods(ports.reads);
     if (unscheduled.length > 0) await notes.write(UNSCHEDULED_NOTE, JSON.stringify(unscheduled));
     await notes.write(WORKLOADS_NOTE, JSON.stringify(records));
 }

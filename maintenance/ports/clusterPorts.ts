@@ -19,11 +19,11 @@ import type { PodControl } from "./pods";
 import type { PowerControl } from "./power";
 import type { ProxyControl } from "./proxies";
 import type { AddonControl, PackageControl, ReleaseControl } from "./releases";
-import type { ReplacementPodReadings } from "./replacementPods";
 import type { RolloutControl } from "./rollouts";
 import type { RotationControl } from "./rotation";
 import type { ServiceReadings } from "./services";
 import type { UnattendedStore } from "./unattended";
+import type { ClusterReads } from "./clusterReads";
 
 /**
  * The interfaces through which maintenance reaches a cluster. Hosts are named as in the inventory, and a node has its
@@ -31,11 +31,11 @@ import type { UnattendedStore } from "./unattended";
  * result, and throw otherwise. Phases receive them guarded by the cluster lock (see `rolling/guardedPorts.ts`).
  */
 export interface ClusterPorts {
+    readonly reads: ClusterReads;
     readonly balancers: BalancerControl;
     readonly virtualAddress: AddressControl;
     readonly nodes: NodeControl;
     readonly pods: PodControl;
-    readonly replacementPods: ReplacementPodReadings;
     readonly rollouts: RolloutControl;
     readonly services: ServiceReadings;
     readonly proxies: ProxyControl;
@@ -62,10 +62,15 @@ export interface ClusterPorts {
     /** The same ports, with every API request sent to the server at this URL. */
     readonly at: (server: string) => ClusterPorts;
     /**
-     * Cached reads of nodes, pods and rollouts, for queries about many hosts. Each list is read once and may be 5 s
-     * old, so use it for a plan, never for a gate. If it is undefined, use the ordinary ports.
+     * Cached reads, for queries about many hosts. Each list is read once and may be 5 s
+     * old, so use it for a plan, never for a gate. Call it through {@link withCachedReads}.
      */
-    readonly survey?: () => Pick<ClusterPorts, "nodes" | "pods" | "rollouts">;
+    readonly survey?: () => Pick<ClusterPorts, "reads" | "nodes" | "rollouts">;
+}
+
+/** These ports with a new cache for their reads, if they offer one. For a plan, never for a gate. */
+export function withCachedReads(ports: ClusterPorts): ClusterPorts {
+    return { ...ports, ...ports.survey?.() };
 }
 
 /** What the real ports need in addition to their connections. */

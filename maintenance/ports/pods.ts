@@ -1,10 +1,9 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import type { Duration } from "../../model/duration";
 import { shortList } from "../base/shortList";
-import type { LocalState, PodRisks, PodVolume, ReplacementResult } from "./impact";
+import type { LocalState } from "./impact";
 import type { Resources } from "./nodes";
-import type { SpreadWorkload } from "./spread";
-import { ApiError } from "./apiErrors";
+import type { ApiError } from "./apiErrors";
 
 /** A pod that a drain must evict: not a DaemonSet pod, a static pod or a finished pod. */
 export interface EvictablePod extends LocalState {
@@ -179,56 +178,8 @@ export function boundTest(obstacles: readonly PodObstacle[]): (pod: PodIdentity)
     return ({ namespace, name }) => bound.has(`${namespace}/${name}`);
 }
 
-/** For each Service, the UIDs of the pods that are ready endpoints and not terminating. */
-export type ReadyEndpoints = readonly ReadonlySet<string>[];
-
-/** Reads the pods that a drain would evict. */
-export interface PodReadings {
-    /** Pods to evict from these nodes. */
-    evictable(nodes: readonly string[]): Promise<readonly EvictablePod[]>;
-    /** The PDBs of all namespaces, or of one. */
-    budgets(namespace?: string): Promise<readonly BudgetView[]>;
-    /** The storage layout of the operators that manage any of these PDBs. */
-    storageLayout(budgets: readonly BudgetView[]): Promise<StorageLayout>;
-    readyEndpoints(namespace: string): Promise<ReadyEndpoints>;
-    /** The pods on these nodes that are serving endpoints of a Service. */
-    serving(nodes: readonly string[]): Promise<readonly ServingPod[]>;
-    /** Whether anything other than a PDB, such as an admission webhook, can reject evictions. */
-    evictionsAreWatched(): Promise<boolean>;
-    /** Why pods on these nodes cannot be evicted, or what their eviction would lose. */
-    obstacles(nodes: readonly string[]): Promise<readonly PodObstacle[]>;
-    /** The PVCs, as `namespace/name`, whose bound volume is on this node's disks. */
-    localClaims(node: string): Promise<readonly string[]>;
-    /** By UID, the local volumes of these pods, as far as the API shows them. @param forGood no pod returns to its node */
-    localVolumes(pods: readonly EvictablePod[], forGood: boolean): Promise<ReadonlyMap<string, readonly PodVolume[]>>;
-    /** What evicting these pods puts at risk, by UID. Lists all pods of the cluster. */
-    risks(pods: readonly EvictablePod[]): Promise<Readonly<Record<string, PodRisks>>>;
-    /** The workloads of these pods whose new pod did not pass a server-side dry run. */
-    tryReplacements(pods: readonly EvictablePod[]): Promise<readonly ReplacementResult[]>;
-    /** Those of these workloads that declare a spread, and where their pods run. Lists all pods of the cluster. */
-    spreads(workloads: readonly Workload[]): Promise<readonly SpreadWorkload[]>;
-    /** What is not healthy on these nodes. A pod that has only just restarted counts as not ready. */
-    faults(nodes: readonly string[]): Promise<readonly PodFault[]>;
-    /** Whether the pod exists, and has neither finished nor started to terminate. */
-    isPresent(pod: PodIdentity): Promise<boolean>;
-    /** Counts the pods that an owner controls directly, for a kind that does not say how many it wants. */
-    replicas(workload: Workload): Promise<{ readonly ready: number; readonly unready: number }>;
-    /**
-     * Describes the ready pods that a workload is short of; none of its pods is evicted until it has them. A pod that
-     * was just evicted already counts as missing. Empty if it lacks none, or if that is unknown.
-     */
-    lacking(workload: Workload): Promise<readonly string[]>;
-    /** How many more pods of this pod's owner may be missing now, by its PDB or else its `maxUnavailable`; 0 if unknown. */
-    spareReplicas(pod: EvictablePod): Promise<number>;
-    /**
-     * Describes what has not settled after these evictions: endpoints that still list a pod, and owners with too few
-     * ready pods. Empty if everything has.
-     */
-    unsettled(evicted: readonly (Workload & Pick<EvictedPod, "uid">)[]): Promise<readonly string[]>;
-}
-
-/** Evicts and deletes pods. */
-export interface PodChanges {
+/** Changes to pods, and their dry runs. `drain/` judges pods through `ClusterReads`. */
+export interface PodControl {
     /**
      * One eviction attempt. With `dryRun`, the API server only reports its decision.
      * @throws if no API server responds, or none accepts the credentials
@@ -244,10 +195,6 @@ export interface PodChanges {
      * @returns why RBAC or admission control refuses; empty on success, and for a pod that is gone
      */
     markUnready(pod: PodIdentity, options: { readonly dryRun: boolean }): Promise<string>;
-}
-
-/** Pods of the Kubernetes API. */
-export interface PodControl extends PodReadings, PodChanges {
     /**
      * Creates the pod in a server-side dry run.
      * @returns the API server's refusal; undefined if it admits the pod

@@ -75,7 +75,7 @@ export interface InfrastructurePods {
 /** The ports of a cluster whose API is up. */
 export interface RunningCluster extends ClusterPorts {
     infrastructurePods(): Promise<InfrastructurePods>;
-    /** Like `pods.faults`, and with the workloads that have no pod on any node. */
+    /** Like `podFaults`, and with the workloads that have no pod on any node. */
     workloadFaults(nodes: readonly string[]): Promise<readonly PodFault[]>;
     /**
      * Exempts Nodes and Leases from each admission webhook that fails a change of this node because it cannot be called.

@@ -4,7 +4,7 @@ import { HEALTH_TIMEOUT } from "../../model/resourceChecks";
 import { errorLine } from "../base/errorLine";
 import { AFTER_SLEEP } from "../base/until";
 import { kindToAwait, ownerLabel, ownerKey } from "../drain/objects/awaitedOwners";
-import type { ClusterPorts } from "../ports/clusterPorts";
+import { type ClusterPorts, withCachedReads } from "../ports/clusterPorts";
 import { healthFailures, newWarnings, requireUpdates } from "../ports/health";
 import { summary } from "../phases/awaitNonePending";
 import { namedIn, replacementCauses } from "../phases/pods/replacementCauses";
@@ -12,6 +12,7 @@ import { parseWorkloads, type WorkloadRecord, WORKLOADS_NOTE } from "../phases/w
 import { drainedHosts } from "../engine/plan";
 import type { PlanRun } from "../engine/action";
 import type { RunSettings } from "../phases/runSettings";
+import { unsettled, countReplicas } from "../drain/replacements/missingReplicas";
 
 /** Polls get rarer as a wait gets long: a check may list thousands of objects. */
 const intervalAfter = (waited: number): number => Math.min(Math.max(1000, waited / 20), 10_000);
@@ -77,14 +78,14 @@ function workloadConditions({ settings, reporter }: PlanRun, record: WorkloadRec
     const long = deadlines.health ?? HEALTH_TIMEOUT;
     if (kindToAwait(record.owner) !== undefined) {
         const workload = isBound ? record : { ...record, readyBefore: baseline?.ready[ownerKey(record)] };
-        return [async ({ pods }) => pending(await pods.unsettled([workload]), isBound ? long : deadlines.drain)];
+        return [async ({ reads }) => pending(await unsettled(reads, [workload]), isBound ? long : deadlines.drain)];
     }
     // A custom resource, such as a workflow, may never replace its pod. One with a PDB and pods bound to the node must,
     // unless all its pods are gone.
     const isGuarded = isNew && isBound && record.hasBudget;
     const timeout = isNew ? Math.min(deadlines.ready.milliseconds, long.milliseconds) : 0;
-    const condition: Condition = async ({ pods }, waited) => {
-        const { ready, unready } = await pods.replicas(record);
+    const condition: Condition = async ({ reads }, waited) => {
+        const { ready, unready } = await countReplicas(reads, record);
         if (ready >= (record.readyBefore ?? 0)) return [];
         const text = `${ownerLabel(record)} has ${ready} of ${record.readyBefore} pods ready`;
         if (unready > 0 || (isGuarded && ready > 0) || waited < timeout) return pending([text], long);
@@ -142,7 +143,7 @@ async function awaitAll(
     let overdueSince: number | undefined;
     for (;;) {
         const waited = ports.clock.monotonic() - start;
-        const reading = open.length > PARALLEL ? { ...ports, ...ports.survey?.() } : ports;
+        const reading = open.length > PARALLEL ? withCachedReads(ports) : ports;
         const results = await Promise.all(open.map((each) => limit(() => each(reading, waited).catch(failed))));
         open = open.filter((_, index) => results[index]?.length !== 0);
         const line = summary([...new Set(results.flat().map(({ text }) => text))]);

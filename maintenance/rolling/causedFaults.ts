@@ -14,6 +14,7 @@ import { hostsIn } from "../engine/journal/runState";
 import { drainedHosts, plannedNodes } from "../engine/plan";
 import type { PlanRun } from "../engine/action";
 import type { RunSettings } from "../phases/runSettings";
+import { evictable } from "../drain/evictablePods";
 
 // Keeps a record in the cluster of what a run may have broken. Later runs are refused until that has recovered or the
 // operator accepts it, so that they do not mistake it for an existing fault.
@@ -26,7 +27,10 @@ export async function recordDisruption(run: PlanRun, next: readonly string[]): P
     const nodes = plannedNodes(run.plan).filter((host) => next.includes(host));
     if (nodes.length === 0) return;
     await store(run, async () => {
-        const pods = await run.ports.pods.evictable(drainedHosts(run.plan).filter((host) => next.includes(host)));
+        const pods = await evictable(
+            run.ports.reads,
+            drainedHosts(run.plan).filter((host) => next.includes(host)),
+        );
         const workloads = pods
             .filter(({ owner }) => isServingOwner(owner))
             .map(({ node: host, namespace, owner }) => {

@@ -9,6 +9,7 @@ import { drainedHosts } from "../engine/plan";
 import { SETTLE } from "../phases/gate/gate";
 import { currentReplacementLosses, localLosses } from "../phases/pods/losses";
 import { gateAdvice, type GatedAction, type GateFinding, podFindings } from "./preflight/gates";
+import { evictable } from "../drain/evictablePods";
 
 /** Why a host may not start now: a pod gate, or what its drain would destroy. */
 export type Deferral = GateFinding | LossFinding;
@@ -28,7 +29,7 @@ export async function deferrals(
     const drained = run.action.evictsPods ? drainedHosts(run.plan).filter((host) => hosts.includes(host)) : [];
     if (drained.length === 0) return gates;
     const observe = async (): Promise<LossFinding[]> => {
-        const pods = await run.ports.pods.evictable(drained);
+        const pods = await evictable(run.ports.reads, drained);
         const local = await localLosses(run, pods);
         const others = pods.filter(({ node }) => ![...gates, ...local].some(({ host }) => host === node));
         return [...local, ...(withReplacements ? await currentReplacementLosses(run, others) : [])];

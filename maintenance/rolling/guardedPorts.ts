@@ -11,11 +11,10 @@ import type { KubeadmReadings } from "../ports/kubeadm";
 import type { KubernetesPackages } from "../ports/kubernetesPackages";
 import type { LeaderReadings } from "../ports/leaders";
 import type { NodeReadings } from "../ports/nodes";
-import type { PodReadings } from "../ports/pods";
+import type { PodControl } from "../ports/pods";
 import type { PowerReadings } from "../ports/power";
 import type { ProxyReadings } from "../ports/proxies";
 import type { AddonControl, PackageControl, ReleaseReadings } from "../ports/releases";
-import type { ReplacementPodReadings } from "../ports/replacementPods";
 import type { RolloutReadings } from "../ports/rollouts";
 import type { RotationReadings } from "../ports/rotation";
 import type { RunMirror } from "../ports/runStore";
@@ -27,7 +26,7 @@ type Names<Port> = Readonly<Record<keyof Port, true>>;
 
 /** A new port does not compile until it is listed here. */
 const READINGS: Record<
-    Exclude<keyof ClusterPorts, "lease" | "unattended" | "components" | "clock" | "at" | "survey">,
+    Exclude<keyof ClusterPorts, "reads" | "lease" | "unattended" | "components" | "clock" | "at" | "survey">,
     object
 > = {
     balancers: {
@@ -50,32 +49,7 @@ const READINGS: Record<
         remediators: true,
         strandedPods: true,
     } satisfies Names<NodeReadings>,
-    pods: {
-        evictable: true,
-        budgets: true,
-        storageLayout: true,
-        readyEndpoints: true,
-        serving: true,
-        evictionsAreWatched: true,
-        obstacles: true,
-        localClaims: true,
-        localVolumes: true,
-        risks: true,
-        tryReplacements: true,
-        spreads: true,
-        faults: true,
-        isPresent: true,
-        replicas: true,
-        lacking: true,
-        spareReplicas: true,
-        unsettled: true,
-    } satisfies Names<PodReadings>,
-    replacementPods: {
-        unscheduled: true,
-        unschedulable: true,
-        preemptions: true,
-        evidence: true,
-    } satisfies Names<ReplacementPodReadings>,
+    pods: { tryCreate: true } satisfies Names<Pick<PodControl, "tryCreate">>,
     rollouts: {
         singles: true,
         unfinished: true,

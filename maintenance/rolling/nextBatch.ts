@@ -4,6 +4,7 @@ import { hostsIn } from "../engine/journal/runState";
 import { plannedHosts } from "../engine/plan";
 import { withBatchFacts } from "../checks/facts/disruption/gatherBatchFacts";
 import { gatherDisruptionFacts, queryPods } from "../checks/facts/disruption/gatherDisruptionFacts";
+import { withCachedReads } from "../ports/clusterPorts";
 
 /**
  * Forms the next batch of a step from fresh facts, because pods have moved since the plan was made.
@@ -14,7 +15,7 @@ export async function nextBatch(run: PlanRun, left: readonly string[], isInPlace
     if (needsFirstWorker(run, left)) return left.slice(0, 1);
     const { inventory, ports, runId } = run;
     const options = { maxParallelWorkers: left.length, runId, isInPlace };
-    const surveyed = { ...ports, ...ports.survey?.() };
+    const surveyed = withCachedReads(ports);
     try {
         const wanted = { drained: left, rebootRequiredOf: [], inProgress: [] };
         const found = await gatherDisruptionFacts(inventory, surveyed, wanted);

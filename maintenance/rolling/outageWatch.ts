@@ -13,6 +13,7 @@ import { timesOf } from "../probe/announcedOutages";
 import type { OutageEvent } from "../probe/maintenanceEvents";
 import { formatLength } from "../report/availability/words";
 import { recordedWorkloads } from "./awaitWorkloads";
+import { countReplicas, missingReplicas } from "../drain/replacements/missingReplicas";
 
 /** How often the journal is checked for evictions, and the cluster for ready pods. In milliseconds. */
 const EVERY = { journal: 100, cluster: 1000 };
@@ -129,8 +130,8 @@ class Outages implements OutageWatch {
         if (!hostsIn(journal.entries, ["away", "back"]).includes(host)) outage.hostBackAt ??= this.now();
         const isUp =
             kindToAwait(owner) === undefined
-                ? (await ports.pods.replicas({ namespace, owner })).ready > 0
-                : (await ports.pods.lacking({ namespace, owner, readyBefore: 1 })).length === 0;
+                ? (await countReplicas(ports.reads, { namespace, owner })).ready > 0
+                : (await missingReplicas(ports.reads, { namespace, owner, readyBefore: 1 })).length === 0;
         const { isInherited } = outage;
         outage.isInherited = false;
         if (!isUp && outage.downSince === undefined) this.record(outage, "down", (outage.downSince = this.now()));

@@ -16,6 +16,9 @@ import { alertFindings, type GatedAction } from "./preflight/gates";
 import { formatLength, plural } from "../report/availability/words";
 import { recordedWorkloads } from "./awaitWorkloads";
 import { currentHealthProblems } from "./settle";
+import { withCachedReads } from "../ports/clusterPorts";
+import { spreadWorkloads } from "../drain/scheduling/spreadWorkloads";
+import { missingReplicas, unsettled } from "../drain/replacements/missingReplicas";
 
 // Drains leave the last node empty, and the scheduler never moves a running pod. This step cordons nothing and changes
 // no workload, so it has nothing to roll back and needs no journal: a resumed run starts it again.
@@ -93,8 +96,8 @@ class Rounds {
         const { ports } = this.context;
         const workloads = recordedWorkloads(this.context).map(({ record }) => record);
         for (let progress = -1; workloads.length > 0;) {
-            const surveyed = { ...this.context, ports: { ...ports, ...ports.survey?.() } };
-            const open = this.observe(await surveyed.ports.pods.spreads(workloads));
+            const surveyed = { ...this.context, ports: withCachedReads(ports) };
+            const open = this.observe(await spreadWorkloads(surveyed.ports.reads, workloads));
             if (open.length === 0 || progress === this.moved + this.givenUp.size) break;
             progress = this.moved + this.givenUp.size;
             const pods = this.choose(spreadMoves(open, await surveyed.ports.nodes.list({ withRequests: true })));
@@ -182,8 +185,8 @@ class Rounds {
     private async awaitReplaced(evicted: readonly EvictablePod[]): Promise<string> {
         const { ports, settings } = this.context;
         const check = async (pod: EvictablePod): Promise<readonly string[]> => {
-            const lacking = await ports.pods.lacking(pod);
-            return lacking.length > 0 ? lacking : ports.pods.unsettled([pod]);
+            const lacking = await missingReplicas(ports.reads, pod);
+            return lacking.length > 0 ? lacking : unsettled(ports.reads, [pod]);
         };
         let open = evicted;
         return untilOrLast({

@@ -6,6 +6,7 @@ import type { ServingPod } from "../ports/pods";
 import { benefitsFromWithdrawal } from "../phases/pods/leaveServices";
 import { behindBalancers } from "../phases/traffic/behindBalancers";
 import type { PlannedRun } from "./preflight/check";
+import { servingPods } from "../drain/servingPods";
 
 /** For the plan: what happens to the DaemonSet and static pods behind Services when their hosts shut down. Changes nothing. */
 export async function servingPodLines(run: PlannedRun): Promise<string[]> {
@@ -14,7 +15,10 @@ export async function servingPodLines(run: PlannedRun): Promise<string[]> {
     const nodes = inventory.hosts.filter((host) => isNode(host) && goingDown.has(host.name));
     if (nodes.length === 0 || isSingleNode(inventory)) return [];
     try {
-        const found = await ports.pods.serving(nodes.map(({ name }) => name));
+        const found = await servingPods(
+            ports.reads,
+            nodes.map(({ name }) => name),
+        );
         const pods = found.filter(({ nodeWorkload }) => nodeWorkload !== undefined);
         const first = pods.find(({ isReplaceable }) => isReplaceable);
         const refusal = first === undefined ? "" : await ports.pods.markUnready(first, { dryRun: true });

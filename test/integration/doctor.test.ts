@@ -20,6 +20,8 @@ import { testCa } from "../fakes/testCertificates";
 import { fenced } from "../unit/docs/manualText";
 import { HOOKED, planter, plantShop, PROBED } from "./plantedWorkloads";
 import { startApiServer } from "./startApiServer";
+import { evictable } from "../../maintenance/drain/evictablePods";
+import { freshReads } from "../../maintenance/adapters/kubernetes/client/freshReads";
 
 /** What Kubernetes' role `view` covers of the resources that doctor reads. */
 const VIEW = [
@@ -241,7 +243,9 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
         await plant.budget("budgets/again", { minAvailable: 1, selector: { matchLabels: { app: "twice" } } }, 2);
         const control = openPodControl(server.api);
         const refused = [];
-        for (const pod of (await control.evictable(["w1", "w2"])).filter(({ namespace }) => namespace === "budgets"))
+        for (const pod of (await evictable(freshReads(server.api), ["w1", "w2"])).filter(
+            ({ namespace }) => namespace === "budgets",
+        ))
             if ((await control.evict(pod, { dryRun: true })).kind === "blocked") refused.push(pod.name);
         const blocking = (await report(["-n", "budgets"])).impact.filter(({ effect }) => effect === "blocks-drain");
         assert.deepEqual(blocking.flatMap(({ pods }) => pods.map(({ name }) => name)).sort(), refused.sort());

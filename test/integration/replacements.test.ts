@@ -14,6 +14,8 @@ import { Duration } from "../../model/duration";
 import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
 import { etcdTools } from "../contract/steps/etcdTools";
 import { freshReads } from "../../maintenance/adapters/kubernetes/client/freshReads";
+import { tryReplacements } from "../../maintenance/drain/replacements/tryReplacements";
+import { evictable } from "../../maintenance/drain/evictablePods";
 
 const container = { name: "app", image: "app:1" };
 const labels = { app: "app" };
@@ -69,8 +71,8 @@ describe("a plan's server-side dry runs, on a real API server", function () {
     }
 
     async function dryRunReplacements(name) {
-        const pods = openPodControl(server.api);
-        return pods.tryReplacements(await pods.evictable([name]));
+        const ports = { reads: freshReads(server.api), pods: openPodControl(server.api), clock: systemClock };
+        return tryReplacements(ports, await evictable(ports.reads, [name]));
     }
 
     /** Admission reads its configuration from a cache. */

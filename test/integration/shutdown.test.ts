@@ -4,7 +4,6 @@ import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kuber
 import { workloadFaults } from "../../maintenance/drain/clusterFaults";
 import { infrastructurePods } from "../../maintenance/adapters/kubernetes/clusterWorkloads";
 import { openNodeControl } from "../../maintenance/adapters/kubernetes/nodeControl";
-import { openPodControl } from "../../maintenance/adapters/kubernetes/podControl";
 import { exemptFromWebhooks, restoreWebhooks } from "../../maintenance/adapters/kubernetes/webhookExemptions";
 import { systemClock } from "../../maintenance/base/clock";
 import { until } from "../../maintenance/base/until";
@@ -84,7 +83,7 @@ describe("what a shutdown and a start ask of a real API server", function () {
                 webhook("policy", { apiGroups: [""], resources: ["secrets"] }),
             ],
         });
-        const ports = { pods: openPodControl(server.api), infrastructurePods: () => infrastructurePods(server.api) };
+        const ports = { reads: freshReads(server.api), infrastructurePods: () => infrastructurePods(server.api) };
         const { waves, kept } = await readPodOrder(ports, ["w1"]);
         const names = Object.values(waves).map((wave) => wave.map(({ name }) => name));
         assert.deepEqual(names, [["operator"], ["db-2"], ["db-1"], []]);

@@ -7,7 +7,6 @@ import { Progress } from "../../lab/progress";
 import { orUndefined } from "../../maintenance/ports/apiErrors";
 import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
 import { openPodControl } from "../../maintenance/adapters/kubernetes/podControl";
-import { openReplacementPods } from "../../maintenance/adapters/kubernetes/replacementPodReadings";
 import { openRolloutControl } from "../../maintenance/adapters/kubernetes/rolloutControl";
 import { systemClock } from "../../maintenance/base/clock";
 import { LockLostError } from "../../maintenance/base/lockErrors";
@@ -18,6 +17,9 @@ import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
 import { etcdTools } from "../contract/steps/etcdTools";
 import { killAndWait } from "../contract/steps/killAndWait";
 import { RebootingHost } from "../unit/maintenance/phases/rebootingHost";
+import { freshReads } from "../../maintenance/adapters/kubernetes/client/freshReads";
+import { changeObjects } from "../fakes/memoryReads";
+import { sliceObject } from "../fakes/podObjects";
 
 const DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
 const PODS = "/api/v1/namespaces/default/pods";
@@ -103,7 +105,11 @@ describe("a surge, with the real controllers and scheduler", function () {
 
         const host = new RebootingHost("w1");
         const { ports, settings } = host.scope;
-        const podControl = openPodControl(server.api);
+        const reads = freshReads(server.api);
+        changeObjects(reads, "discovery.k8s.io/v1/endpointslices", async () => {
+            const serving = (await pods()).map(({ metadata }) => metadata).filter((pod) => !pod.deletionTimestamp);
+            return [sliceObject(name, serving)];
+        });
         const scope = {
             ...host.scope,
             host: { ...host.scope.host, name: node },
@@ -116,18 +122,9 @@ describe("a surge, with the real controllers and scheduler", function () {
             ports: {
                 ...ports,
                 clock: { ...systemClock, pause: (milliseconds) => systemClock.pause(milliseconds).then(kubelets) },
-                pods: {
-                    ...podControl,
-                    readyEndpoints: async () => [
-                        new Set(
-                            (await pods())
-                                .filter((pod) => !pod.metadata.deletionTimestamp)
-                                .map((pod) => pod.metadata.uid),
-                        ),
-                    ],
-                },
+                reads,
+                pods: openPodControl(server.api),
                 rollouts: openRolloutControl(server.api),
-                replacementPods: openReplacementPods(server.api),
                 kubelets: {
                     async pause() {
                         state.isPaused = true;

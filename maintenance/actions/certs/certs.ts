@@ -4,7 +4,7 @@ import { type InventoryHost, inventoryHosts } from "../../../model/inventory";
 import type { Io } from "../../base/io";
 import type { BatchLimit } from "../../ports/batchLimit";
 import { expiresBy } from "../../ports/certificates";
-import type { ClusterPorts } from "../../ports/clusterPorts";
+import { type ClusterPorts, withCachedReads } from "../../ports/clusterPorts";
 import { type HostPart, outagesOf } from "../../ports/outages";
 import type { Sequence } from "../../engine/action";
 import { rollingDowntime } from "../../rolling/rollingDowntime";
@@ -215,7 +215,7 @@ async function gatherCertsFacts(
     { host: hosts, strict }: CertsRequest,
     report: (line: string) => void,
 ): Promise<CertsFacts> {
-    const surveyed = { ...ports, ...ports.survey?.() };
+    const surveyed = withCachedReads(ports);
     const names = certifiedHosts(inventory)
         .map(({ name }) => name)
         .filter((name) => hosts.length === 0 || hosts.includes(name));

@@ -21,6 +21,9 @@ import { type DrillPorts, holdOf, hostsOf, lifetimeOf, MARGIN, type PlacedFault,
 import { expectedResponse } from "./responses";
 import { drillBlockers, type DrillFacts, faultOn } from "./targets";
 import type { Trial } from "./verdict";
+import { podFaults } from "../../drain/podFaults";
+import { evictable } from "../../drain/evictablePods";
+import { unsettled } from "../../drain/replacements/missingReplicas";
 
 // The phases of one drill: inject the fault, wait for the cluster to react, revert the fault, and wait for the
 // recovery. They record their timings in the `Trial`.
@@ -335,7 +338,7 @@ async function watchPods(
     const nodes = inventoryNodes(inventory)
         .map(({ name }) => name)
         .filter((name) => hosts.includes(name));
-    const [faults, pods] = await Promise.all([ports.pods.faults(nodes), ports.pods.evictable(nodes)]);
+    const [faults, pods] = await Promise.all([podFaults(ports, nodes), evictable(ports.reads, nodes)]);
     const { ready, unready } = baselineOf(faults);
     const workloads = pods.map(({ namespace, owner }) => ({
         namespace,
@@ -344,7 +347,7 @@ async function watchPods(
     }));
     return async () => {
         const own = nodes.map((name) => ports.nodes.unreadyLocalPods(name, undefined, unready[name]));
-        return (await Promise.all([...own, ports.pods.unsettled(workloads)])).flat();
+        return (await Promise.all([...own, unsettled(ports.reads, workloads)])).flat();
     };
 }
 

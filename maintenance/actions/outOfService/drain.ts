@@ -30,6 +30,7 @@ import type { RollingContext } from "../../phases/hostScope";
 import { drainSequence } from "./drainPhases";
 import { readDrainSettings } from "../../rolling/drainRecord";
 import { UNDRAIN_SEQUENCES } from "./undrainPhases";
+import { withCachedReads } from "../../ports/clusterPorts";
 
 /** The options of `quorate drain` and `quorate undrain`. */
 export interface HostRequest extends DrainRequest {
@@ -112,7 +113,7 @@ async function planDrain({ inventory, ports, settings }: RollingContext, name: s
     const drained = isNode(host) && earlier === undefined ? [name] : [];
     const beforePlan = { report, strict: settings.strict, surge: settings };
     const wanted = { drained, rebootRequiredOf: [], inProgress: [], beforePlan };
-    const gather = () => gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
+    const gather = () => gatherDisruptionFacts(inventory, withCachedReads(ports), wanted);
     const facts = await (earlier ? gather() : settleBefore(gather, ports, report));
     const surged = settings.surge ? surgingPods(facts, [name]) : [];
     const repeated = earlier && [

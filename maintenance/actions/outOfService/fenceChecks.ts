@@ -11,6 +11,7 @@ import { isOtherApiServerReady } from "../../phases/lastChecks";
 import type { PreflightCheck } from "../../rolling/preflight/check";
 import { signsOfHealth, signsOfLife, unreachableOthers, WITNESSES } from "./liveness";
 import { adviceIfDead, type PlannedFence, powerFindings, wasTurnedOff } from "./powerChecks";
+import { podObstacles } from "../../drain/podObstacles";
 
 /** The minimum time between two unattended repairs of one host. */
 const REPAIR_INTERVAL = Duration.seconds(24 * 3600);
@@ -124,7 +125,7 @@ async function otherDownHosts(fence: PlannedFence): Promise<string[]> {
 /** Warns of the pods that the taint does not move. */
 async function stayingPodWarnings({ host, ports, alive, tolerating }: PlannedFence): Promise<Finding[]> {
     if (alive.node === undefined) return [];
-    const bound = await ports.pods.obstacles([host.name]).then(
+    const bound = await podObstacles(ports, [host.name]).then(
         (obstacles) => obstacles.filter(({ isBound }) => isBound).map(({ pod }) => pod),
         (error: unknown) => [`unknown (${errorLine(error)})`],
     );

@@ -22,6 +22,7 @@ import type { RollingContext } from "../../phases/hostScope";
 import { refuseDeclaredOut } from "./deadHostJob";
 import type { HostRequest } from "./drain";
 import { UNDRAIN_SEQUENCES } from "./undrainPhases";
+import { podFaults } from "../../drain/podFaults";
 
 /** `quorate undrain`: the second half of a reboot. It has no gate, because an unhealthy cluster needs its host all the more. */
 export const UNDRAIN_HOST = rollingAction({
@@ -107,7 +108,7 @@ export async function baselineFor(
 ): Promise<RunBaseline> {
     const baseline = before
         ? { ...baselineOf([]), unready: { [host]: before.unready } }
-        : baselineOf(await ports.pods.faults([host]));
+        : baselineOf(await podFaults(ports, [host]));
     const balancers = await ports.balancers.observe();
     const otherOut = balancers
         .flatMap(({ servers }) => servers)

@@ -31,6 +31,7 @@ import { verifyIngress } from "../../phases/traffic/verifyIngress";
 import { restoreApi } from "../../phases/traffic/restoreApi";
 import { restoreIngress } from "../../phases/traffic/restoreIngress";
 import { planReboot } from "./planReboot";
+import { withCachedReads } from "../../ports/clusterPorts";
 
 /** The options of `quorate reboot`. */
 export interface RebootRequest extends DrainRequest {
@@ -134,7 +135,7 @@ export function rebootJob(
                 inProgress: [],
                 beforePlan: { report, strict: request.strict, surge: request },
             };
-            const gather = () => gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
+            const gather = () => gatherDisruptionFacts(inventory, withCachedReads(ports), wanted);
             const facts = await withBatchFacts(await settleBefore(gather, ports, report), ports, request);
             const selection = { hosts, roles, onlyRequired, skipped };
             const planned = planReboot(facts, { selection, maxParallelWorkers, policy, surge: withSurge, runId });

@@ -9,6 +9,7 @@ import { readPodOrder, type Wave } from "./podOrder";
 import { missingAfter, PARALLEL } from "./shared";
 import { preparation, RETRY, type ShutdownScope, type ShutdownSettings } from "./shutdownContext";
 import type { Part } from "./timeLimit";
+import { evictable } from "../../drain/evictablePods";
 
 const VOLUMES = Duration.parse("2m");
 
@@ -72,7 +73,7 @@ function deleteWave(
     const nodes = [...new Set(pods.map(({ node }) => node))];
     const grace = Duration.seconds(pods.reduce((most, { graceSeconds }) => Math.max(most, graceSeconds), 0));
     return missingAfter(scope, scope.settings.limit.cap(wave, grace.plus(RETRY)), async () => {
-        const left = (await api.pods.evictable(nodes)).filter(({ uid }) => uids.has(uid));
+        const left = (await evictable(api.reads, nodes)).filter(({ uid }) => uids.has(uid));
         const limit = pLimit(PARALLEL);
         const deletions = left
             .filter(({ ending }) => !ending)

@@ -4,6 +4,8 @@ import { ownerKey } from "../../drain/objects/awaitedOwners";
 import type { BudgetView, EvictablePod } from "../../ports/pods";
 import { primaryBudgets } from "../../drain/evictions/primaries";
 import type { InfrastructurePods, RunningCluster } from "../../ports/wholeCluster";
+import { evictable } from "../../drain/evictablePods";
+import { readBudgets } from "../../drain/evictions/budgets";
 
 /**
  * The order in which pods are deleted.
@@ -32,8 +34,8 @@ const CORE_GROUPS = ["", "*", "apps"];
 /** Reads the pods of these nodes, and orders them. */
 export async function readPodOrder(api: RunningCluster, nodes: readonly string[], consent: Consent): Promise<PodOrder> {
     const [pods, budgets, infrastructure] = await Promise.all([
-        api.pods.evictable(nodes),
-        api.pods.budgets(),
+        evictable(api.reads, nodes),
+        readBudgets(api.reads),
         api.infrastructurePods(),
     ]);
     const losses = await allLosses(api, pods);

@@ -83,6 +83,7 @@ import { deleteDownloads, stageRelease } from "./staging";
 import { gatherPackageFacts, gatherUpgradeFacts } from "./upgradeFacts";
 import { editLines, upgradeText, WORDS } from "./upgradeText";
 import { rotationFindings } from "./duringRotation";
+import { withCachedReads } from "../../ports/clusterPorts";
 
 /** The options of `quorate upgrade`. */
 export interface UpgradeRequest extends DrainRequest, UnattendedRequest {
@@ -274,7 +275,7 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         const restarted = upgrades.filter(({ host }) => host.role === "control-plane").map(({ host }) => host.name);
         const beforePlan = { report, strict: request.strict, surge: request, restarted };
         const wanted = { drained: drainedBy(upgrades), rebootRequiredOf: [], inProgress: [], beforePlan };
-        const gather = () => gatherDisruptionFacts(inventory, { ...ports, ...ports.survey?.() }, wanted);
+        const gather = () => gatherDisruptionFacts(inventory, withCachedReads(ports), wanted);
         const facts = await settleBefore(gather, ports, report);
         const inPlace = upgrades
             .filter(({ host, sequence }) => host.role === "worker" && sequence !== host.role)

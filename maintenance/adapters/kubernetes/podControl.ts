@@ -3,56 +3,21 @@ import type { EvictablePod, EvictionResult, PodControl, PodIdentity } from "../.
 import { ApiError, NoAnswerError, FORBIDDEN, UNAUTHORIZED } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
 import { createBody, patchBody } from "./client/apiRead";
-import type { ClusterReads } from "../../ports/clusterReads";
 import { freshReads } from "./client/freshReads";
-import { evictionsAreWatched } from "../../drain/evictions/evictionWatchers";
-import { localClaims } from "../../drain/volumes/localClaims";
-import { podVolumes } from "../../drain/volumes/localState";
 import { deletePod, isGone, podPath } from "./podDeletion";
-import { podObstacles } from "../../drain/podObstacles";
-import { podFaults } from "../../drain/podFaults";
-import { missingReplicas, countReplicas, unsettled } from "../../drain/replacements/missingReplicas";
-import { podRisks } from "../../drain/podRisks";
-import { rookLayout } from "../../drain/volumes/rookLayout";
-import { servingPods } from "../../drain/servingPods";
-import { spareReplicas } from "../../drain/replacements/spareReplicas";
-import { spreadWorkloads } from "../../drain/scheduling/spreadWorkloads";
-import { tryReplacements } from "../../drain/replacements/tryReplacements";
-import { evictable, isPresent } from "../../drain/evictablePods";
-import { readBudgets, blockingBudgets } from "../../drain/evictions/budgets";
-import { readyEndpoints } from "../../drain/objects/endpoints";
-import { systemClock } from "../../base/clock";
+import { blockingBudgets } from "../../drain/evictions/budgets";
 
 /** The authorizer's message, which distinguishes missing RBAC permissions from an admission denial. */
 const NOT_AUTHORIZED = /User ".*" cannot create resource "pods\/eviction"/;
 const BUDGET = /disruption ?budget/i;
 
-/** Pods and their PDBs over the Kubernetes API. @param reads the source of reads, which may be cached */
-export function openPodControl(api: ApiCaller, reads: ClusterReads = freshReads(api)): PodControl {
+/** Changes to pods over the Kubernetes API. */
+export function openPodControl(api: ApiCaller): PodControl {
     return {
-        evictable: (nodes) => evictable(reads, nodes),
-        budgets: (namespace) => readBudgets(reads, namespace),
-        storageLayout: (known) => rookLayout(reads, known),
-        readyEndpoints: (namespace) => readyEndpoints(reads, namespace),
-        serving: (nodes) => servingPods(reads, nodes),
-        markUnready: (pod, { dryRun }) => markUnready(api, pod, dryRun),
         evict: (pod, { dryRun }) => evict(api, pod, dryRun),
         delete: (pod) => deletePod(api, pod),
-        evictionsAreWatched: () => evictionsAreWatched(reads),
-        obstacles: (nodes) => podObstacles({ reads, clock: systemClock }, nodes),
-        localClaims: (node) => localClaims(reads, node),
-        localVolumes: (pods, forGood) => podVolumes(reads, pods, forGood),
-        risks: (pods) => podRisks(reads, pods),
-        tryReplacements: (pods) =>
-            tryReplacements({ reads, clock: systemClock, pods: { tryCreate: (pod) => tryCreate(api, pod) } }, pods),
+        markUnready: (pod, { dryRun }) => markUnready(api, pod, dryRun),
         tryCreate: (pod) => tryCreate(api, pod),
-        spreads: (workloads) => spreadWorkloads(reads, workloads),
-        faults: (nodes) => podFaults({ reads, clock: systemClock }, nodes),
-        isPresent: (pod) => isPresent(reads, pod),
-        replicas: (workload) => countReplicas(reads, workload),
-        lacking: (pod) => missingReplicas(freshReads(api), pod),
-        spareReplicas: (pod) => spareReplicas(freshReads(api), pod),
-        unsettled: (evicted) => unsettled(reads, evicted),
     };
 }
 

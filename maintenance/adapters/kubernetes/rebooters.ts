@@ -8,7 +8,6 @@ import { listedIn } from "./client/listResponse";
 
 const UPGRADE_API = "/apis/upgrade.cattle.io/v1";
 const PLANS = `${UPGRADE_API}/plans`;
-/** Authorization comes first, so a restricted user also gets this where the resource does not exist. */
 
 /** A Plan of system-upgrade-controller. */
 interface UpgradePlan {
@@ -31,7 +30,8 @@ async function readPlans(api: ApiCaller): Promise<readonly UpgradePlan[]> {
         return listedIn<UpgradePlan>(await readJson(api, PLANS), PLANS);
     } catch (error) {
         if (!(error instanceof ApiError) || ![NOT_FOUND, FORBIDDEN].includes(error.code)) throw error;
-        // Discovery is open to every user.
+        // Authorization comes first, so a restricted user gets 403 also where the resource does not exist. Discovery is
+        // open to every user.
         if (error.code === NOT_FOUND || (await orUndefined(readJson(api, UPGRADE_API))) === undefined) return [];
         throw new Error(
             "could not check whether system-upgrade-controller is rebooting a node; allow these credentials to list plans.upgrade.cattle.io",

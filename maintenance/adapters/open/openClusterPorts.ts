@@ -24,7 +24,6 @@ import { openNodeControl } from "../kubernetes/nodeControl";
 import { openPodControl } from "../kubernetes/podControl";
 import { openPowerControl } from "../power/powerControl";
 import type { Remote } from "../ssh/remote";
-import { openReplacementPods } from "../kubernetes/replacementPodReadings";
 import { openRolloutControl } from "../kubernetes/rolloutControl";
 import { openDrainStore, openFaultStore, openPowerStore, openRunLease, openRunMirror } from "../kubernetes/runRecords";
 import { openUnattendedStore } from "../kubernetes/unattendedStore";
@@ -51,9 +50,9 @@ export function openClusterPorts(
     const hosts = openHostControl(remote, { inventory, route, api, timeout });
     return {
         ...endpointPorts({ remote, inventory, clock, api, warn }),
+        reads: freshReads(api),
         nodes: openNodeControl(api),
         pods: openPodControl(api),
-        replacementPods: openReplacementPods(api),
         rollouts: openRolloutControl(api),
         services: openServiceReadings(api, inventory),
         proxies: openProxyControl(remote, inventory, api),
@@ -83,11 +82,7 @@ export function openClusterPorts(
         at: (server) => openClusterPorts(remote, access, options, openServerCaller(access, server, timeout)),
         survey() {
             const reads = sharedReads(freshReads(api), clock);
-            return {
-                nodes: openNodeControl(api, reads),
-                pods: openPodControl(api, reads),
-                rollouts: openRolloutControl(api, reads),
-            };
+            return { reads, nodes: openNodeControl(api, reads), rollouts: openRolloutControl(api, reads) };
         },
     };
 }

@@ -4,6 +4,7 @@ import { ownerKey } from "../objects/awaitedOwners";
 import type { BlockedPod } from "../../ports/disruptionFacts";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import type { BudgetView, EvictablePod, EvictionResult } from "../../ports/pods";
+import { evictionsAreWatched } from "./evictionWatchers";
 
 /** Concurrent dry runs. */
 const PARALLEL = 4;
@@ -29,7 +30,7 @@ export async function tryEvictions(
     ports: ClusterPorts,
 ): Promise<DryRunResult> {
     const evictable = pods.filter(({ ending }) => !ending);
-    const hasAdmission = evictable.length > 0 && (await ports.pods.evictionsAreWatched());
+    const hasAdmission = evictable.length > 0 && (await evictionsAreWatched(ports.reads));
     const alike = hasAdmission ? alikeForAdmission(evictable, budgets) : alikeForBudgets(evictable, budgets);
     const limit = pLimit(PARALLEL);
     const tryOne = (pod: EvictablePod) =>

@@ -4,7 +4,7 @@ import type { V1EndpointSlice } from "@kubernetes/client-node";
 
 import { readEach } from "../../base/readEach";
 
-import type { ReadyEndpoints, EvictedPod } from "../../ports/pods";
+import type { EvictedPod } from "../../ports/pods";
 
 /** The EndpointSlices of these namespaces. Duplicate names are read once. */
 export async function endpointSlices(
@@ -14,6 +14,9 @@ export async function endpointSlices(
     const read = (namespace: string) => reads.list("discovery.k8s.io/v1/endpointslices", { namespace });
     return (await readEach([...new Set(namespaces)], read)).flat();
 }
+
+/** For each Service, the UIDs of the pods that are ready endpoints and not terminating. */
+export type ReadyEndpoints = readonly ReadonlySet<string>[];
 
 /** The ready endpoints of a namespace. With `publishNotReadyAddresses`, a terminating endpoint stays ready. */
 export async function readyEndpoints(reads: ClusterReads, namespace: string): Promise<ReadyEndpoints> {

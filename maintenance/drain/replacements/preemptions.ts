@@ -1,14 +1,23 @@
 import type { V1ObjectReference, V1Pod } from "@kubernetes/client-node";
 import { isServingOwner } from "../objects/awaitedOwners";
-import type { Preemption } from "../../ports/replacementPods";
 import { readEach } from "../../base/readEach";
 import { orEmpty } from "../../ports/apiErrors";
 import { ownerNames } from "../objects/podOwners";
 import type { ClusterReads } from "../../ports/clusterReads";
+import type { Workload } from "../../ports/pods";
+
+/** A pod that the scheduler has deleted to make room for one with a higher priority. Pods are `namespace/name`. */
+export interface Preemption {
+    readonly id: string;
+    readonly pod: string;
+    /** Missing if nothing replaces the pod. */
+    readonly workload?: Workload;
+    readonly by: Workload & { readonly pod: string };
+}
 
 /**
  * The preemptions of which the API still has the scheduler's event, and whose new pod still exists. Victims with a
- * negative priority are left out, because they only hold a place for others.
+ * negative priority are left out, because they only hold a place for others. None without the permission to list events.
  */
 export async function preemptions(reads: ClusterReads): Promise<Preemption[]> {
     const events = await orEmpty(reads.list("v1/events", { fields: { reason: "Preempted" } }));

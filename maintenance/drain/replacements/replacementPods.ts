@@ -1,13 +1,27 @@
-import type { V1Pod } from "@kubernetes/client-node";
+import type { V1Pod, CoreV1Event } from "@kubernetes/client-node";
 import { kindToAwait } from "../objects/awaitedOwners";
-import type { Workload } from "../../ports/pods";
-import type { UnschedulablePod, WorkloadEvidence } from "../../ports/replacementPods";
+import type { Workload, PodIdentity } from "../../ports/pods";
 import type { ClusterReads, MetadataOnly, TimedReads } from "../../ports/clusterReads";
 import { readEach } from "../../base/readEach";
 import { ownerNames, readOwner } from "../objects/podOwners";
 import { controllerOf, isFinished } from "../objects/podView";
 import { warningEvents } from "../objects/warningEvents";
 import type { Clock } from "../../base/clock";
+
+/** A pod for which the scheduler has found no node, while it had to skip a cordoned one. */
+export interface UnschedulablePod extends PodIdentity, Pick<Workload, "owner"> {
+    /** The scheduler's message. */
+    readonly verdict: string;
+}
+
+/** What may explain why a workload lacks pods. */
+export interface WorkloadEvidence {
+    readonly pods: readonly V1Pod[];
+    /** The warnings of its namespace, the newest first. */
+    readonly events: readonly CoreV1Event[];
+    /** The last FailedCreate event of each of its controllers that lacks pods. */
+    readonly refusals: readonly { readonly kind: string; readonly name: string; readonly message: string }[];
+}
 
 /**
  * The scheduler's message if it had to skip a cordoned node. A pod that is rejected before any node is considered, as

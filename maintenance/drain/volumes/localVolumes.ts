@@ -3,12 +3,13 @@ import type { HostReadings } from "../../ports/hosts";
 import type { PodVolume, VolumeUsage } from "../../ports/impact";
 import type { EvictablePod } from "../../ports/pods";
 import { queryEach } from "../../base/queryEach";
+import { podVolumes } from "./localState";
 
 /** What a StatefulSet without a claim may keep in a temporary directory. */
 const TEMPORARY_BYTES = 10 * 2 ** 20;
 
 /** Without `hosts`, no volume is known to be empty. */
-export interface LocalDataPorts extends Pick<ClusterPorts, "pods"> {
+export interface LocalDataPorts extends Pick<ClusterPorts, "reads"> {
     readonly hosts?: Pick<HostReadings, "volumeUsage"> | undefined;
 }
 
@@ -19,13 +20,13 @@ export interface LocalDataPorts extends Pick<ClusterPorts, "pods"> {
  * @throws if the API cannot be read
  */
 export async function withLocalData(
-    { pods: control, hosts }: LocalDataPorts,
+    { reads, hosts }: LocalDataPorts,
     pods: readonly EvictablePod[],
     { forGood = false } = {},
 ): Promise<readonly EvictablePod[]> {
     const concerned = pods.filter(({ localVolumes, claims }) => localVolumes !== undefined || claims.length > 0);
     if (concerned.length === 0) return pods;
-    const volumes = await control.localVolumes(concerned, forGood);
+    const volumes = await podVolumes(reads, concerned, forGood);
     const open = concerned.flatMap(({ uid, node }) =>
         (volumes.get(uid) ?? []).flatMap((volume) =>
             volume.scratch || volume.place === undefined ? [] : { node, volume, place: volume.place },

@@ -8,6 +8,8 @@ import { consentAdvice, isAccepted, type LossFinding, lostClaim } from "../../dr
 import { summary } from "../awaitNonePending";
 import type { HostScope } from "../hostScope";
 import { allLosses, consentOf, currentReplacementLosses } from "../pods/losses";
+import { evictable } from "../../drain/evictablePods";
+import { localClaims } from "../../drain/volumes/localClaims";
 
 const INTERVAL = Duration.seconds(5);
 
@@ -60,7 +62,10 @@ export function gateLosses(drains: boolean, onHost: boolean): Phase<HostScope> {
 /** With those that the operator has given up. */
 async function losses(scope: HostScope, drains: boolean, onHost: boolean): Promise<LossFinding[]> {
     const { host, ports } = scope;
-    const [pods, claims] = await Promise.all([ports.pods.evictable([host.name]), ports.pods.localClaims(host.name)]);
+    const [pods, claims] = await Promise.all([
+        evictable(ports.reads, [host.name]),
+        localClaims(ports.reads, host.name),
+    ]);
     // The drain of an interrupted attempt resumes, and rolls its cordon back if it cannot finish.
     const isResumed = (await ports.nodes.node(host.name))?.cordonedByRun === scope.runId;
     return [

@@ -17,6 +17,7 @@ import { baselineOf, type RunBaseline } from "../../ports/runBaseline";
 import { settledFaults } from "../../checks/facts/disruption/gatherDisruptionFacts";
 import { recordWorkloads } from "../workloadRecord";
 import { retryUntilAccepted } from "../retryUntilAccepted";
+import { podFaults } from "../../drain/podFaults";
 
 /** Each poll reads all nodes with their pods, and no host is down meanwhile, so it need not be frequent. */
 const INTERVAL = Duration.seconds(5);
@@ -33,7 +34,7 @@ export const gatePods: Phase<HostScope> = {
 
     async run(scope) {
         const { host, action, settings } = scope;
-        const observe = (): Promise<readonly PodFault[]> => scope.ports.pods.faults([host.name]).catch(() => []);
+        const observe = (): Promise<readonly PodFault[]> => podFaults(scope.ports, [host.name]).catch(() => []);
         const baseline = baselineOf(await settledFaults(observe, scope.ports, (line) => scope.progress.report(line)));
         let findings: PodFindings = { place: [], all: [] };
         const poll = async (kind: "place" | "all") => (findings = await findPodProblems(scope, baseline))[kind];
@@ -103,7 +104,7 @@ async function findPodProblems(
     const degraded = degradedData.findings({
         ...view,
         pods: gathered.pods,
-        faults: await ports.pods.faults([host.name]),
+        faults: await podFaults(ports, [host.name]),
     });
     return {
         place: found({ ...view, blocked: [] }),

@@ -19,6 +19,7 @@ import type { NodeLocalPods } from "../../ports/nodes";
 import { isSingleNode } from "../../ports/outages";
 import { GATE_VALIDITY, type HostScope } from "../hostScope";
 import { gateFacts } from "./gateFacts";
+import { evictable } from "../../drain/evictablePods";
 
 /** How long a host that has just returned may take to settle. A problem that lasts longer is a refusal. */
 export const SETTLE = Duration.seconds(60);
@@ -116,7 +117,7 @@ async function evaluateOnce(scope: HostScope, options: GateOptions): Promise<Gat
         ]);
         // The policy `force` lets such pods stop with the host, but gives up none of their state.
         const isForced = pods.length > 0 && scope.settings.policy === "force";
-        const losses = isForced ? await localLosses(scope, await scope.ports.pods.evictable([scope.host.name])) : [];
+        const losses = isForced ? await localLosses(scope, await evictable(scope.ports.reads, [scope.host.name])) : [];
         return { blockers: [...blockers, ...findingLines(losses)], pods, nodeLocalPods };
     } catch (error) {
         return { blockers: [`it is unreachable (${errorLine(error)})`], pods: [] };

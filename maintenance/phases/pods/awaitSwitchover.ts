@@ -4,6 +4,7 @@ import type { EvictablePod } from "../../ports/pods";
 import { awaitNonePending } from "../awaitNonePending";
 import type { HostScope } from "../hostScope";
 import { workloadOf } from "../workloadRecord";
+import { readBudgets } from "../../drain/evictions/budgets";
 
 // Waits for a database operator to finish moving a primary to another node.
 
@@ -22,7 +23,7 @@ export async function awaitSwitchover(scope: HostScope, pod: EvictablePod): Prom
             what: `the switchover from pod ${pod.namespace}/${pod.name}`,
             deadline: settings.deadlines.drain,
             missing: async () =>
-                (await ports.pods.budgets(pod.namespace))
+                (await readBudgets(ports.reads, pod.namespace))
                     .filter(({ name, pods }) => name === budget && pods.length === 0)
                     .map(
                         ({ namespace, name }) => `PodDisruptionBudget ${namespace}/${name} selects no new primary yet`,

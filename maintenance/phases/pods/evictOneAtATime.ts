@@ -4,7 +4,6 @@ import { isStateless } from "../../drain/checks/evictions";
 import { dataVolumes } from "../../drain/checks/losses";
 import { isServingOwner, kindToAwait, ownerLabel, ownerKey } from "../../drain/objects/awaitedOwners";
 import type { EvictablePod, EvictionResult } from "../../ports/pods";
-import type { HostScope } from "../hostScope";
 import { errorLine } from "../../base/errorLine";
 import { LockLostError } from "../../base/lockErrors";
 import { DeadlineError } from "../../base/until";
@@ -16,6 +15,10 @@ import { ingressRotation } from "../traffic/withdrawIngress";
 import { SigtermDelay } from "./sigtermDelay";
 import { terminationTimeout } from "./terminationTimeout";
 import { workloadOf } from "../workloadRecord";
+import type { DrainScope } from "./waitingPods";
+import { isPresent, evictable } from "../../drain/evictablePods";
+import { spareReplicas } from "../../drain/replacements/spareReplicas";
+import { countReplicas } from "../../drain/replacements/missingReplicas";
 
 /** Enough to drain a full node quickly, without overloading the API server. */
 const CONCURRENCY = 10;
@@ -42,7 +45,7 @@ export interface HeldPod {
  * start. With policy `force`, a blocked pod is deleted instead, and an owner that timed out is not waited for again.
  * @returns the blocked pods. No eviction is in flight when this returns or throws.
  */
-export async function evictOneAtATime(scope: HostScope, pods: readonly EvictablePod[]): Promise<readonly HeldPod[]> {
+export async function evictOneAtATime(scope: DrainScope, pods: readonly EvictablePod[]): Promise<readonly HeldPod[]> {
     const evictions = new Evictions(scope);
     await Promise.all(pods.map((pod) => evictions.evict(pod)));
     return evictions.result();
@@ -59,7 +62,7 @@ class Evictions {
     private readonly nextRealRequest = new Map<string, number>();
     private readonly delay: SigtermDelay;
 
-    constructor(private readonly scope: HostScope) {
+    constructor(private readonly scope: DrainScope) {
         this.delay = new SigtermDelay(scope, { isInRotation: isDeferred(scope, ingressRotation) });
     }
 
@@ -97,7 +100,7 @@ class Evictions {
                 left = owners.leftBefore(pod).size;
             }
             // An operator may have moved the pod, and its webhook would also deny the eviction of the new one.
-            const isGone = isRetry && !(await this.request(() => ports.pods.isPresent(pod).catch(() => true)));
+            const isGone = isRetry && !(await this.request(() => isPresent(ports.reads, pod).catch(() => true)));
             const result: EvictionResult = isGone ? { kind: "gone" } : await this.tryEviction(pod);
             if (result.kind === "evicted" || result.kind === "gone") owners.noteLeaving(pod);
             return result;
@@ -193,7 +196,7 @@ class Evictions {
         // Counted before the query, so that an eviction that finishes meanwhile is not missed by both.
         const inFlight = owners.inFlight(pod).length;
         try {
-            return (await ports.pods.spareReplicas(pod)) > inFlight;
+            return (await spareReplicas(ports.reads, pod)) > inFlight;
         } catch {
             // One at a time needs no limit.
             return false;
@@ -202,10 +205,10 @@ class Evictions {
 
     /** Bound pods that have left cannot be replaced before the uncordon. */
     private async lacking(pod: EvictablePod): Promise<readonly string[]> {
-        const { pods } = this.scope.ports;
+        const { ports, waiting } = this.scope;
         const { bound, readyBefore } = workloadOf(this.scope, pod);
-        const present = await Promise.all(bound.map((each) => pods.isPresent(each)));
-        return pods.lacking({ ...pod, readyBefore, waiting: present.filter((isThere) => !isThere).length });
+        const present = await Promise.all(bound.map((each) => isPresent(ports.reads, each)));
+        return waiting.missingReplicas({ ...pod, readyBefore, waiting: present.filter((isThere) => !isThere).length });
     }
 
     /** A pod that cannot be deleted stays, and is reported again when the wait for its termination times out. */
@@ -247,7 +250,7 @@ class Evictions {
         const ending = await this.endingSiblings(pod);
         const { hasBudget, bound, readyBefore = 0 } = workloadOf(this.scope, pod);
         if (ending.length > 0 || hasBudget !== false || bound.length > 0) return ending;
-        const { ready, unready } = await this.scope.ports.pods.replicas(pod);
+        const { ready, unready } = await countReplicas(this.scope.ports.reads, pod);
         return ready < readyBefore && unready > 0
             ? [`${ownerLabel(pod)} has ${ready} of ${readyBefore} pods ready`]
             : [];
@@ -256,7 +259,7 @@ class Evictions {
     private async endingSiblings(pod: EvictablePod): Promise<string[]> {
         const { ports, batch, owners } = this.scope;
         // Query each node separately, because a query for several would list all pods of the cluster.
-        const there = await Promise.all(batch.map((node) => ports.pods.evictable([node])));
+        const there = await Promise.all(batch.map((node) => evictable(ports.reads, [node])));
         const left = owners.leftBefore(pod);
         return there
             .flat()

@@ -8,6 +8,8 @@ import { evictedBefore, remember, type EvictionNote } from "./evictedPods";
 import { evictOneAtATime } from "./evictOneAtATime";
 import { refuseLosses } from "./losses";
 import { terminationTimeout } from "./terminationTimeout";
+import type { DrainScope } from "./waitingPods";
+import { evictable } from "../../drain/evictablePods";
 
 /** How often to check for pods that arrive on the host during the drain. */
 const POLL_MILLISECONDS = 2000;
@@ -23,7 +25,7 @@ export type Choice = (pod: EvictablePod) => boolean;
  * @throws BlockedError naming the pods and what blocks them (TRAPS 31)
  */
 export async function evictPods(
-    scope: HostScope,
+    scope: DrainScope,
     note: EvictionNote,
     choose: Choice,
 ): Promise<readonly EvictablePod[]> {
@@ -60,7 +62,7 @@ export async function podsThere(scope: HostScope): Promise<readonly EvictablePod
         what: `an API server to list the pods on ${host.name}`,
         deadline: settings.deadlines.drain,
         missing: async () => {
-            pods = await ports.pods.evictable([host.name]);
+            pods = await evictable(ports.reads, [host.name]);
             return [];
         },
     });
@@ -97,7 +99,7 @@ function giveUp(scope: HostScope, pods: readonly EvictablePod[]): void {
     progress.warn(`continuing although ${arrived.join("; ")}`);
 }
 
-async function evictAll(scope: HostScope, pods: readonly EvictablePod[]): Promise<void> {
+async function evictAll(scope: DrainScope, pods: readonly EvictablePod[]): Promise<void> {
     const held = await evictOneAtATime(scope, pods);
     if (held.length === 0) return;
     throw new BlockedError(
@@ -116,7 +118,7 @@ async function awaitGone(scope: HostScope, pods: readonly EvictablePod[]): Promi
             what: `the evicted pods to leave ${host.name}`,
             deadline: terminationTimeout(scope, pods),
             missing: async () => {
-                const left = (await ports.pods.evictable([host.name])).filter(({ uid }) => uids.has(uid));
+                const left = (await evictable(ports.reads, [host.name])).filter(({ uid }) => uids.has(uid));
                 return left.map(({ namespace, name }) => `pod ${namespace}/${name} is terminating`);
             },
         }),
@@ -127,8 +129,8 @@ async function awaitGone(scope: HostScope, pods: readonly EvictablePod[]): Promi
  * Waits until the owners of evicted pods have their pods again, apart from those that are bound to the node. The timeout
  * restarts while other hosts of the batch evict pods of these owners, which keeps them short.
  */
-export async function awaitReplacements(scope: HostScope, pods: readonly EvictedPod[]): Promise<void> {
-    const { host, ports, settings, owners } = scope;
+export async function awaitReplacements(scope: DrainScope, pods: readonly EvictedPod[]): Promise<void> {
+    const { host, settings, owners, waiting } = scope;
     const evicted = pods.map((pod) => {
         const { readyBefore, bound } = workloadOf(scope, pod);
         return { ...pod, readyBefore, waiting: bound.length };
@@ -141,7 +143,7 @@ export async function awaitReplacements(scope: HostScope, pods: readonly Evicted
         await awaitNonePending(scope, {
             what: `the pods evicted from ${host.name} to be replaced`,
             deadline: settings.deadlines.drain,
-            missing: () => ports.pods.unsettled(evicted),
+            missing: () => waiting.unsettled(evicted),
         }).catch((error: unknown) => {
             if (error instanceof DeadlineError && evictions() > before) return wait();
             throw error;

@@ -5,6 +5,7 @@ import { podNames, type ServingPod } from "../../ports/pods";
 import { awaitNonePending } from "../awaitNonePending";
 import type { HostScope } from "../hostScope";
 import { leavesIngressRotation } from "../traffic/behindBalancers";
+import { servingPods } from "../../drain/servingPods";
 
 // DaemonSet and static pods are not evicted, so they stop with their host while Services still route to them. This file
 // marks them as not ready shortly before the shutdown.
@@ -142,7 +143,7 @@ async function withdraw(scope: HostScope, onlyStatic: boolean): Promise<string> 
 }
 
 async function gainingPods(scope: HostScope, onlyStatic: boolean): Promise<ServingPod[]> {
-    const pods = await scope.ports.pods.serving([scope.host.name]);
+    const pods = await servingPods(scope.ports.reads, [scope.host.name]);
     const stops = ({ nodeWorkload }: ServingPod): boolean => !onlyStatic || nodeWorkload?.split("/")[1] === "Pod";
     return pods.filter((pod) => stops(pod) && benefitsFromWithdrawal(pod, leavesIngressRotation(scope)));
 }

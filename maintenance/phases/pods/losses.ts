@@ -8,13 +8,19 @@ import { acceptedBy, type Consent, isAccepted, type LossFinding, lossesOf } from
 import { ownerLabel, ownerKey } from "../../drain/objects/awaitedOwners";
 import type { ReplacementResult } from "../../ports/impact";
 import { isSingleNode } from "../../ports/outages";
-import type { EvictablePod, PodControl } from "../../ports/pods";
+import type { EvictablePod } from "../../ports/pods";
 import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import { type LocalDataPorts, withLocalData } from "../../drain/volumes/localVolumes";
 import type { HostScope, RollingContext } from "../hostScope";
 import { retryUntilAccepted } from "../retryUntilAccepted";
 import { noteLosses } from "./lostState";
 import { notePreemptions } from "./preemptions";
+import { podObstacles } from "../../drain/podObstacles";
+import { withCachedReads, type ClusterPorts } from "../../ports/clusterPorts";
+import { podRisks } from "../../drain/podRisks";
+import { tryReplacements } from "../../drain/replacements/tryReplacements";
+import { evictable } from "../../drain/evictablePods";
+import type { TimedReads } from "../../ports/clusterReads";
 
 // What a drain would destroy, for the preflight, for the moment before each host, and for the drain itself.
 
@@ -30,12 +36,12 @@ export function consentOf({ inventory, settings }: Pick<RollingContext, "invento
  * @throws if the API cannot be read
  */
 export async function allLosses(
-    ports: LocalDataPorts,
+    ports: LocalDataPorts & TimedReads,
     pods: readonly EvictablePod[],
     { forGood = false } = {},
 ): Promise<LossFinding[]> {
     const nodes = [...new Set(pods.filter(({ owner }) => owner.startsWith("Job/")).map(({ node }) => node))];
-    const obstacles = Map.groupBy(nodes.length === 0 ? [] : await ports.pods.obstacles(nodes), ({ pod }) => pod);
+    const obstacles = Map.groupBy(nodes.length === 0 ? [] : await podObstacles(ports, nodes), ({ pod }) => pod);
     const seen = await withLocalData(ports, pods, { forGood });
     return seen.flatMap((pod) => lossesOf(pod, obstacles.get(`${pod.namespace}/${pod.name}`) ?? []));
 }
@@ -68,12 +74,12 @@ export async function currentReplacementLosses(
 ): Promise<LossFinding[]> {
     if (pods.length === 0 || settings.policy === "force" || isSingleNode(inventory)) return [];
     const hosts = [...new Set(pods.map(({ node }) => node))];
-    const surveyed = { ...ports, ...ports.survey?.() };
+    const surveyed = withCachedReads(ports);
     const [listed, obstacles, risks, replacements] = await Promise.all([
         surveyed.nodes.list({ withRequests: true }),
-        surveyed.pods.obstacles(hosts),
-        surveyed.pods.risks(pods),
-        tryEvery(pods, surveyed.pods),
+        podObstacles(surveyed, hosts),
+        podRisks(surveyed.reads, pods),
+        tryEvery(pods, surveyed),
     ]);
     const nodes = listed.filter(({ name }) => !inventory.outOfService?.includes(name));
     const failures = new Map(replacements.flatMap((each) => (each.cause ? [[each.workload, each.reason]] : [])));
@@ -87,12 +93,12 @@ export async function currentReplacementLosses(
 }
 
 /** One call limits its dry runs, which suits a plan for all hosts. It always makes at least one. */
-async function tryEvery(pods: readonly EvictablePod[], control: PodControl): Promise<readonly ReplacementResult[]> {
-    const results = await control.tryReplacements(pods);
+async function tryEvery(pods: readonly EvictablePod[], ports: ClusterPorts): Promise<readonly ReplacementResult[]> {
+    const results = await tryReplacements(ports, pods);
     const skipped = new Set(results.filter(({ cause }) => cause === "limit").map(({ workload }) => workload));
     if (skipped.size === 0) return results;
     const left = pods.filter((pod) => skipped.has(ownerKey(pod)));
-    return [...results.filter(({ workload }) => !skipped.has(workload)), ...(await tryEvery(left, control))];
+    return [...results.filter(({ workload }) => !skipped.has(workload)), ...(await tryEvery(left, ports))];
 }
 
 /**
@@ -105,7 +111,7 @@ export async function refuseLosses(scope: HostScope, pods?: readonly EvictablePo
     let all: readonly LossFinding[] = [];
     const wait = { what: `the pods on ${host.name} to be checked for local state`, deadline: settings.deadlines.drain };
     await retryUntilAccepted(scope, wait, async () => {
-        const leaving = pods ?? (await ports.pods.evictable([host.name]));
+        const leaving = pods ?? (await evictable(ports.reads, [host.name]));
         all = await allLosses(ports, leaving);
         if (pods === undefined) await notePreemptions(scope, leaving);
     });

@@ -2,6 +2,7 @@ import type { LossFinding } from "../../drain/checks/losses";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import type { PodIdentity } from "../../ports/pods";
 import type { HostNotes } from "../hostScope";
+import { isPresent } from "../../drain/evictablePods";
 
 // The journal's record of what a run has destroyed with consent, for its last lines, its log and its Events.
 
@@ -31,7 +32,7 @@ export async function noteLosses(
 export async function withdrawLosses(notes: HostNotes, ports: ClusterPorts): Promise<void> {
     const all = noted(notes);
     if (all.length === 0) return;
-    const stayed = await Promise.all(all.map(({ pod }) => ports.pods.isPresent(pod).catch(() => false)));
+    const stayed = await Promise.all(all.map(({ pod }) => isPresent(ports.reads, pod).catch(() => false)));
     await notes.write(NOTE, JSON.stringify(all.map((each, index) => (stayed[index] ? { ...each, lines: [] } : each))));
 }
 

@@ -9,6 +9,9 @@ import type { HostScope, RollingContext } from "../hostScope";
 import { awaitProxies } from "./awaitProxies";
 import { localLosses } from "./losses";
 import { SigtermDelay } from "./sigtermDelay";
+import { podRisks } from "../../drain/podRisks";
+import { tryReplacements } from "../../drain/replacements/tryReplacements";
+import { missingReplicas } from "../../drain/replacements/missingReplicas";
 
 // Evictions from a node that stays in service. Unlike a drain, they are optional, so any risk rules them out.
 
@@ -21,8 +24,8 @@ export type Refusals = Map<string, string>;
 /** Finds the pods whose eviction would lose data or fail requests, or that would not be replaced. @throws if the API cannot be read */
 export async function unsafeMoves(context: RollingContext, pods: readonly EvictablePod[]): Promise<Refusals> {
     const [risks, replacements] = await Promise.all([
-        context.ports.pods.risks(pods),
-        context.ports.pods.tryReplacements(pods),
+        podRisks(context.ports.reads, pods),
+        tryReplacements(context.ports, pods),
     ]);
     const refusals: Refusals = new Map();
     for (const pod of pods) {
@@ -61,7 +64,7 @@ export async function movePods(
     const evict = async (pod: EvictablePod): Promise<EvictionResult> => {
         // Throws after a signal.
         await ports.clock.pause(0);
-        const [reason] = await ports.pods.lacking(pod);
+        const [reason] = await missingReplicas(ports.reads, pod);
         if (reason !== undefined) throw new Error(reason);
         const result = await ports.pods.evict(pod, { dryRun: false });
         if (result.kind === "evicted") onEvicted(pod);

@@ -14,6 +14,7 @@ import {
 } from "../traffic/entryPoint";
 import { serviceAddresses } from "../traffic/serviceAddresses";
 import { ingressRotation } from "../traffic/withdrawIngress";
+import type { DrainScope } from "./waitingPods";
 
 // A node normally leaves its load balancers before the drain. If it has all the pods behind an address, that would cut
 // off traffic, so the withdrawal is deferred until a pod has moved.
@@ -42,7 +43,7 @@ export async function retryWithdrawals(scope: HostScope): Promise<void> {
  * @param choose the pods that this phase may evict
  * @throws BlockedError if the traffic does not follow a replacement
  */
-export async function moveTraffic(scope: HostScope, note: EvictionNote, choose: Choice): Promise<void> {
+export async function moveTraffic(scope: DrainScope, note: EvictionNote, choose: Choice): Promise<void> {
     await retryWithdrawals(scope);
     if (deferred(scope).length === 0) return;
     const dependents = async () => (await Promise.all(deferred(scope).map((each) => dependentsOf(scope, each)))).flat();

@@ -2,7 +2,7 @@ import { errorLine } from "../../base/errorLine";
 import { RefusedError } from "../../base/refusedError";
 import { ownerKey } from "../../drain/objects/awaitedOwners";
 import type { EvictablePod } from "../../ports/pods";
-import type { Preemption } from "../../ports/replacementPods";
+import { type Preemption, preemptions } from "../../drain/replacements/preemptions";
 import type { HostScope } from "../hostScope";
 import { parseWorkloads, WORKLOADS_NOTE } from "../workloadRecord";
 
@@ -25,7 +25,7 @@ interface Baseline {
 export async function notePreemptions({ notes, ports }: HostScope, pods: readonly EvictablePod[]): Promise<void> {
     const workloads = [...new Set(pods.filter(({ mayPreempt }) => mayPreempt).map(ownerKey))];
     if (workloads.length === 0 || notes.read(BASELINE_NOTE) !== undefined) return;
-    const known = (await ports.replacementPods.preemptions()).map(({ id }) => id);
+    const known = (await preemptions(ports.reads)).map(({ id }) => id);
     await notes.write(BASELINE_NOTE, JSON.stringify({ workloads, known } satisfies Baseline));
 }
 
@@ -50,7 +50,7 @@ async function causedPreemptions({ notes, ports, progress }: HostScope): Promise
     const note = notes.read(BASELINE_NOTE);
     if (note === undefined) return [];
     const { workloads, known } = JSON.parse(note) as Baseline;
-    const all = await ports.replacementPods.preemptions().catch((error: unknown) => {
+    const all = await preemptions(ports.reads).catch((error: unknown) => {
         progress.warn(`could not check whether pods were preempted: ${errorLine(error)}`);
         return [];
     });

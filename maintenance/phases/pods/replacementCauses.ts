@@ -5,6 +5,7 @@ import { remediesFor } from "../../ports/distributions/distribution";
 import { type Cause, subjectOf, withoutSecrets } from "../../doctor/diagnosis";
 import { podCause, refusalCause } from "../../doctor/podRules";
 import type { RollingContext } from "../hostScope";
+import { workloadEvidence } from "../../drain/replacements/replacementPods";
 
 /** Workloads that are examined for one message. Each costs a list of its namespace's events. */
 const EXAMINED = 3;
@@ -21,7 +22,7 @@ export async function replacementCauses(context: Context, workloads: readonly Wo
 async function causesOf({ inventory, ports }: Context, workload: Workload): Promise<string[]> {
     const { namespace } = workload;
     const remedies = remediesFor(inventory);
-    const { pods, events: all, refusals } = await ports.replacementPods.evidence(workload);
+    const { pods, events: all, refusals } = await workloadEvidence(ports.reads, workload);
     const claimEvents = all.filter(({ involvedObject }) => involvedObject.kind === "PersistentVolumeClaim");
     const now = ports.clock.now().getTime();
     const byRule = new Map<string, string>();

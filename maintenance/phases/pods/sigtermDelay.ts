@@ -3,10 +3,13 @@ import { coalesced } from "../../base/coalesced";
 import { unlessLockLost } from "../../base/lockErrors";
 import { untilOrLast } from "../../base/until";
 import { LONGEST_PAUSE, LONGEST_SIGTERM_DELAY, type PauseResult } from "../../ports/kubelets";
-import { type EvictablePod, type EvictionResult, podNames, type ReadyEndpoints, sleepsFor } from "../../ports/pods";
+import { type ReadyEndpoints, readyEndpoints } from "../../drain/objects/endpoints";
+import { type EvictablePod, type EvictionResult, podNames, sleepsFor } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
 import { workloadOf } from "../workloadRecord";
 import { terminationTimeout } from "./terminationTimeout";
+import { evictable } from "../../drain/evictablePods";
+import { servingPods } from "../../drain/servingPods";
 
 const POLL = Duration.milliseconds(250);
 /** How long to wait for kubelet to renew its Lease, or for the pause of a killed run to expire. */
@@ -216,7 +219,7 @@ export class SigtermDelay {
         let timed: readonly EvictablePod[] = [];
         const observe = async (): Promise<readonly EvictablePod[]> => {
             await poll?.();
-            const pods = await ports.pods.evictable([host.name]).catch(() => timed);
+            const pods = await evictable(ports.reads, [host.name]).catch(() => timed);
             return (timed = pods.filter((pod) => pod.ending && pod.isTimedByKubelet && !this.overdue.has(pod.uid)));
         };
         if ((await observe()).length === 0) return;
@@ -274,7 +277,7 @@ export class SigtermDelay {
     private async servesUdp({ uid }: EvictablePod): Promise<boolean> {
         const { host, ports } = this.scope;
         // Only with kube-proxy: some versions of Cilium drop the TCP connections, too, of an endpoint that stops serving.
-        this.udpPods ??= Promise.all([ports.pods.serving([host.name]), ports.proxies.list()]).then(
+        this.udpPods ??= Promise.all([servingPods(ports.reads, [host.name]), ports.proxies.list()]).then(
             ([pods, proxies]) =>
                 new Set(pods.filter((pod) => pod.servesUdp && proxies.length > 0).map((pod) => pod.uid)),
             () => ((this.udpPods = undefined), new Set()),
@@ -307,7 +310,7 @@ export class SigtermDelay {
 
     /** The Services that have the pod as a ready endpoint; undefined if the query fails. */
     private async servicesOf({ namespace, uid }: EvictablePod): Promise<ReadyEndpoints | undefined> {
-        const query = this.queries.get(namespace) ?? coalesced(() => this.scope.ports.pods.readyEndpoints(namespace));
+        const query = this.queries.get(namespace) ?? coalesced(() => readyEndpoints(this.scope.ports.reads, namespace));
         this.queries.set(namespace, query);
         return (await query().catch(() => undefined))?.filter((endpoints) => endpoints.has(uid));
     }

@@ -15,6 +15,8 @@ import { SigtermDelay } from "./sigtermDelay";
 import { releaseHolds, revertRestart, SurgeFallback } from "./surgeFallback";
 import { terminationTimeout } from "./terminationTimeout";
 import { workloadOf } from "../workloadRecord";
+import type { DrainScope } from "./waitingPods";
+import { evictable } from "../../drain/evictablePods";
 
 /** The journal note of the rollout restarts. Written before they are requested. */
 export const SURGED_NOTE = "surged";
@@ -182,15 +184,15 @@ async function releaseWhenReady(scope: HostScope, fallback: SurgeFallback): Prom
 }
 
 /** Waits until the rollouts are complete, and the old pods have left the host and their Services. */
-async function awaitReplaced(scope: HostScope, fallback: SurgeFallback): Promise<void> {
+async function awaitReplaced(scope: DrainScope, fallback: SurgeFallback): Promise<void> {
     const { host, ports } = scope;
     const all = surgedBefore(scope);
     const timeout = await waitFor(scope, all, async () => {
         const pods = await fallback.check(all);
         const unfinished = await ports.rollouts.unfinished(pods);
         if (unfinished.length > 0) return unfinished;
-        const left = (await ports.pods.evictable([host.name])).filter((pod) => includes(pods, pod));
-        if (left.length === 0) return ports.pods.unsettled(pods);
+        const left = (await evictable(ports.reads, [host.name])).filter((pod) => includes(pods, pod));
+        if (left.length === 0) return scope.waiting.unsettled(pods);
         return left.map(({ namespace, name, owner }) => `pod ${namespace}/${name} of ${owner} is still there`);
     });
     if (timeout !== undefined) await fallback.afterTimeout(all, timeout);

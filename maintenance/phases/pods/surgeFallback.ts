@@ -7,6 +7,7 @@ import type { MovingPod, SurgedPod } from "../../ports/rollouts";
 import type { HostScope } from "../hostScope";
 import { retryUntilAccepted } from "../retryUntilAccepted";
 import { podsThere } from "./evictPods";
+import { workloadEvidence, unschedulablePods } from "../../drain/replacements/replacementPods";
 
 /** The scheduler's longest back-off. */
 const RESCHEDULING_MILLISECONDS = 10_000;
@@ -72,7 +73,7 @@ export class SurgeFallback {
     }
 
     private async failureOf(old: SurgedPod): Promise<string[]> {
-        const evidence = await this.scope.ports.replacementPods.evidence(old).catch(() => undefined);
+        const evidence = await workloadEvidence(this.scope.ports.reads, old).catch(() => undefined);
         const { pods = [], refusals = [] } = evidence ?? {};
         const images = new Set(pods.filter(({ metadata }) => metadata?.uid === old.uid).flatMap(imagesOf));
         const others = pods.filter((pod) => pod.metadata?.uid !== old.uid && isActive(pod));
@@ -85,11 +86,11 @@ export class SurgeFallback {
 
     /** By workload, the verdict on a new pod that has been unschedulable for longer than the scheduler's back-off. */
     private async unschedulable(): Promise<Map<string, string>> {
-        const { clock, replacementPods } = this.scope.ports;
+        const { clock } = this.scope.ports;
         const now = clock.monotonic();
         if (now < this.nextQuery) return new Map();
         this.nextQuery = now + SCHEDULER_POLL_MILLISECONDS;
-        const pods = await replacementPods.unschedulable();
+        const pods = await unschedulablePods(this.scope.ports);
         this.since = new Map(pods.map((pod) => [ownerKey(pod), this.since.get(ownerKey(pod)) ?? now]));
         const settled = pods.filter((pod) => now - (this.since.get(ownerKey(pod)) ?? now) >= RESCHEDULING_MILLISECONDS);
         return new Map(settled.map((pod) => [ownerKey(pod), `finds no node for a second pod (${pod.verdict})`]));

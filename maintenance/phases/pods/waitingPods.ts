@@ -1,15 +1,21 @@
 import { Duration } from "../../../model/duration";
 import { coalesced } from "../../base/coalesced";
 import { ownerKey } from "../../drain/objects/awaitedOwners";
-import type { Workload } from "../../ports/pods";
-import type { UnschedulablePod } from "../../ports/replacementPods";
+import type { Workload, EvictedPod } from "../../ports/pods";
+import { type UnschedulablePod, unschedulablePods } from "../../drain/replacements/replacementPods";
 import type { HostScope } from "../hostScope";
 import { parseWorkloads, unscheduledBeforeBatch, WORKLOADS_NOTE } from "../workloadRecord";
+import { missingReplicas, unsettled } from "../../drain/replacements/missingReplicas";
 
 /**
  * The scheduler's longest back-off. A pod that stays unschedulable for longer was retried after the evicted pod left.
  */
 const RESCHEDULING = Duration.seconds(10);
+
+/** The scope of a phase that moves pods off a cordoned node. */
+export interface DrainScope extends HostScope {
+    readonly waiting: WaitingPods;
+}
 
 /**
  * Tracks the replacements that the scheduler cannot place while the node is cordoned, whatever the rule. They wait for the
@@ -24,14 +30,22 @@ export class WaitingPods {
 
     constructor(private readonly scope: HostScope) {}
 
-    /** What `check` reports for these workloads once their waiting pods are not required. */
-    async excusing<W extends Workload>(
-        workloads: readonly W[],
-        check: (workloads: readonly W[]) => Promise<readonly string[]>,
-    ): Promise<readonly string[]> {
-        const missing = await check(workloads);
-        const waiting = missing.length === 0 ? [] : await this.query();
-        return waiting.length === 0 ? missing : check(workloads.map((each) => this.excuse(each, waiting)));
+    /** Like {@link missingReplicas}, but does not require the waiting pods, unless no other pod would be left. */
+    missingReplicas(workload: Workload): Promise<readonly string[]> {
+        const { ports, settings } = this.scope;
+        return this.excusing([workload], async ([excused = workload]) => {
+            const missing = await missingReplicas(ports.reads, excused);
+            if (missing.length > 0 || excused === workload || settings.acceptDowntime) return missing;
+            // The plan has announced no downtime for these pods, because it could not know that they must wait for
+            // this node.
+            const last = await missingReplicas(ports.reads, { ...workload, readyBefore: 2, waiting: 0 });
+            return last.map((text) => `${text}, and they fit on no other node; --accept-downtime evicts the last one`);
+        });
+    }
+
+    /** Like {@link unsettled}, but does not require the waiting pods. */
+    unsettled(evicted: readonly EvictedPod[]): Promise<readonly string[]> {
+        return this.excusing(evicted, (excused) => unsettled(this.scope.ports.reads, excused));
     }
 
     /** Records the waiting workloads in the journal, so that the next host waits for them under every policy. */
@@ -42,6 +56,16 @@ export class WaitingPods {
             this.owners.has(ownerKey(each)) ? { ...each, waitsForNode: true } : each,
         );
         await notes.write(WORKLOADS_NOTE, JSON.stringify(records));
+    }
+
+    /** What `check` reports for these workloads once their waiting pods are not required. */
+    private async excusing<W extends Workload>(
+        workloads: readonly W[],
+        check: (workloads: readonly W[]) => Promise<readonly string[]>,
+    ): Promise<readonly string[]> {
+        const missing = await check(workloads);
+        const waiting = missing.length === 0 ? [] : await this.query();
+        return waiting.length === 0 ? missing : check(workloads.map((each) => this.excuse(each, waiting)));
     }
 
     private excuse<W extends Workload>(workload: W, waiting: readonly UnschedulablePod[]): W {
@@ -61,7 +85,7 @@ export class WaitingPods {
         // Runs without a baseline, that is, strict runs and host removals, tolerate no waiting pod.
         if (settings.baseline === undefined) return [];
         const before = unscheduledBeforeBatch(this.scope);
-        const pods = (await ports.replacementPods.unschedulable()).filter(({ uid }) => !before.has(uid));
+        const pods = (await unschedulablePods(ports)).filter(({ uid }) => !before.has(uid));
         const now = ports.clock.monotonic();
         this.since = new Map(pods.map(({ uid }) => [uid, this.since.get(uid) ?? now]));
         const settled = pods.filter(({ uid }) => now - (this.since.get(uid) ?? now) >= RESCHEDULING.milliseconds);

@@ -7,6 +7,8 @@ import { drainedHosts, plannedHosts } from "../../engine/plan";
 import { withLocalData } from "../../drain/volumes/localVolumes";
 import { localLosses, replacementLosses } from "../../phases/pods/losses";
 import type { PlannedRun, PreflightCheck } from "./check";
+import { withCachedReads } from "../../ports/clusterPorts";
+import { evictable } from "../../drain/evictablePods";
 
 /**
  * No drain destroys anything without consent. A timer, and the policy `skip`, maintain the other hosts first. So does
@@ -39,8 +41,8 @@ function postponed(loss: LossFinding): Finding {
 async function plannedLosses(run: PlannedRun): Promise<LossFinding[]> {
     const hosts = run.drains ? drainedHosts(run.plan) : [];
     if (hosts.length === 0) return [];
-    const ports = { ...run.ports, ...run.ports.survey?.() };
-    const pods = isSingleNode(run.inventory) ? await ports.pods.evictable(hosts) : run.facts.pods;
+    const ports = withCachedReads(run.ports);
+    const pods = isSingleNode(run.inventory) ? await evictable(ports.reads, hosts) : run.facts.pods;
     return localLosses(
         { ...run, ports },
         pods.filter(({ node }) => hosts.includes(node)),
@@ -54,7 +56,7 @@ async function plannedLosses(run: PlannedRun): Promise<LossFinding[]> {
  */
 export async function plannedImpact(run: PlannedRun, found: readonly Finding[]): Promise<Impact[]> {
     const { facts, plan, settings } = run;
-    const ports = { ...run.ports, ...run.ports.survey?.() };
+    const ports = withCachedReads(run.ports);
     const hosts = drainedHosts(plan);
     const leaving = facts.pods.filter(({ node }) => hosts.includes(node));
     const pods = await withLocalData(ports, leaving);

@@ -5,6 +5,8 @@ import { evictRest } from "../../../maintenance/phases/pods/evictRest";
 import { Duration } from "../../../model/duration";
 import { RebootingHost } from "../../unit/maintenance/phases/rebootingHost";
 import { ClusterInUse, WORKERS } from "./clusterInUse";
+import { podObstacles } from "../../../maintenance/drain/podObstacles";
+import { podFaults } from "../../../maintenance/drain/podFaults";
 
 describe("maintenance of a cluster that is in use", () => {
     let cluster;
@@ -276,9 +278,9 @@ describe("maintenance of a cluster that is in use", () => {
             };
             const spec = { topologySpreadConstraints: [{ ...spread, maxSkew: 1, minDomains: 2, labelSelector: {} }] };
             for (const node of ["w1", "w2"]) cluster.add("Deployment/dns", `dns-${node}`, node, { spec });
-            assert.deepEqual(await cluster.ports.pods.obstacles(["w1"]), []);
+            assert.deepEqual(await podObstacles(cluster.ports, ["w1"]), []);
             cluster.world.hosts.get("w3").upAt = Infinity;
-            assert.equal((await cluster.ports.pods.obstacles(["w1"]))[0]?.isBound, true);
+            assert.equal((await podObstacles(cluster.ports, ["w1"]))[0]?.isBound, true);
         });
     });
 
@@ -345,12 +347,12 @@ describe("maintenance of a cluster that is in use", () => {
             ["crash", "False"],
         ])
             it(`does not mistake the moment after a ${moment} for a healthy state`, async () => {
-                const conditions = [{ type: "Ready", status, lastTransitionTime: new Date() }];
+                const conditions = [{ type: "Ready", status, lastTransitionTime: cluster.ports.clock.now() }];
                 cluster.add("Deployment/tenant", "crashing", "w1", {
                     status: { conditions, containerStatuses: [{ restartCount: 9 }] },
                 });
                 assert.deepEqual(
-                    (await cluster.ports.pods.faults(["w1"])).map(({ ready }) => ready),
+                    (await podFaults(cluster.ports, ["w1"])).map(({ ready }) => ready),
                     [0],
                 );
             });

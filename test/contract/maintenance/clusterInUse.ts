@@ -19,6 +19,7 @@ import { simPorts } from "../../unit/maintenance/engine/simulation/simPorts";
 import { idleWorld } from "../../unit/maintenance/engine/simulation/world";
 import { isReady } from "../../unit/maintenance/engine/simulation/worldRules";
 import { list, refusal, startRebootApi } from "./rebootApi";
+import { freshReads } from "../../../maintenance/adapters/kubernetes/client/freshReads";
 
 export const WORKERS = ["w1", "w2", "w3"];
 const HOSTNAME = "kubernetes.io/hostname";
@@ -65,6 +66,7 @@ export class ClusterInUse {
         const { api } = this.server;
         this.ports = {
             ...simPorts(this.world, random(1), () => undefined),
+            reads: freshReads(api),
             nodes: openNodeControl(api),
             pods: openPodControl(api),
             faultRecord: openFaultStore(api),
@@ -146,7 +148,7 @@ export class ClusterInUse {
         if (name !== "") return found ? { body: found } : refusal(404, "not found");
         const selectors = [query.get("fieldSelector"), query.get("labelSelector")].filter(Boolean);
         const terms = ({ metadata, spec }) => [
-            `spec.nodeName=${spec?.nodeName}`,
+            `spec.nodeName=${spec?.nodeName ?? ""}`,
             `metadata.name=${metadata.name}`,
             `app=${metadata.labels?.app}`,
         ];

@@ -80,8 +80,7 @@ describe("external traffic during a drain", function () {
         it("does not wait for a replica that was already unschedulable", async () => {
             cluster.deploy(["w1", "w2"]);
             cluster.world.hosts.get("w3").cordonedBy = "human";
-            const { uid } = cluster.add("Deployment/edge", "surplus", undefined, { pin: "selector", home: "w3" });
-            cluster.ports.replacementPods.unscheduled = async () => [uid];
+            cluster.add("Deployment/edge", "surplus", undefined, { pin: "selector", home: "w3" });
             const { code, text } = await cluster.reboot({ host: ["w1"] });
             assert.equal(code, 0, text);
             assert.doesNotMatch(text, /timed out/);

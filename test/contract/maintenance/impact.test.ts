@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { freshReads } from "../../../maintenance/adapters/kubernetes/client/freshReads";
-import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
 import { openRolloutControl } from "../../../maintenance/adapters/kubernetes/rolloutControl";
 import { sharedReads } from "../../../maintenance/adapters/kubernetes/client/sharedReads";
 import { tryReplacements } from "../../../maintenance/drain/replacements/tryReplacements";
@@ -9,6 +8,7 @@ import { Duration } from "../../../model/duration";
 import { ClusterInUse, WORKERS } from "./clusterInUse";
 import { refusal } from "./rebootApi";
 import { systemClock } from "../../../maintenance/base/clock";
+import { evictable } from "../../../maintenance/drain/evictablePods";
 
 const SAFE = "cluster-autoscaler.kubernetes.io/safe-to-evict";
 const WEBHOOK_DOWN = refusal(500, 'Internal error occurred: failed calling webhook "pods.example.org": refused');
@@ -178,12 +178,11 @@ describe("a plan's forecast of user impact", () => {
 
     it("limits the dry runs by number and by time, and starts with every namespace", async () => {
         for (let index = 0; index < 8; index++) add(`Deployment/app${index}`, ["w1"]);
-        const pods = await cluster.ports.pods.evictable(["w1"]);
+        const pods = await evictable(cluster.ports.reads, ["w1"]);
         pods[7].namespace = "other";
-        const { api } = cluster.server;
         const dryRunReplacements = async (workloads, time) =>
             (
-                await tryReplacements({ ...cluster.ports, reads: freshReads(api), clock: systemClock }, pods, {
+                await tryReplacements({ ...cluster.ports, clock: systemClock }, pods, {
                     workloads,
                     time,
                 })
@@ -202,7 +201,7 @@ describe("a plan's forecast of user impact", () => {
     it("fits one screen for 500 workloads, with the worst first; JSON and doctor have the same", async () => {
         const { api } = cluster.server;
         const reads = sharedReads(freshReads(api), cluster.ports.clock);
-        cluster.ports.survey = () => ({ pods: openPodControl(api, reads), rollouts: openRolloutControl(api, reads) });
+        cluster.ports.survey = () => ({ reads, rollouts: openRolloutControl(api, reads) });
         for (const node of Object.values(cluster.nodes)) node.allocatable.pods = "1000";
         const kinds = [EMPTY_DIR, podWithPort(), { pin: "selector" }, {}];
         for (let index = 0; index < 498; index++)

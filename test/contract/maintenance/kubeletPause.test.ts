@@ -2,11 +2,12 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { symlinkSync } from "node:fs";
 import { openKubeletControl } from "../../../maintenance/adapters/host/kubeletControl";
-import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { bashRemote } from "../../unit/maintenance/adapters/bashRemote";
 import { bashHost } from "../../unit/steps/bashHost";
 import { list, startRebootApi } from "./rebootApi";
+import { evictable } from "../../../maintenance/drain/evictablePods";
+import { readyEndpoints } from "../../../maintenance/drain/objects/endpoints";
 
 const NOW = Date.parse("2026-11-21T12:00:00Z");
 
@@ -90,7 +91,7 @@ describe("the pods that need a delayed SIGTERM", () => {
         }));
         pods.push({ spec: { nodeName: "w1", containers: [{}], initContainers: [{ restartPolicy: "Always" }] } });
         server = await startRebootApi(() => list(...pods));
-        const found = await openPodControl(server.api).evictable(["w1"]);
+        const found = await evictable(server.reads, ["w1"]);
         assert.deepEqual(
             found.map(({ sleepSeconds = 0, isTimedByKubelet = false }) => `${sleepSeconds} ${isTimedByKubelet}`),
             ["5 true", "0 true", "0 true", "0 false", "0 true"],
@@ -109,6 +110,6 @@ describe("the pods that need a delayed SIGTERM", () => {
                 slice("empty", null),
             ),
         );
-        assert.deepEqual(await openPodControl(server.api).readyEndpoints("shop"), [new Set(["a", "c"]), new Set()]);
+        assert.deepEqual(await readyEndpoints(server.reads, "shop"), [new Set(["a", "c"]), new Set()]);
     });
 });

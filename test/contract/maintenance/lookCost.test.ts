@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { openNodeControl } from "../../../maintenance/adapters/kubernetes/nodeControl";
-import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
 import { list, startRebootApi, type ReceivedRequest, type RebootApi } from "./rebootApi";
+import { evictable } from "../../../maintenance/drain/evictablePods";
 
 const controlledBy = (kind: string, name: string) => ({
     ownerReferences: [{ kind, name, uid: `uid-${name}`, controller: true, apiVersion: "apps/v1" }],
@@ -35,7 +35,7 @@ describe("querying a large cluster over the Kubernetes API", () => {
         server.requests.map(
             ({ path, query }: ReceivedRequest) => `${path.split("/").at(-1)} ${query.get("fieldSelector") ?? "all"}`,
         );
-    const owners = async () => (await openPodControl(server.api).evictable(["w1"])).map(({ owner }) => owner);
+    const owners = async () => (await evictable(server.reads, ["w1"])).map(({ owner }) => owner);
 
     it("reads the pods of one node and their own ReplicaSets, each once and without its template", async () => {
         assert.deepEqual(await owners(), ["Deployment/web", "Deployment/web", "ReplicaSet/api-a"]);
@@ -49,11 +49,10 @@ describe("querying a large cluster over the Kubernetes API", () => {
     });
 
     it("sees a ReplicaSet that was adopted, and a pod that appeared, since the previous query", async () => {
-        const control = openPodControl(server.api);
-        await control.evictable(["w1"]);
+        await evictable(server.reads, ["w1"]);
         sets = [replicaSet("web-a", controlledBy("Deployment", "shop")), replicaSet("api-a")];
         pods.push(pod("api-2", "api-a"));
-        const found = await control.evictable(["w1"]);
+        const found = await evictable(server.reads, ["w1"]);
         assert.deepEqual(
             found.map(({ name, owner }) => `${name} ${owner}`),
             ["web-1 Deployment/shop", "web-2 Deployment/shop", "api-1 ReplicaSet/api-a", "api-2 ReplicaSet/api-a"],

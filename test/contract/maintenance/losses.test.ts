@@ -3,11 +3,7 @@ import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { departureOf } from "../../../maintenance/actions/leave/departure";
-import { freshReads } from "../../../maintenance/adapters/kubernetes/client/freshReads";
-import { openReplacementPods } from "../../../maintenance/adapters/kubernetes/replacementPodReadings";
-import { tryReplacements } from "../../../maintenance/drain/replacements/tryReplacements";
 import { rebootCluster } from "../../../maintenance/cli/session";
-import { Duration } from "../../../model/duration";
 import { REBOOT_W1 } from "../../unit/maintenance/actions/reboot/sampleRebootOptions";
 import { SETTINGS } from "../../unit/maintenance/engine/simulation/simSession";
 import { RebootingHost } from "../../unit/maintenance/phases/rebootingHost";
@@ -420,11 +416,9 @@ describe("a drain that would destroy something", () => {
         });
 
         it("is refused if the plan has had no time for its dry run", async () => {
-            const { api } = cluster.server;
-            const limits = { workloads: 1, time: Duration.seconds(60) };
-            cluster.ports.pods.tryReplacements = (pods) =>
-                tryReplacements({ ...cluster.ports, reads: freshReads(api) }, pods, limits);
-            cluster.add("StatefulSet/other", "other-0", "w1");
+            // The first four dry runs, which are concurrent, use up the time.
+            cluster.admission = () => ((cluster.world.now += 20_000), { body: {} });
+            for (const name of ["a", "b", "c", "d"]) cluster.add(`StatefulSet/${name}`, `${name}-0`, "w1");
             cluster.add("Deployment/web", "web-0", "w1", SECRET);
             assert.match(await exits(4, "reboot", "w1", "--yes"), /missing Secret db/);
             assert.deepEqual(removed(), []);
@@ -463,7 +457,6 @@ describe("a drain that would destroy something", () => {
             involvedObject: { namespace: "shop", name },
             message: `Preempted by pod ${by} on node w3`,
         });
-        cluster.ports.replacementPods = openReplacementPods(cluster.server.api);
         cluster.add("StatefulSet/urgent", "urgent-0", "w1", { spec: { priority: 9 } });
         cluster.add("StatefulSet/urgent", "urgent-1", "w2");
         cluster.add("Deployment/placeholder", "placeholder-b", "w3", { spec: { priority: -1 } });

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
-import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
 import { CASES, node, onlyFirst, type Responses } from "./podObstacleCases";
 import { list, startRebootApi, type RebootApi } from "./rebootApi";
+import { podObstacles } from "../../../maintenance/drain/podObstacles";
+import { systemClock } from "../../../maintenance/base/clock";
+import { evictionsAreWatched } from "../../../maintenance/drain/evictions/evictionWatchers";
 
 describe("reasons why a pod cannot be moved, derived from API objects", () => {
     let server: RebootApi | undefined;
@@ -14,7 +16,7 @@ describe("reasons why a pod cannot be moved, derived from API objects", () => {
                 const response = responses[path.split("/").at(-1) ?? ""] ?? list();
                 return query.has("fieldSelector") ? onlyFirst(response) : response;
             });
-            const obstacles = await openPodControl(server.api).obstacles(["w1"]);
+            const obstacles = await podObstacles({ reads: server.reads, clock: systemClock }, ["w1"]);
             const messages = obstacles.map(({ isPermanent, why, next }) => `${isPermanent ? "! " : ""}${why}: ${next}`);
             assert.equal(messages.length, expected.length, messages.join("\n"));
             expected.forEach((pattern, index) => assert.match(messages[index] ?? "", pattern));
@@ -39,7 +41,7 @@ describe("reasons why a pod cannot be moved, derived from API objects", () => {
             [{ validatingadmissionpolicies: policy }, true],
         ] as readonly (readonly [Responses, boolean])[]) {
             server = await startRebootApi(({ path }) => responses[path.split("/").at(-1) ?? ""] ?? list());
-            assert.equal(await openPodControl(server.api).evictionsAreWatched(), isWatched, JSON.stringify(responses));
+            assert.equal(await evictionsAreWatched(server.reads), isWatched, JSON.stringify(responses));
             await server.close();
         }
     });

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
-import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
 import { list, refusal, startRebootApi, type FakeResponse, type RebootApi } from "./rebootApi";
+import { unsettled, missingReplicas } from "../../../maintenance/drain/replacements/missingReplicas";
+import { spareReplicas } from "../../../maintenance/drain/replacements/spareReplicas";
+import { podRisks } from "../../../maintenance/drain/podRisks";
+import { evictable } from "../../../maintenance/drain/evictablePods";
 
 const ownedBy = (kind: string, name: string, apiVersion = "apps/v1") => ({
     ownerReferences: [{ kind, name, uid: `uid-${name}`, controller: true, apiVersion }],
@@ -18,12 +21,12 @@ describe("owners of evicted pods over the Kubernetes API", () => {
 
     async function ownersOf(pods: readonly object[], sets: readonly object[] = []): Promise<string[]> {
         server = await startRebootApi(({ path }) => list(...(path.endsWith("/replicasets") ? sets : pods)));
-        return (await openPodControl(server.api).evictable(["w1"])).map(({ owner }) => owner);
+        return (await evictable(server.reads, ["w1"])).map(({ owner }) => owner);
     }
 
-    async function unsettled(owner: string, respond: (path: string) => FakeResponse): Promise<readonly string[]> {
+    async function unsettledOwner(owner: string, respond: (path: string) => FakeResponse): Promise<readonly string[]> {
         server = await startRebootApi(({ path }) => respond(path));
-        return openPodControl(server.api).unsettled([{ namespace: "shop", name: "web-1", owner }]);
+        return unsettled(server.reads, [{ namespace: "shop", name: "web-1", owner }]);
     }
 
     it("are a ReplicaSet's parent only if that kind reports its replicas", async () => {
@@ -48,7 +51,7 @@ describe("owners of evicted pods over the Kubernetes API", () => {
         const deployments = many.map((name) => ({ metadata: { name, namespace: "shop" } }));
         const pods = [...many, "orphan"].map(podOf);
         server = await startRebootApi(({ path }) => list(...(path.endsWith("/deployments") ? deployments : pods)));
-        const owners = (await openPodControl(server.api).evictable(["w1"])).map(({ owner }) => owner);
+        const owners = (await evictable(server.reads, ["w1"])).map(({ owner }) => owner);
         assert.deepEqual(owners, [...many.map((name) => `Deployment/${name}`), "ReplicaSet/orphan-5d4f"]);
         assert.ok(!server.requests.some(({ path }) => path.endsWith("/replicasets")));
     });
@@ -72,7 +75,7 @@ describe("owners of evicted pods over the Kubernetes API", () => {
         it(`are waited for until they have all their pods: ${owner}`, async () => {
             const metadata = { generation: 1 };
             const body = { metadata, spec: { replicas: 2 }, status: { observedGeneration: 1, availableReplicas: 1 } };
-            const short = await unsettled(owner, (requested) =>
+            const short = await unsettledOwner(owner, (requested) =>
                 requested === path ? { body } : refusal(404, "not found"),
             );
             assert.deepEqual(short, [`${owner.replace("/", " shop/")} has 1 of 2 pods available`]);
@@ -81,7 +84,7 @@ describe("owners of evicted pods over the Kubernetes API", () => {
 
     it("are not queried for replicas if their kind is unknown, nor are built-in kinds of the same name", async () => {
         for (const owner of ["CloneSet.apps.kruise.io/web", "StatefulSet.apps.kruise.io/db", "Rollout/web", ""]) {
-            assert.deepEqual(await unsettled(owner, () => refusal(500, "asked")), []);
+            assert.deepEqual(await unsettledOwner(owner, () => refusal(500, "asked")), []);
             assert.deepEqual(server?.requests, []);
             await server?.close();
         }
@@ -115,7 +118,7 @@ describe("owners of evicted pods over the Kubernetes API", () => {
                     : { body: { metadata: { generation: 1 }, spec: { replicas: 2, selector }, status } },
             );
             const owner = { namespace: "shop", owner: `${kind}/web` };
-            const lacking = () => openPodControl(server!.api).lacking(owner);
+            const lacking = () => missingReplicas(server.reads, owner);
             assert.deepEqual(await lacking(), [`${kind} shop/web has 1 of 2 pods ready`]);
             assert.equal(server.requests.at(-1)?.query.get("labelSelector"), requested);
             pods.push({ metadata: { name: "c" }, status: ready });
@@ -127,9 +130,11 @@ describe("owners of evicted pods over the Kubernetes API", () => {
 
     it("are not missing pods if they were deleted, or do not report their desired replicas", async () => {
         server = await startRebootApi(() => refusal(404, "not found"));
-        const pods = openPodControl(server.api);
-        assert.deepEqual(await pods.lacking({ namespace: "shop", owner: "Deployment/web" }), []);
-        assert.deepEqual(await pods.lacking({ namespace: "shop", owner: "CloneSet.apps.kruise.io/web" }), []);
+        assert.deepEqual(await missingReplicas(server.reads, { namespace: "shop", owner: "Deployment/web" }), []);
+        assert.deepEqual(
+            await missingReplicas(server.reads, { namespace: "shop", owner: "CloneSet.apps.kruise.io/web" }),
+            [],
+        );
     });
 });
 
@@ -177,8 +182,8 @@ describe("the spare replicas of a workload with 40 pods", () => {
                 if (path.endsWith("/poddisruptionbudgets")) return list(...budgets);
                 return path.endsWith("/pods") ? list(...pods) : { body: owner };
             });
-            const evictable = { namespace: "shop", owner: `${kind}/web`, uid: "web-0" };
-            assert.equal(await openPodControl(server.api).spareReplicas(evictable), expected);
+            const candidate = { namespace: "shop", owner: `${kind}/web`, uid: "web-0" };
+            assert.equal(await spareReplicas(server.reads, candidate), expected);
         });
 });
 
@@ -208,7 +213,7 @@ describe("single replicas of one namespace on two nodes", () => {
                 node,
                 owner: `Deployment/${node}`,
             }));
-            const risks = await openPodControl(server.api).risks(asked);
+            const risks = await podRisks(server.reads, asked);
             assert.equal(risks["uid-on-w1"].sharesQuota, sharesQuota);
         });
 });

@@ -6,6 +6,8 @@ import { Duration } from "../../../model/duration";
 import { openApiCaller, type ApiCaller } from "../../../maintenance/adapters/kubernetes/client/apiCaller";
 import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { testCa } from "../../fakes/testCertificates";
+import type { ClusterReads } from "../../../maintenance/ports/clusterReads";
+import { freshReads } from "../../../maintenance/adapters/kubernetes/client/freshReads";
 
 /** A request that the fake API server has received. */
 export interface ReceivedRequest {
@@ -31,6 +33,7 @@ export interface FakeResponse {
 /** An API server that computes each response with a function, and records its requests. */
 export interface RebootApi {
     readonly api: ApiCaller;
+    readonly reads: ClusterReads;
     readonly requests: readonly ReceivedRequest[];
     close(): Promise<void>;
 }
@@ -70,8 +73,10 @@ export async function startRebootApi(
     const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
     const dead = Array.from({ length: deadServersFirst }, () => "https://127.0.0.1:1");
     const access = readKubeconfig({ subject: "test", text: kubeconfigFor(url, ca.pem) });
+    const api = openApiCaller(access, [...dead, url], timeout);
     return {
-        api: openApiCaller(access, [...dead, url], timeout),
+        api,
+        reads: freshReads(api),
         requests,
         close: () =>
             new Promise((resolve) => {

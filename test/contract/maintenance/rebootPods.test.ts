@@ -4,6 +4,9 @@ import { Duration } from "../../../model/duration";
 import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
 import { openRunLease, openRunMirror } from "../../../maintenance/adapters/kubernetes/runRecords";
 import { list, refusal, startRebootApi, type FakeResponse, type ReceivedRequest, type RebootApi } from "./rebootApi";
+import { evictable } from "../../../maintenance/drain/evictablePods";
+import { unsettled } from "../../../maintenance/drain/replacements/missingReplicas";
+import { readBudgets } from "../../../maintenance/drain/evictions/budgets";
 
 const owner = (kind: string, name: string) => [
     { kind, name, uid: `${kind}-${name}`, controller: true, apiVersion: "v1" },
@@ -69,7 +72,7 @@ describe("pods over the Kubernetes API", () => {
                       pod("job-1", {}, {}, "Succeeded"),
                   ),
         );
-        const found = await pods.evictable(["w1"]);
+        const found = await evictable(server.reads, ["w1"]);
         assert.deepEqual(
             found.map(({ name, owner: by, storage, graceSeconds }) => [name, by, storage, graceSeconds]),
             [
@@ -155,7 +158,7 @@ describe("pods over the Kubernetes API", () => {
         server = await startRebootApi(() => slow, 0, Duration.milliseconds(200));
         const pods = openPodControl(server.api);
         assert.deepEqual(await pods.evict(shop1, { dryRun: false }), { kind: "evicted" });
-        await assert.rejects(pods.evictable(["w1"]), /no response within 200ms/);
+        await assert.rejects(evictable(server.reads, ["w1"]), /no response within 200ms/);
     });
 
     it("distinguishes credentials that may not evict from a denial by admission", async () => {
@@ -215,12 +218,12 @@ describe("pods over the Kubernetes API", () => {
                 ? list(...(available === 3 ? [] : [slice]))
                 : { body: { ...deployment, status: { observedGeneration: 1, availableReplicas: available } } },
         );
-        assert.deepEqual(await pods.unsettled([shop1]), [
+        assert.deepEqual(await unsettled(server.reads, [shop1]), [
             "shop/shop-1 is still an endpoint of shop-x",
             "Deployment shop/shop has 2 of 3 pods available",
         ]);
         available = 3;
-        assert.deepEqual(await pods.unsettled([shop1]), []);
+        assert.deepEqual(await unsettled(server.reads, [shop1]), []);
     });
 
     it("distinguishes a StatefulSet's new pod from the evicted pod of the same name", async () => {
@@ -231,11 +234,11 @@ describe("pods over the Kubernetes API", () => {
             path.endsWith("/endpointslices") ? list(slice) : { body: { metadata: { generation: 1 }, ...set } },
         );
         const db0 = { namespace: "shop", name: "db-0", owner: "StatefulSet/db" };
-        assert.deepEqual(await pods.unsettled([{ ...db0, uid: "uid-old" }]), []);
-        assert.deepEqual(await pods.unsettled([{ ...db0, uid: "uid-new" }]), [
+        assert.deepEqual(await unsettled(server.reads, [{ ...db0, uid: "uid-old" }]), []);
+        assert.deepEqual(await unsettled(server.reads, [{ ...db0, uid: "uid-new" }]), [
             "shop/db-0 is still an endpoint of db-peers-x",
         ]);
-        assert.deepEqual(await pods.unsettled([db0]), [], "noted by a version that kept no uids");
+        assert.deepEqual(await unsettled(server.reads, [db0]), [], "noted by a version that kept no uids");
     });
 
     it("identifies the pods that may return to a cordoned node", async () => {
@@ -253,7 +256,7 @@ describe("pods over the Kubernetes API", () => {
         const pods = await open(() =>
             list(...Object.entries(tolerations).map(([name, tolerated]) => pod(name, {}, { tolerations: tolerated }))),
         );
-        const found = await pods.evictable(["w1"]);
+        const found = await evictable(server.reads, ["w1"]);
         assert.deepEqual(
             found.filter(({ toleratesCordon }) => toleratesCordon).map(({ name }) => name),
             ["everything", "every-no-schedule", "this-taint", "this-taint-by-value"],
@@ -262,7 +265,7 @@ describe("pods over the Kubernetes API", () => {
 
     it("counts the disruptions that a PDB allows, with the pods that it selects", async () => {
         const pods = await evictionRefused({ body: {} }, budget("shop", 1));
-        assert.deepEqual(await pods.budgets(), [
+        assert.deepEqual(await readBudgets(server.reads), [
             {
                 namespace: "shop",
                 name: "shop",

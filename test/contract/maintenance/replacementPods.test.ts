@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { openReplacementPods } from "../../../maintenance/adapters/kubernetes/replacementPodReadings";
 import { ClusterInUse, WORKERS } from "./clusterInUse";
 import { list } from "./rebootApi";
+import { changeObjects } from "../../fakes/memoryReads";
 
 const SPREAD =
     "0/6 nodes are available: 1 node(s) were unschedulable, 2 node(s) didn't match pod topology spread constraints.";
@@ -12,18 +12,11 @@ class ClusterWithVerdicts extends ClusterInUse {
     events = [];
     replicaSets = [];
 
-    async start() {
-        await super.start();
-        this.ports.replacementPods = openReplacementPods(this.server.api);
-        return this;
-    }
-
     answer(request) {
         const response = super.answer(request);
         if (request.path.endsWith("/events")) return list(...this.events);
         if (request.path.endsWith("/replicasets")) return list(...this.replicaSets);
-        if (request.query.get("fieldSelector") !== "spec.nodeName=") return response;
-        return list(...this.objects("pods").filter(({ spec }) => spec.nodeName === undefined));
+        return response;
     }
 
     podObject(pod) {
@@ -133,7 +126,7 @@ describe("the replacements of evicted pods", function () {
 
         it("are rolled back even if the diagnosis fails", async () => {
             deploy(["w1", "w2"], { startSeconds: 1000 });
-            cluster.ports.replacementPods.evidence = () => Promise.reject(new Error("events is forbidden"));
+            changeObjects(cluster.ports.reads, "v1/events", () => Promise.reject(new Error("events is forbidden")));
             assert.match(await reboot({}, 4, [0, 0, 0]), /w1: rolled back/);
         });
     });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
 import { list, refusal, startRebootApi } from "./rebootApi";
+import { rookLayout } from "../../../maintenance/drain/volumes/rookLayout";
 
 const MANAGED = { namespace: "ceph", name: "rook-ceph-osd", isManaged: true };
 const pod = (uid, app, place = {}) => {
@@ -26,9 +26,7 @@ async function layoutOf(specs, budget = MANAGED) {
         const found = specs[path.replace("/apis/ceph.rook.io/v1/namespaces/ceph/", "")] ?? refusal(404, "not found");
         return Array.isArray(found) ? list(...found.map((spec) => ({ spec }))) : found;
     });
-    return openPodControl(server.api)
-        .storageLayout([budget])
-        .finally(() => server.close());
+    return rookLayout(server.reads, [budget]).finally(() => server.close());
 }
 
 async function domainsOf(specs, budget?) {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
 import { list, refusal, startRebootApi } from "./rebootApi";
+import { servingPods } from "../../../maintenance/drain/servingPods";
 
 const POD = { namespace: "shop", name: "web-a", uid: "a" };
 
@@ -21,7 +22,7 @@ describe("the pods that serve on a node", () => {
             services: { metadata: { namespace: "shop", name: "web" }, spec },
         };
         server = await startRebootApi(({ path }) => list(objects[path.split("/").at(-1)]));
-        return openPodControl(server.api).serving(["w1"]);
+        return servingPods(server.reads, ["w1"]);
     }
 
     const usual = { isReplaceable: true, servesUdp: false, hasLocalNodePort: false };

@@ -6,10 +6,12 @@ import { Operator } from "../maintenance/rolling/preflight/operator";
 import { apiWith } from "./objectStore";
 import { lostFields, releasedJson } from "./released";
 import { afterEachKill, linesOf, storedRuns, vocabulary, worldAt } from "./releasedRuns";
+import { addObjects } from "../../fakes/memoryReads";
+import { podObject } from "../../fakes/podObjects";
 
 /** A Service with `externalTrafficPolicy: Local` in front of the single replica, and a pod that was pending before. */
 function withLocalService(world, ports) {
-    ports.replacementPods.unscheduled = async () => ["pending-0"];
+    addObjects(ports.reads, "v1/pods", [podObject({ name: "pending-0", serves: false })]);
     ports.services.loadBalanced = async () => {
         const pods = [...world.pods.values()].filter(({ owner, readyAt }) => owner === "shop" && readyAt <= world.now);
         const eligible = pods.map(({ node }) => node);

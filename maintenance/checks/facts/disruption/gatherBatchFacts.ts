@@ -1,7 +1,12 @@
 import { errorLine } from "../../../base/errorLine";
 import { type BatchLimit, batchSize } from "../../../ports/batchLimit";
-import type { ClusterPorts } from "../../../ports/clusterPorts";
+import { type ClusterPorts, withCachedReads } from "../../../ports/clusterPorts";
 import type { BatchFacts, DisruptionFacts } from "../../../ports/disruptionFacts";
+import { servingPods } from "../../../drain/servingPods";
+import { podRisks } from "../../../drain/podRisks";
+import { evictable } from "../../../drain/evictablePods";
+import { readBudgets } from "../../../drain/evictions/budgets";
+import { podObstacles } from "../../../drain/podObstacles";
 
 /** The workers that a run is going to group into batches. */
 interface BatchesWanted {
@@ -17,23 +22,26 @@ export async function withBatchFacts<Facts extends DisruptionFacts>(
     { maxParallelWorkers, inPlace = [] }: BatchesWanted,
 ): Promise<Facts> {
     if (batchSize(maxParallelWorkers, facts.inventory) === 1) return facts;
-    const surveyed = { ...ports, ...ports.survey?.() };
+    const surveyed = withCachedReads(ports);
     return { ...facts, forBatches: await gather(facts, surveyed, inPlace).catch(errorLine) };
 }
 
 async function gather(facts: DisruptionFacts, ports: ClusterPorts, inPlace: readonly string[]): Promise<BatchFacts> {
-    const serving = await ports.pods.serving(facts.nodes.map(({ name }) => name));
-    if (inPlace.length === 0) return { serving, risks: facts.risks ?? (await ports.pods.risks(facts.pods)) };
+    const serving = await servingPods(
+        ports.reads,
+        facts.nodes.map(({ name }) => name),
+    );
+    if (inPlace.length === 0) return { serving, risks: facts.risks ?? (await podRisks(ports.reads, facts.pods)) };
     const [staying, budgets, obstacles] = await Promise.all([
-        ports.pods.evictable(inPlace),
-        ports.pods.budgets(),
-        ports.pods.obstacles(inPlace),
+        evictable(ports.reads, inPlace),
+        readBudgets(ports.reads),
+        podObstacles(ports, inPlace),
     ]);
     return {
         serving,
         pods: [...facts.pods, ...staying],
         budgets,
         obstacles: [...facts.obstacles, ...obstacles],
-        risks: { ...facts.risks, ...(await ports.pods.risks(staying)) },
+        risks: { ...facts.risks, ...(await podRisks(ports.reads, staying)) },
     };
 }

@@ -17,6 +17,11 @@ import { readDownServers } from "./readDownServers";
 import { tryEvictions } from "../../../drain/evictions/tryEvictions";
 import { gatherRisks } from "../../../drain/gatherImpactFacts";
 import { queryEach } from "../../../base/queryEach";
+import { evictable } from "../../../drain/evictablePods";
+import { rookLayout } from "../../../drain/volumes/rookLayout";
+import { podFaults } from "../../../drain/podFaults";
+import { readBudgets } from "../../../drain/evictions/budgets";
+import { podObstacles } from "../../../drain/podObstacles";
 
 /** The time allowed for a pod that is being replaced to become ready. */
 const SETTLING = Duration.seconds(30);
@@ -69,7 +74,7 @@ export async function gatherDisruptionFacts(
     const nodes = listed.filter(({ name }) => isInService(name));
     const faults = beforePlan ? await faultsBeforePlan(nodes, drained, ports, beforePlan) : [];
     const evicted = isSingleNode(inventory) ? [] : drained;
-    const pods = evicted.length === 0 ? [] : await ports.pods.evictable(evicted);
+    const pods = evicted.length === 0 ? [] : await evictable(ports.reads, evicted);
     const podFacts = await queryPods(pods, evicted, ports, beforePlan !== undefined);
     const mayShareZone = evicted.length > 1 && hostZones({ inventory, nodes }).size > 0;
     const storageLayout = mayShareZone ? await readStorageLayout(podFacts.budgets, ports) : undefined;
@@ -124,8 +129,8 @@ export async function gatherDisruptionFacts(
  * Reads the failure domains of storage operators. A failure is safe to ignore: hosts with storage then go one at a
  * time.
  */
-async function readStorageLayout(budgets: readonly BudgetView[], { pods }: ClusterPorts) {
-    return budgets.some(({ isManaged }) => isManaged) ? pods.storageLayout(budgets).catch(() => undefined) : undefined;
+async function readStorageLayout(budgets: readonly BudgetView[], { reads }: ClusterPorts) {
+    return budgets.some(({ isManaged }) => isManaged) ? rookLayout(reads, budgets).catch(() => undefined) : undefined;
 }
 
 /** A cordon of an unfinished run does not count. */
@@ -158,7 +163,7 @@ async function faultsBeforePlan(
     const ready = nodes.filter((node) => node.ready && wanted.has(node.name)).map(({ name }) => name);
     if (ready.length === 0) return [];
     const observe = async (): Promise<PodFault[]> =>
-        (await ports.pods.faults(ready)).filter((fault) => fault.ready === undefined || drained.includes(fault.node));
+        (await podFaults(ports, ready)).filter((fault) => fault.ready === undefined || drained.includes(fault.node));
     return nodes.every((node) => node.ready) ? settledFaults(observe, ports, report) : observe();
 }
 
@@ -175,9 +180,9 @@ export async function queryPods(
 ) {
     const notQueried = { blocked: [], forbidden: "", obstacles: [] };
     if (drained.length === 0) return { pods, budgets: [], ...notQueried };
-    const budgets = await ports.pods.budgets();
+    const budgets = await readBudgets(ports.reads);
     if (!isBeforePlan) return { pods, budgets, ...notQueried };
-    const [tried, obstacles] = await Promise.all([tryEvictions(pods, budgets, ports), ports.pods.obstacles(drained)]);
+    const [tried, obstacles] = await Promise.all([tryEvictions(pods, budgets, ports), podObstacles(ports, drained)]);
     return { pods, budgets, ...tried, obstacles };
 }
 

@@ -2,6 +2,7 @@ import type { ClusterPorts } from "../../../ports/clusterPorts";
 import type { SurgeSettings } from "../../../ports/rollouts";
 import { queryPods } from "./gatherDisruptionFacts";
 import type { PodFacts } from "../../../ports/disruptionFacts";
+import { evictable } from "../../../drain/evictablePods";
 
 /**
  * Gathers only the facts about evicting one host's pods. It uses only the API, so no other host has to be reachable.
@@ -10,7 +11,7 @@ import type { PodFacts } from "../../../ports/disruptionFacts";
 export async function gatherPodFacts(ports: ClusterPorts, host: string, surge: SurgeSettings): Promise<PodFacts> {
     const [nodes, podFacts] = await Promise.all([
         ports.nodes.list({ withRequests: true }),
-        ports.pods.evictable([host]).then((pods) => queryPods(pods, [host], ports, true)),
+        evictable(ports.reads, [host]).then((pods) => queryPods(pods, [host], ports, true)),
     ]);
     const singles = await ports.rollouts.singles(podFacts.pods, surge);
     return { nodes, ...podFacts, singles };

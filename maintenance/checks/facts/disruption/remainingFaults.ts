@@ -2,13 +2,16 @@ import pLimit from "p-limit";
 import type { ClusterInventory } from "../../../../model/inventory";
 import { errorLine } from "../../../base/errorLine";
 import { kindToAwait, ownerLabel, ownerKey } from "../../../drain/objects/awaitedOwners";
-import type { ClusterPorts } from "../../../ports/clusterPorts";
+import { type ClusterPorts, withCachedReads } from "../../../ports/clusterPorts";
 import { ABANDONED_BY, drainOf } from "../../../ports/drains";
 import type { Disrupted } from "../../../ports/faultRecord";
 import { healthWarnings, newWarnings } from "../../../ports/health";
 import type { Reachable } from "../../../ports/hosts";
-import type { PodFault, PodReadings } from "../../../ports/pods";
+import type { PodFault } from "../../../ports/pods";
 import { readDownServers } from "./readDownServers";
+import { podFaults } from "../../../drain/podFaults";
+import type { ClusterReads } from "../../../ports/clusterReads";
+import { unsettled, countReplicas } from "../../../drain/replacements/missingReplicas";
 
 const PARALLEL = 20;
 
@@ -46,8 +49,9 @@ async function nodeAndPodFaults(
 ): Promise<Remaining> {
     const hosts = [...new Set([...disrupted.nodes, ...disrupted.workloads].map(({ host }) => host))];
     if (hosts.length === 0) return { remaining: disrupted, texts: [] };
-    const { nodes, pods } = { ...ports, ...ports.survey?.() };
-    const [listed, faults] = await Promise.all([nodes.list({ withRequests: false }), pods.faults(hosts)]);
+    const cached = withCachedReads(ports);
+    const { nodes, reads } = cached;
+    const [listed, faults] = await Promise.all([nodes.list({ withRequests: false }), podFaults(cached, hosts)]);
     const ready = new Set(listed.filter((node) => node.ready).map(({ name }) => name));
     const inService = new Set(inventory.hosts.map(({ name }) => name));
     const limit = pLimit(PARALLEL);
@@ -77,7 +81,7 @@ async function nodeAndPodFaults(
     const ofWorkloads = await Promise.all(
         disrupted.workloads.map(async (workload) =>
             !drainOf(inventory, workload.host) && (inService.has(workload.host) || ready.has(workload.host))
-                ? limit(shortfall, workload, faults, pods)
+                ? limit(shortfall, workload, faults, reads)
                 : [],
         ),
     );
@@ -99,15 +103,15 @@ function lostNetwork(host: string, before: Omit<Reachable, "pods">, now: Reachab
 async function shortfall(
     workload: Disrupted["workloads"][number],
     faults: readonly PodFault[],
-    pods: PodReadings,
+    reads: ClusterReads,
 ): Promise<readonly string[]> {
     const { readyBefore = Infinity, isGuarded } = workload;
     if (kindToAwait(workload.owner) !== undefined) {
         // The owner counts a crash-looping pod as available for a moment after each restart.
         const fault = faults.find(({ key, isDegraded }) => isDegraded && key === ownerKey(workload));
-        return fault && (fault.ready ?? 0) < readyBefore ? [fault.text] : pods.unsettled([workload]);
+        return fault && (fault.ready ?? 0) < readyBefore ? [fault.text] : unsettled(reads, [workload]);
     }
-    const { ready, unready } = await pods.replicas(workload);
+    const { ready, unready } = await countReplicas(reads, workload);
     if (ready >= readyBefore || !(unready > 0 || (isGuarded && ready > 0))) return [];
     return [`${ownerLabel(workload)} has ${ready} of ${workload.readyBefore ?? ready + unready} pods ready`];
 }

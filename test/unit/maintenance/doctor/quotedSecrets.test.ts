@@ -5,6 +5,7 @@ import { diagnose } from "../../../../maintenance/doctor/diagnose";
 import { previousBootWarnings } from "../../../../maintenance/doctor/previousBoot";
 import { replacementCauses } from "../../../../maintenance/phases/pods/replacementCauses";
 import { cluster, crashedPod, pod, probes } from "./sampleExamination";
+import { memoryReads } from "../../../fakes/memoryReads";
 
 const LEAK = "cannot connect to postgres://shop:hunter2@db:5432/shop";
 
@@ -34,12 +35,17 @@ describe("a secret is redacted", () => {
             call: async () =>
                 Buffer.from(JSON.stringify({ items: [{ ...pod("shop", "web"), ...event, metadata: { uid: "web" } }] })),
         };
-        const evidence = async () => ({
-            pods: [],
-            events: [],
-            refusals: [{ kind: "replicaset", name: "web", message: LEAK }],
+        const metadata = {
+            namespace: "shop",
+            name: "web",
+            uid: "web",
+            ownerReferences: [{ kind: "Deployment", name: "web", controller: true }],
+        };
+        const reads = memoryReads({
+            "apps/v1/replicasets": [{ metadata }],
+            "v1/events": [{ ...event, metadata, type: "Warning", reason: "FailedCreate" }],
         });
-        const ports = { replacementPods: { evidence }, clock: { now: () => new Date() } };
+        const ports = { reads, clock: { now: () => new Date() } };
         assertRedacted(
             await replacementCauses({ ...cluster(), ports }, [{ namespace: "shop", owner: "Deployment/web" }]),
         );

@@ -3,6 +3,8 @@ import { batchSize } from "../../../../maintenance/ports/batchLimit";
 import { longestWaitingFirst } from "../../../../maintenance/rolling/unattendedOrder";
 import { inventoryWithWorkers } from "../../../fakes/largeCluster";
 import { Operator } from "../rolling/preflight/operator";
+import { patchPods, addObjects, changeObjects } from "../../../fakes/memoryReads";
+import { podObject, sliceObject, unschedulableStatus } from "../../../fakes/podObjects";
 
 const REBOOT = "reboot --role worker --yes";
 
@@ -25,15 +27,6 @@ describe("the rounds of workers, with default options", () => {
             const uid = `${owner}-${index}`;
             operator.world.pods.set(uid, { uid, owner, storage: false, node, readyAt: 0 });
         }
-    }
-
-    /** Overrides what the API says about each pod of `db`. */
-    function withRisks(risks: object): void {
-        const all = { readyReplicas: 9, unprobed: [], runsToCompletion: false, ...risks };
-        operator.inject(({ pods }) => {
-            pods.risks = async (asked) =>
-                Object.fromEntries(asked.filter(({ uid }) => uid.startsWith("db")).map(({ uid }) => [uid, all]));
-        });
     }
 
     async function plan(command = REBOOT) {
@@ -91,10 +84,9 @@ describe("the rounds of workers, with default options", () => {
     it("start with another single worker if the first is deferred", async () => {
         const world = withWorkers(15);
         for (const host of world.hosts.values()) host.trouble = "never-back";
-        operator.inject(({ pods }) => {
-            const { evictable } = pods;
-            const marked = (pod) => (pod.node === "w1" ? { ...pod, doNotEvict: "karpenter.sh/do-not-disrupt" } : pod);
-            pods.evictable = async (nodes) => (await evictable(nodes)).map(marked);
+        operator.inject(({ reads }) => {
+            const annotations = { "karpenter.sh/do-not-disrupt": "true" };
+            patchPods(reads, ({ spec }) => spec.nodeName === "w1" && { metadata: { annotations } });
         });
         const { text } = await operator.quorate(`${REBOOT} --policy skip`);
         assert.deepEqual(text.match(/^w\d+(?=: reboot: )/gm), ["w2"], text);
@@ -134,8 +126,15 @@ describe("the rounds of workers, with default options", () => {
 
     it("never have all nodes on which a pod may run", async () => {
         withWorkers(15);
-        place("db", "w4");
-        withRisks({ eligibleNodes: new Set(["w4", "w5"]) });
+        place("db", "w4", "w14");
+        assert.ok((await plan()).share("w4", "w5"));
+        const matchExpressions = [{ key: "kubernetes.io/hostname", operator: "In", values: ["w4", "w5"] }];
+        const nodeAffinity = {
+            requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] },
+        };
+        operator.inject(({ reads }) =>
+            patchPods(reads, ({ metadata }) => metadata.uid === "db-0" && { spec: { affinity: { nodeAffinity } } }),
+        );
         assert.ok(!(await plan()).share("w4", "w5"));
     });
 
@@ -143,15 +142,22 @@ describe("the rounds of workers, with default options", () => {
         withWorkers(15);
         place("db-a", "w4");
         place("db-b", "w5");
-        withRisks({ readyReplicas: 1, sharesQuota: true });
+        assert.ok((await plan()).share("w4", "w5"));
+        const quota = { metadata: { namespace: "default" }, status: { hard: { pods: "5" }, used: { pods: "4" } } };
+        operator.inject(({ reads }) => addObjects(reads, "v1/resourcequotas", [quota]));
         assert.ok(!(await plan()).share("w4", "w5"));
     });
 
     it("never have all serving pods of a DaemonSet", async () => {
         withWorkers(15);
-        const pod = (node: string) => ({ uid: node, node, nodeWorkload: "dns/DaemonSet/cache", isReplaceable: true });
-        operator.inject(({ pods }) => {
-            pods.serving = async (nodes) => ["w4", "w5"].filter((node) => nodes.includes(node)).map(pod);
+        const pods = ["w4", "w5"].map((node) => ({ name: `cache-${node}`, owner: "DaemonSet/cache", node }));
+        operator.inject(({ reads }) => {
+            addObjects(
+                reads,
+                "v1/pods",
+                pods.map((pod) => podObject(pod)),
+            );
+            addObjects(reads, "discovery.k8s.io/v1/endpointslices", [sliceObject("cache", pods)]);
         });
         assert.ok(!(await plan()).share("w4", "w5"));
     });
@@ -159,11 +165,7 @@ describe("the rounds of workers, with default options", () => {
     it("never have two pods of a StatefulSet without a PDB", async () => {
         withWorkers(15);
         place("db", "w4", "w5", "w14");
-        operator.inject(({ pods }) => {
-            const { evictable } = pods;
-            const stateful = (pod) => ({ ...pod, owner: pod.owner.replace("Deployment/db", "StatefulSet/db") });
-            pods.evictable = async (nodes) => (await evictable(nodes)).map(stateful);
-        });
+        for (const pod of operator.world.pods.values()) if (pod.owner === "db") pod.kind = "StatefulSet";
         assert.ok(!(await plan()).share("w4", "w5"));
     });
 
@@ -189,18 +191,21 @@ describe("the rounds of workers, with default options", () => {
 
     it("have one worker each, and are not refused, if the pods cannot be checked", async () => {
         withWorkers(10);
-        operator.inject(({ pods }) => void (pods.budgets = () => Promise.reject(new Error("forbidden"))));
+        operator.inject(({ reads }) =>
+            changeObjects(reads, "policy/v1/poddisruptionbudgets", () => Promise.reject(new Error("forbidden"))),
+        );
         assert.match((await plan("certs renew")).text, /10 rounds[^]*the pods could not be checked \(forbidden\)/);
     });
 
     it("do not time out on one host while the others of its batch keep moving the same workload", async () => {
         const world = withWorkers(15);
         place("db", "w5", ...Array(16).fill("w6"), "w14");
-        operator.inject(({ pods }) => {
+        operator.inject(({ pods, reads }) => {
             const { evict } = pods;
-            const missing = () =>
-                [...world.pods.values()].filter((pod) => pod.owner === "db" && pod.readyAt > world.now).length;
-            pods.spareReplicas = async () => 2 - missing();
+            const strategy = { rollingUpdate: { maxUnavailable: 2 } };
+            changeObjects(reads, "apps/v1/deployments", (all) =>
+                all.map((one) => ({ ...one, spec: { ...one.spec, strategy } })),
+            );
             let evicted = 0;
             pods.evict = async (pod, options) => {
                 const result = await evict(pod, options);
@@ -216,19 +221,25 @@ describe("the rounds of workers, with default options", () => {
         const world = withWorkers(15);
         place("db", "w5", "w6", "w13", "w14");
         const waiting = world.pods.get("db-0");
-        const pod = { namespace: "default", name: "db-0", uid: "db-0", owner: "Deployment/db", verdict: "no node" };
-        operator.inject(({ pods, replacementPods, hosts }) => {
+        const pod = {
+            ...podObject({ namespace: "default", name: "db-0", owner: "Deployment/db" }),
+            status: unschedulableStatus("no node"),
+        };
+        operator.inject(({ pods, reads, hosts }) => {
             const [{ evict }, { reboot }] = [pods, hosts];
-            replacementPods.unschedulable = async () => (waiting.readyAt === Infinity ? [pod] : []);
             let onEvicted;
-            const afterEviction = new Promise((resolve) => (onEvicted = resolve));
-            const answers = [[], afterEviction];
-            replacementPods.unscheduled = async () => answers.shift();
+            // The second host of the batch looks for pending pods only after the first has evicted this one.
+            const turns = [undefined, new Promise((resolve) => (onEvicted = resolve))];
+            changeObjects(reads, "v1/pods", async (others, { node }) => {
+                if (node !== "") return others;
+                await turns.shift();
+                return waiting.readyAt === Infinity ? [pod] : [];
+            });
             pods.evict = async (evicted, options) => {
                 const result = await evict(evicted, options);
-                if (options.dryRun || evicted.uid !== pod.uid) return result;
+                if (options.dryRun || evicted.uid !== "db-0") return result;
                 waiting.readyAt = Infinity;
-                onEvicted([pod.uid]);
+                onEvicted();
                 return result;
             };
             hosts.reboot = (host, ...rest) => (host === "w6" && (waiting.readyAt = 0), reboot(host, ...rest));

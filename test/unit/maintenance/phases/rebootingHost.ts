@@ -12,6 +12,9 @@ import type { Clock } from "../../../../maintenance/base/clock";
 import { Duration } from "../../../../model/duration";
 import { fakeClock } from "../../../fakes/fakeClock";
 import { sampleInventory } from "../../../fakes/sampleCluster";
+import { memoryReads } from "../../../fakes/memoryReads";
+import type { ListFilter } from "../../../../maintenance/ports/clusterReads";
+import { podObject, ownerObject } from "../../../fakes/podObjects";
 
 /**
  * A fake host during a reboot. Its ports respond from public fields, and record each call. A field that lists responses
@@ -45,10 +48,18 @@ export class RebootingHost {
     deletions: (pod: EvictablePod) => Error | undefined = () => undefined;
     /** The UIDs of pods that never terminate, although their eviction was granted. */
     readonly endless = new Set<string>();
-    /** The replicas that a pod's owner is currently missing. */
-    spareReplicas: (pod: EvictablePod) => number = () => 0;
-    lacking: (pod: Pick<EvictablePod, "owner">) => string[] = () => [];
-    unsettled: string[][] = [[]];
+    /** The replicas that each Deployment and StatefulSet wants. Those that are not among `pods` run elsewhere. */
+    replicas = 2;
+    /** How many pods of an owner, such as `Deployment/web`, are not ready now. Its status does not show that yet. */
+    missing: (owner: string) => number = () => 0;
+    /** How many pods of an owner its status counts as unavailable. */
+    unavailable: (owner: string) => number = () => 0;
+    /** Its pods and their owners. */
+    readonly reads = memoryReads({
+        "v1/pods": (where) => this.podObjects(where),
+        "apps/v1/deployments": ({ name }) => [this.ownerObject("Deployment", name)],
+        "apps/v1/statefulsets": ({ name }) => [this.ownerObject("StatefulSet", name)],
+    });
     /** The PVCs with an attached volume, at successive polls. */
     volumes: string[][] = [[]];
     nodeBootId = "b-1";
@@ -129,6 +140,20 @@ export class RebootingHost {
         return pod;
     }
 
+    private podObjects({ node, labels }: ListFilter): object[] {
+        const failure = node === this.name ? this.podFailures.shift() : undefined;
+        if (failure !== undefined) throw failure;
+        if (labels === undefined) return this.pods.map((pod) => podObject(pod));
+        const own = this.pods.filter(({ owner }) => owner.endsWith(`/${labels.matchLabels.app}`));
+        const owner = own[0]?.owner ?? `Deployment/${labels.matchLabels.app}`;
+        const ready = Array.from({ length: this.replicas - this.missing(owner) }, (_, index) => own[index]?.name);
+        return ready.map((name, index) => podObject({ name: name ?? `elsewhere-${index}`, owner }));
+    }
+
+    private ownerObject(kind: string, name: string): object {
+        return ownerObject(name, this.replicas, this.replicas - this.unavailable(`${kind}/${name}`));
+    }
+
     private act(what: string): Promise<void> {
         this.done.push(what);
         return Promise.resolve();
@@ -188,11 +213,8 @@ export class RebootingHost {
                     return Promise.resolve(next(this.unready));
                 },
             },
+            reads: this.reads,
             pods: {
-                evictable: () => {
-                    const failure = this.podFailures.shift();
-                    return failure === undefined ? Promise.resolve([...this.pods]) : Promise.reject(failure);
-                },
                 evict: (pod: EvictablePod) => {
                     const result = this.evict(pod);
                     return result instanceof Error ? Promise.reject(result) : Promise.resolve(result);
@@ -203,21 +225,7 @@ export class RebootingHost {
                     this.pods = this.pods.filter(({ uid }) => uid !== pod.uid);
                     return this.act(`delete ${pod.name}`);
                 },
-                localVolumes: () => Promise.resolve(new Map()),
-                obstacles: () => Promise.resolve([]),
-                serving: () => Promise.resolve([]),
-                isPresent: (pod: EvictablePod) => Promise.resolve(this.pods.some(({ uid }) => uid === pod.uid)),
-                spareReplicas: async (pod: EvictablePod) => this.spareReplicas(pod),
-                lacking: (pod: EvictablePod) => Promise.resolve(this.lacking(pod)),
-                unsettled: (evicted: readonly { name: string }[]) => {
-                    this.done.push(`settle ${evicted.map(({ name }) => name).join(" ")}`);
-                    return Promise.resolve(next(this.unsettled));
-                },
-            },
-            replacementPods: {
-                unscheduled: () => Promise.resolve([]),
-                unschedulable: () => Promise.resolve([]),
-                evidence: () => Promise.resolve({ pods: [], events: [], refusals: [] }),
+                tryCreate: () => Promise.resolve(undefined),
             },
             proxies: { list: () => Promise.resolve([]) },
             services: { movableIngress: () => Promise.resolve([]), loadBalanced: () => Promise.resolve([]) },

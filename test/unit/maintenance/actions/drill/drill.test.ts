@@ -12,6 +12,8 @@ import { inventoryWithExternalEtcd, sampleInventory } from "../../../../fakes/sa
 import { sampleDisruptionFacts } from "../../checks/disruption/sampleDisruptionFacts";
 import { shapedWorld } from "../../engine/simulation/shapedWorld";
 import { simDrill } from "./simDrill";
+import { podObject } from "../../../../fakes/podObjects";
+import { changeObjects } from "../../../../fakes/memoryReads";
 
 describe("quorate drill", () => {
     it("refuses a stack that has not opted in, and an unknown name", async () => {
@@ -92,11 +94,14 @@ describe("quorate drill", () => {
 
     it("waits for the pods that the fault made unready, but not for those that were unready before", async () => {
         const { drill, calls, ports } = simDrill();
-        ports.pods.faults = async ([node]) => (calls.length === 0 ? [{ node, key: "default/broken" }] : []);
+        const broken = (node) => podObject({ name: "broken", owner: "DaemonSet/broken", node, serves: false });
+        changeObjects(ports.reads, "v1/pods", (pods, { node }) =>
+            calls.length === 0 ? [...pods, broken(node)] : pods,
+        );
         ports.nodes.unreadyLocalPods = async (_node, _before, excused) =>
-            excused?.includes("default/broken") ? [] : ["default/broken"];
+            excused?.includes("shop/DaemonSet/broken") ? [] : ["shop/broken"];
         assert.equal(await drill(["memory-pressure"]), 0);
-        ports.nodes.unreadyLocalPods = async () => (calls.length > 2 ? ["default/broken"] : []);
+        ports.nodes.unreadyLocalPods = async () => (calls.length > 2 ? ["shop/broken"] : []);
         assert.equal(await drill(["memory-pressure"]), 1);
     });
 
@@ -346,7 +351,10 @@ describe("an etcd election before a drill's fault", () => {
         const { ports, sources } = sim;
         const { view } = ports.etcd;
         let now = { leader: "cp1", term: 2 };
-        ports.pods.faults = async ([node]) => ((now = node === "cp1" ? { leader, term: 3 } : now), []);
+        changeObjects(ports.reads, "v1/pods", (pods, { node }) => {
+            if (node === "cp1") now = { leader, term: 3 };
+            return pods;
+        });
         ports.etcd.view = async () => ({ ...(await view()), leader: now.leader });
         sources.etcdLeader = async () => now.leader;
         sources.etcdTerm = async () => now.term;

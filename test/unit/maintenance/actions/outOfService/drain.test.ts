@@ -25,6 +25,8 @@ import { DAY, powerOff } from "../../engine/simulation/repair";
 import { shapedWorld } from "../../engine/simulation/shapedWorld";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { idleWorld, type World } from "../../engine/simulation/world";
+import { addObjects } from "../../../../fakes/memoryReads";
+import { podObject } from "../../../../fakes/podObjects";
 
 describe("quorate drain and undrain", function () {
     this.timeout(60_000);
@@ -360,9 +362,12 @@ describe("quorate drain and undrain", function () {
 
     it("returns a host with a DaemonSet that has broken since only with --accept-faults", async () => {
         await succeeds("drain w1");
-        tamper = ({ nodes, pods }) => {
-            pods.faults = async () => [{ node: "w1", key: "agent" }];
-            nodes.unreadyLocalPods = async (_host, _before, excused) => (excused?.includes("agent") ? [] : ["agent"]);
+        tamper = ({ nodes, reads }) => {
+            addObjects(reads, "v1/pods", [
+                podObject({ name: "agent", owner: "DaemonSet/agent", node: "w1", serves: false }),
+            ]);
+            nodes.unreadyLocalPods = async (_host, _before, excused) =>
+                excused?.includes("shop/DaemonSet/agent") ? [] : ["agent"];
         };
         const { text } = await quorate("undrain w1");
         assert.match(text, /still drained/);

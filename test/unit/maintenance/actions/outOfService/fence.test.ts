@@ -4,6 +4,7 @@ import { PowerError } from "../../../../../maintenance/ports/power";
 import { changeable } from "../../engine/simulation/invariants";
 import { boot, hang, suspend, turnOff, withPower } from "../../engine/simulation/simPower";
 import { Operator } from "../../rolling/preflight/operator";
+import { changeObjects } from "../../../../fakes/memoryReads";
 
 const MINUTE = 60_000;
 const UNVERIFIED = "--yes --accept-unverified-power";
@@ -326,8 +327,8 @@ describe("a dead host @slow", function () {
 
         it("keeps its power if it recovers after the plan", async () => {
             killHosts("w1");
-            operator.inject(({ pods }) => {
-                pods.obstacles = async () => (Object.assign(host("w1"), { upAt: 0, readyAt: 0 }), []);
+            operator.inject(({ reads }) => {
+                changeObjects(reads, "v1/pods", () => (Object.assign(host("w1"), { upAt: 0, readyAt: 0 }), []));
             });
             await exits(4, "fence w1 --yes", /its node is Ready; nothing was changed/);
         });
@@ -383,11 +384,11 @@ describe("a dead host @slow", function () {
         it("keeps its power if another repair turns it on before this one has the lock", async () => {
             killHosts("w1");
             await exits(0, "fence w1 --yes");
-            operator.inject(({ pods }) => {
-                pods.obstacles = async () => {
+            operator.inject(({ reads }) => {
+                changeObjects(reads, "v1/pods", () => {
                     world.drains.w1.fence = { stage: "starting", method: "agent" };
                     return Object.assign(host("w1"), { taintedAt: undefined, isOff: false }) && [];
-                };
+                });
             });
             await exits(4, "repair w1 --yes", /it has been turned on, and may be booting/);
             assert.equal(host("w1").powerCuts, 1);
@@ -482,7 +483,7 @@ describe("a dead host @slow", function () {
         for (const command of [TIMER, "repair w1 --yes"]) {
             it(`is left alone if it responds after the plan: ${command}`, async () => {
                 killHosts("w1");
-                respondsAt("pods", "obstacles");
+                respondsAt("reads", "list");
                 await exits(4, command, /it responds over SSH.*nothing was changed/);
                 assert.deepEqual([host("w1").powerCuts, host("w1").cordonedBy], [undefined, undefined]);
             });

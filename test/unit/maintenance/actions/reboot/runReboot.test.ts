@@ -18,6 +18,7 @@ import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { idleWorld } from "../../engine/simulation/world";
 import { REBOOT_W1 } from "./sampleRebootOptions";
+import { changeObjects } from "../../../../fakes/memoryReads";
 
 describe("a reboot from start to finish", () => {
     let directory: string;
@@ -250,17 +251,22 @@ describe("a reboot from start to finish", () => {
         assert.doesNotMatch(await plan("lb1", "5s"), /preStop/);
     });
 
-    for (const [title, { pod, refusal = "", delay = "5s" }, expected] of [
+    for (const [title, { service, refusal = "", delay = "5s" }, expected] of [
         ["leave their Services", {}, /^ {2}default\/DaemonSet\/daemon: marked unready 5s before the host shuts down$/m],
-        ["are node-local", { pod: { isReplaceable: false } }, /daemon: requests fail .*does not fail over/],
+        [
+            "are node-local",
+            { service: { publishNotReadyAddresses: true } },
+            /daemon: requests fail .*does not fail over/,
+        ],
         ["may not be patched", { refusal: "forbidden" }, /daemon: requests fail .*patch pods\/status \(forbidden\)/],
         ["get no delay", { delay: "0s" }, /daemon: requests fail .*--sigterm-delay/],
     ])
         it(`names in the plan the DaemonSets whose pods ${title}`, async () => {
             const { world, ports, reboot, printed } = setUp();
             world.hasDaemonSet = true;
-            const { serving } = ports.pods;
-            ports.pods.serving = async (nodes) => (await serving(nodes)).map((each) => ({ ...each, ...pod }));
+            changeObjects(ports.reads, "v1/services", (all) =>
+                all.map((one) => ({ ...one, spec: { ...one.spec, ...service } })),
+            );
             ports.pods.markUnready = async (_, { dryRun }) => (assert.ok(dryRun), refusal);
             assert.equal(await reboot({ dryRun: true, sigtermDelay: Duration.parse(delay) }), EXIT.ok);
             assert.match(printed().out, expected);

@@ -5,6 +5,7 @@ import { podOrder } from "../../../../../maintenance/actions/shutdown/podOrder";
 import { cordons } from "../../../../../maintenance/checks/cordons";
 import { EtcdWorld } from "../../engine/simulation/etcdWorld";
 import { PoweredWorld } from "../../engine/simulation/poweredWorld";
+import { writingTo } from "../../../../fakes/podObjects";
 
 const ALL = ["lb1", "lb2", "cp1", "cp2", "cp3", "w1", "w2", "w3"];
 const OTHER_MACHINE = "bob@ups pid 7 run 20260101-000000-aaaa";
@@ -46,14 +47,20 @@ describe("quorate shutdown", () => {
     });
 
     for (const volume of [
-        { name: "topics", text: "emptyDir topics at /topics", entry: "shop/db/topics" },
-        { name: "pvc:shop/db-1", text: "hostPath /mnt/db", entry: "pvc:shop/db-1" },
+        { spec: writingTo("topics"), text: "emptyDir topics at /topics", entry: "shop/db/topics" },
+        {
+            spec: writingTo("db", { persistentVolumeClaim: { claimName: "db-1" } }),
+            text: "hostPath /mnt/db",
+            entry: "pvc:shop/db-1",
+        },
     ])
         describe(`with data in ${volume.text}`, () => {
             let cluster;
             beforeEach(() => {
                 cluster = new PoweredWorld();
-                cluster.pods[0].localVolumes = [volume];
+                cluster.pods[0].spec = volume.spec;
+                const spec = { claimRef: { namespace: "shop", name: "db-1" }, hostPath: { path: "/mnt/db" } };
+                cluster.volumes.push({ spec, status: { phase: "Bound" } });
             });
 
             it("is refused until the printed entry is in `disposable`", async () => {

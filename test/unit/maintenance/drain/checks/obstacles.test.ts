@@ -7,6 +7,7 @@ import type { EvictablePod, EvictionResult } from "../../../../../maintenance/po
 import type { DrainPolicy } from "../../../../../maintenance/phases/hostScope";
 import { tryEvictions } from "../../../../../maintenance/drain/evictions/tryEvictions";
 import { samplePod, sampleDisruptionFacts } from "../../checks/disruption/sampleDisruptionFacts";
+import { memoryReads } from "../../../../fakes/memoryReads";
 
 const plan = (change: Partial<DisruptionFacts>, policy: DrainPolicy) =>
     checkedReboot(sampleDisruptionFacts(change), {
@@ -140,9 +141,12 @@ describe("the dry-run evictions before a plan", () => {
         budgets = [budget(1)],
     ) {
         const attempted: string[] = [];
+        const rules = [{ apiGroups: [""], operations: ["CREATE"], resources: [isWatched ? "pods/eviction" : "pods"] }];
         const ports = {
+            reads: memoryReads({
+                "admissionregistration.k8s.io/v1/validatingwebhookconfigurations": [{ webhooks: [{ rules }] }],
+            }),
             pods: {
-                evictionsAreWatched: () => Promise.resolve(isWatched),
                 evict(pod: EvictablePod, { dryRun }: { readonly dryRun: boolean }) {
                     assert.ok(dryRun);
                     attempted.push(pod.name);

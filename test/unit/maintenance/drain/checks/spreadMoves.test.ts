@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { openNodeControl } from "../../../../../maintenance/adapters/kubernetes/nodeControl";
-import { openPodControl } from "../../../../../maintenance/adapters/kubernetes/podControl";
 import { excessOf, spreadMoves } from "../../../../../maintenance/drain/checks/spreadMoves";
+import { spreadWorkloads } from "../../../../../maintenance/drain/scheduling/spreadWorkloads";
 
 const [HOST, ZONE] = ["kubernetes.io/hostname", "topology.kubernetes.io/zone"];
 const selecting = (app) => ({ labelSelector: { matchLabels: { app } } });
@@ -49,7 +49,7 @@ async function moves(all, nodes = [CONTROL_PLANE, ...WORKERS], services = []) {
     const reads = { list: async (resource) => lists[resource], listMetadata: async () => [] };
     const owners = all.map(({ metadata }) => metadata.ownerReferences[0]);
     const wanted = owners.map(({ kind, name }) => ({ namespace: "shop", owner: `${kind}/${name}` }));
-    const violated = (await openPodControl(undefined, reads).spreads(wanted)).filter((each) => excessOf(each) > 0);
+    const violated = (await spreadWorkloads(reads, wanted)).filter((each) => excessOf(each) > 0);
     return spreadMoves(violated, await openNodeControl(undefined, reads).list()).map(({ pod }) => pod.node ?? pod);
 }
 

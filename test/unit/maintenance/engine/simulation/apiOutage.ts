@@ -6,7 +6,6 @@ const API_PORTS = [
     "reads",
     "nodes",
     "pods",
-    "replacementPods",
     "rollouts",
     "services",
     "health",

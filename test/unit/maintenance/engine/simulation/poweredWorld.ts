@@ -16,6 +16,8 @@ import { shapedWorld } from "./shapedWorld";
 import { simPorts } from "./simPorts";
 import { boot, withPower } from "./simPower";
 import { isApiStopped, isUp } from "./worldRules";
+import { memoryReads } from "../../../../fakes/memoryReads";
+import { podObject } from "../../../../fakes/podObjects";
 
 const SHUTDOWN_MILLISECONDS = 8000;
 const DETACH_MILLISECONDS = 3000;
@@ -37,6 +39,8 @@ export class PoweredWorld {
     /** The record on the operator's machine. */
     record;
     readonly pods;
+    /** PersistentVolumes. */
+    readonly volumes = [];
     /** Hosts on which a program inhibits the shutdown. */
     readonly inhibited = new Set();
     /** Workers that went down without graceful node shutdown, so that their pods have kept their emptyDirs. */
@@ -62,7 +66,15 @@ export class PoweredWorld {
         this.pods = ["db-1", "db-2", "db-3", "nfs-0", "operator"].map((name, index) => {
             const node = nodes[index % nodes.length].name;
             const owner = name.startsWith("db") ? "Cluster.postgresql.cnpg.io/db" : `StatefulSet/${name}`;
-            const fields = { namespace: "shop", name, uid: name, owner, storage: name !== "operator", claims: [name] };
+            const storage = name !== "operator";
+            const fields = {
+                namespace: "shop",
+                name,
+                uid: name,
+                owner,
+                storage,
+                claims: storage ? [`shop/${name}`] : [],
+            };
             return { ...fields, node, home: node, graceSeconds: 30, stopSeconds: 5, endsAt: Infinity };
         });
     }
@@ -176,8 +188,24 @@ export class PoweredWorld {
         return pod.node !== undefined || this.world.now < pod.endsAt + DETACH_MILLISECONDS;
     }
 
+    private reads() {
+        const labelled = (pod) => ({
+            ...pod,
+            metadata: { ...pod.metadata, labels: { ...pod.metadata.labels, name: pod.metadata.name } },
+        });
+        const selector = { matchLabels: { name: "db-2" } };
+        return memoryReads({
+            "v1/pods": () => this.pods.map((pod) => labelled(podObject(pod, pod.spec))),
+            "v1/persistentvolumes": this.volumes,
+            "policy/v1/poddisruptionbudgets": [
+                { metadata: { namespace: "shop", name: "db-primary" }, spec: { selector } },
+            ],
+        });
+    }
+
     private cluster(step, isDead) {
         const { world } = this;
+        const reads = this.reads();
         const { inventory } = world;
         const sim = simPorts(world, random(1), () => undefined);
         const clock = { ...sim.clock, pause: (ms) => (isDead() ? new Promise(() => undefined) : world.pause(ms)) };
@@ -216,15 +244,11 @@ export class PoweredWorld {
                 cordon: patch("cordon"),
                 uncordon: patch("uncordon"),
                 volumesAttached: api("", (_, claims) =>
-                    claims.filter((claim) => this.isAttached(this.pods.find(({ name }) => name === claim))),
+                    claims.filter((claim) => this.isAttached(this.pods.find(({ claims }) => claims.includes(claim)))),
                 ),
             },
+            reads: { ...reads, list: api("", reads.list) },
             pods: {
-                evictable: api("", (nodes) =>
-                    this.pods.filter(({ node }) => nodes.includes(node)).map((pod) => ({ ...pod })),
-                ),
-                localVolumes: api("", (pods) => new Map(pods.map((pod) => [pod.uid, pod.localVolumes ?? []]))),
-                budgets: api("", () => [{ name: "db-primary", disruptionsAllowed: 0, pods: ["db-2"] }]),
                 delete: api("delete", ({ name }) => {
                     const pod = this.pods.find((each) => each.name === name);
                     const isLive = (other) => other.name !== name && !this.host(other.home).isOff;

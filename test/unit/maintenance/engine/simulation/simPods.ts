@@ -1,7 +1,3 @@
-import { ApiError, NOT_FOUND, type ApiCaller } from "../../../../../maintenance/adapters/kubernetes/client/apiCaller";
-import type { ClusterReads } from "../../../../../maintenance/ports/clusterReads";
-import { openPodControl } from "../../../../../maintenance/adapters/kubernetes/podControl";
-import type { ClusterPorts } from "../../../../../maintenance/ports/clusterPorts";
 import type { EvictablePod, EvictionResult } from "../../../../../maintenance/ports/pods";
 import type { Random } from "./random";
 import { presentPod, replace } from "./simControllers";
@@ -34,6 +30,7 @@ export function podChanges(world: World, store: SimStore, random: Random, reques
             const pod = presentPod(world, uid);
             if (pod !== undefined) replace(world, pod);
         }),
+        tryCreate: request(() => undefined),
         markUnready: request(({ uid, node }, { dryRun }) => {
             const host = world.hosts.get(node)!;
             if (uid === `${DAEMON}-${node}` && !dryRun && isKubeletOffline(world, host)) host.markedAt ??= world.now;
@@ -50,27 +47,4 @@ function exhaustedBudget(store: SimStore, pod): string | undefined {
         .filter(({ metadata, spec }) => metadata.namespace === namespace && isSelected(spec.selector, pod))
         .find(({ status }) => status.disruptionsAllowed < 1);
     return found && `${namespace}/${found.metadata.name}`;
-}
-
-/** The product's own readings of pods, on the simulated objects. */
-export function podReadings(reads: ClusterReads, request: Request): ClusterPorts["pods"] {
-    return openPodControl(apiOver(reads, request), reads);
-}
-
-/** Answers the reads that the product sends by path, and admits every dry run of a new pod. */
-function apiOver(reads: ClusterReads, request: Request): ApiCaller {
-    const admit = request(() => ({}));
-    const get = async (path: string, labelSelector: string | undefined) => {
-        const [, version, namespace, plural, name] =
-            /^\/apis?\/(.*?v\d\w*)(?:\/namespaces\/([^/]+))?\/([^/]+)(?:\/([^/]+))?$/.exec(path)!;
-        const matchLabels = Object.fromEntries(labelSelector?.split(",").map((pair) => pair.split("=")) ?? []);
-        const items = await reads.list(`${version}/${plural}`, { namespace, name, labels: { matchLabels } });
-        if (name === undefined) return { items };
-        if (items.length === 0) throw new ApiError(NOT_FOUND, `${plural} "${name}" not found`, []);
-        return items[0];
-    };
-    return {
-        call: async ({ method, path, query }) =>
-            Buffer.from(JSON.stringify(await (method === "GET" ? get(path, query?.labelSelector) : admit()))),
-    };
 }

@@ -9,7 +9,7 @@ import { CLEAN_PACKAGES } from "../../../../fakes/sampleReleases";
 import { withApiOutages } from "./apiOutage";
 import type { Random } from "./random";
 import { isReserved, settle } from "./simControllers";
-import { podChanges, podReadings } from "./simPods";
+import { podChanges } from "./simPods";
 import { boot, INGRESS_MILLISECONDS, outOfService, power, READY_MILLISECONDS, turnOff } from "./simPower";
 import { simReads } from "./simReads";
 import { withReleases } from "./simReleases";
@@ -100,14 +100,8 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
         },
         nodes: nodes(world, request),
         reads,
-        pods: { ...podReadings(reads, request), ...podChanges(world, store, random, request) },
+        pods: podChanges(world, store, random, request),
         rollouts: rollouts(world, request),
-        replacementPods: {
-            unscheduled: () => Promise.resolve([]),
-            unschedulable: () => Promise.resolve([]),
-            preemptions: () => Promise.resolve([]),
-            evidence: () => Promise.resolve({ pods: [], events: [], refusals: [] }),
-        },
         proxies: { list: () => Promise.resolve([]) },
         services: { movableIngress: () => Promise.resolve([]), loadBalanced: () => Promise.resolve([]) },
         health: {

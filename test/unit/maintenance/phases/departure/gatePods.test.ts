@@ -10,16 +10,18 @@ import { simPorts } from "../../engine/simulation/simPorts";
 import { SETTINGS } from "../../engine/simulation/simSession";
 import { ALLOCATABLE, idleWorld } from "../../engine/simulation/world";
 import { RebootingHost } from "../rebootingHost";
+import { addObjects } from "../../../../fakes/memoryReads";
+import { podObject } from "../../../../fakes/podObjects";
 
 const REMAINS = { role: "worker", onHost: true, node: true, nodeReady: true, member: false, balances: false } as const;
 const HUGE = { requests: { cpu: ALLOCATABLE.cpu + 1, memory: 0 } };
 
 /** Sets up the removal of w1 with this pod, in an otherwise healthy cluster. */
-function leavingWith(change: Partial<EvictablePod> = {}) {
+function leavingWith(change: Partial<EvictablePod> = {}, spec = {}) {
     const world = idleWorld(sampleInventory());
     const ports = simPorts(world, random(1), () => undefined);
     const pod = samplePod("w1", "db-0", { owner: "StatefulSet/db", ...change });
-    ports.pods.evictable = () => Promise.resolve([pod]);
+    addObjects(ports.reads, "v1/pods", [podObject(pod, spec)]);
     const { scope: sample } = new RebootingHost("w1");
     const settings = { ...SETTINGS, surge: true };
     const action = departureOf(REMAINS)!;
@@ -29,12 +31,12 @@ function leavingWith(change: Partial<EvictablePod> = {}) {
         world,
         ports,
         scope,
-        seconds: () => Math.round((world.now - startedAt) / 1000),
+        seconds: () => Math.floor((world.now - startedAt) / 1000),
         run: () => gatePods.run(scope),
     };
 }
 
-const stuck = { pod: "shop/db-0", node: "w1", isPermanent: true, why: "has the volume d", next: "move its data" };
+const PINNED = { nodeSelector: { "kubernetes.io/hostname": "w1" } };
 
 describe("the pod gate of a host removal", () => {
     it("passes if the pods fit on other nodes", async () => {
@@ -44,12 +46,11 @@ describe("the pod gate of a host removal", () => {
     });
 
     it("refuses, with advice, for a pod that no other node can take", async () => {
-        const { ports, run, seconds } = leavingWith();
-        ports.pods.obstacles = () => Promise.resolve([stuck]);
+        const { run, seconds } = leavingWith({}, PINNED);
         await assert.rejects(run(), {
             name: "RefusedError",
             message:
-                /^removal of w1 refused: pod shop\/db-0 on w1 has the volume d; .*`kubectl drain w1`.*run `pulumi up` again$/,
+                /^removal of w1 refused: pod shop\/db-0 on w1 may run on no other node .*; .*`kubectl drain w1`.*run `pulumi up` again$/,
         });
         assert.ok(seconds() > 50 && seconds() <= 60, `${seconds()} s`);
     });
@@ -92,15 +93,17 @@ describe("the pod gate of a host removal", () => {
     });
 
     it("allows the removal of the only worker if control planes can run its pods", async () => {
-        const { world, run, seconds } = leavingWith();
+        const { world, run, seconds } = leavingWith(
+            {},
+            { tolerations: [{ key: "node-role.kubernetes.io/control-plane", operator: "Exists" }] },
+        );
         for (const name of ["w2", "w3"]) world.hosts.get(name)!.hasNode = false;
         await run();
         assert.equal(seconds(), 0);
     });
 
     it("leaves pods to the drain if an earlier attempt was killed", async () => {
-        const { world, ports, scope, run } = leavingWith();
-        ports.pods.obstacles = () => Promise.resolve([stuck]);
+        const { world, scope, run } = leavingWith({}, PINNED);
         world.hosts.get("w1")!.cordonedBy = scope.runId;
         await run();
     });

@@ -9,6 +9,8 @@ import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
 import { RUN_ID, SETTINGS } from "../../engine/simulation/simSession";
 import { idleWorld, type SimPod } from "../../engine/simulation/world";
+import { changeObjects, memoryReads } from "../../../../fakes/memoryReads";
+import { podObject } from "../../../../fakes/podObjects";
 
 /** The next host of a run, in a healthy cluster. */
 function setUp(name: string, policy: DrainPolicy = "block") {
@@ -143,10 +145,10 @@ describe("the gate after a host's drain", () => {
         const { world, ports, scope } = drained("w1");
         world.pods.set("late", latePod("w1"));
         const end = world.now + 30_000;
-        const evictable = ports.pods.evictable;
-        ports.pods.evictable = async (names) => (await evictable(names), world.now < end ? evictable(names) : []);
+        let isStaying = false;
+        changeObjects(ports.reads, "v1/pods", (pods) => (isStaying || world.now < end ? pods : []));
         await again.run(scope);
-        ports.pods.evictable = evictable;
+        isStaying = true;
         await assert.rejects(again.run(scope), {
             name: "BlockedError",
             message:
@@ -169,16 +171,19 @@ describe("the gate after a host's drain", () => {
         const evicted = { namespace: "shop", name: "agent-1", uid: "agent-1", owner: "Deployment/agent" };
         notes.set("evicted-rest", JSON.stringify([old, evicted]));
         const back = samplePod("w1", "agent-2", { owner: "Deployment/agent", toleratesCordon: true });
-        ports.pods.evictable = () => Promise.resolve([samplePod("w1", "ends-not"), back]);
+        ports.reads = memoryReads({ "v1/pods": [samplePod("w1", "ends-not"), back].map((pod) => podObject(pod)) });
         await again.run(scope);
-        ports.pods.evictable = () => Promise.resolve([{ ...back, toleratesCordon: false }]);
+        ports.reads = memoryReads({ "v1/pods": [{ ...back, toleratesCordon: false }].map((pod) => podObject(pod)) });
         await assert.rejects(again.run(scope), /pod shop\/agent-2 arrived on w1 after the drain/);
     });
 
     it("ignores a pod that kubelet has not started", async () => {
         const { ports, scope } = drained("w1");
-        ports.pods.evictable = () =>
-            Promise.resolve([samplePod("w1", "snapshot-1", { owner: "Job/snapshot", started: false })]);
+        ports.reads = memoryReads({
+            "v1/pods": [samplePod("w1", "snapshot-1", { owner: "Job/snapshot", started: false })].map((pod) =>
+                podObject(pod),
+            ),
+        });
         await again.run(scope);
     });
 

@@ -63,18 +63,17 @@ describe("draining a host", () => {
 
     it("evicts pods with storage first, then the rest, and waits for all replacements", async () => {
         const host = new RebootingHost("w1");
-        host.pod("shop-1");
-        host.pod("db-0", { storage: true });
-        host.unsettled = [["Deployment shop/shop has 2 of 3 pods available"], []];
+        host.pod("shop-1", { owner: "Deployment/shop" });
+        host.pod("db-0", { owner: "StatefulSet/db", storage: true });
+        const replacedAt = { "Deployment/shop": 3000, "StatefulSet/db": 8000 };
+        host.unavailable = (owner) =>
+            Number(!host.pods.some((pod) => pod.owner === owner) && host.clock.monotonic() < replacedAt[owner]);
         await evictStorage.run(host.scope);
         assert.deepEqual(host.done, ["note evicted-storage", "evict db-0"]);
         await evictRest.run(host.scope);
-        assert.deepEqual(host.done.slice(2), [
-            "note evicted-rest",
-            "evict shop-1",
-            "settle db-0 shop-1",
-            "settle db-0 shop-1",
-        ]);
+        assert.deepEqual(host.done.slice(2), ["note evicted-rest", "evict shop-1"]);
+        assert.match(host.reports.join(), /StatefulSet shop\/db has 1 of 2 .*Deployment shop\/shop has 1 of 2/);
+        assert.equal(host.clock.monotonic(), 8000);
     });
 
     it("retries while a PDB blocks a pod", async () => {
@@ -114,8 +113,8 @@ describe("draining a host", () => {
     it("refuses immediately, whatever the policy, when its credentials may not evict", async () => {
         const host = new RebootingHost("w1");
         host.policy = "force";
-        host.pod("shop-1");
-        host.pod("shop-2");
+        host.pod("shop-1", { owner: "Deployment/shop" });
+        host.pod("cart-1", { owner: "Deployment/cart" });
         host.evictions = () => ({ kind: "forbidden", reason: 'User "ann" cannot create resource "pods/eviction"' });
         await assert.rejects(evictRest.run(host.scope), {
             name: "RefusedError",
@@ -188,14 +187,16 @@ describe("draining a host", () => {
             "evicted-rest",
             JSON.stringify([{ namespace: "shop", name: "shop-1", owner: "Deployment/shop" }]),
         );
+        host.unavailable = () => Number(host.clock.monotonic() < 8000);
         await evictRest.run(host.scope);
-        assert.deepEqual(host.done, ["settle shop-1"]);
+        assert.deepEqual([host.done, host.clock.monotonic()], [[], 8000]);
     });
 
     it("rolls the host back if replacements do not become ready", async () => {
         const host = new RebootingHost("w1");
-        host.pod("shop-1");
-        host.unsettled = [["Deployment shop/shop has 2 of 3 pods available"]];
+        host.pod("shop-1", { owner: "Deployment/shop" });
+        host.replicas = 3;
+        host.unavailable = () => 1 - host.pods.length;
         await assert.rejects(evictRest.run(host.scope), { name: "BlockedError", message: /has 2 of 3 pods available/ });
     });
 
@@ -214,13 +215,13 @@ describe("draining a host", () => {
     it("continues under policy force without a pod that does not terminate (F54)", async () => {
         const host = new RebootingHost("w1");
         host.policy = "force";
-        host.endless.add(host.pod("db-0", { storage: true }).uid);
+        host.endless.add(host.pod("db-0", { owner: "StatefulSet/db", storage: true }).uid);
         await evictStorage.run(host.scope);
         assert.deepEqual(host.warnings, [
             "timed out after 60s waiting for the evicted pods to leave w1; last seen: pod shop/db-0 is terminating",
         ]);
         await evictRest.run(host.scope);
-        assert.deepEqual(host.done, ["note evicted-storage", "evict db-0", "settle db-0"]);
+        assert.deepEqual(host.done, ["note evicted-storage", "evict db-0"]);
     });
 
     it("evicts pods that arrive on the cordoned host until the drain times out, then refuses", async () => {
@@ -248,7 +249,7 @@ describe("draining a host", () => {
         const host = hostWithReturningPod("w1", { owner: "Deployment/operator", toleratesCordon: true, storage: true });
         await evictStorage.run(host.scope);
         await evictRest.run(host.scope);
-        assert.deepEqual(host.done, ["note evicted-storage", "evict shop-0", "settle shop-0"]);
+        assert.deepEqual(host.done, ["note evicted-storage", "evict shop-0"]);
         assert.deepEqual(host.warnings, [
             "pod shop/shop-1 is back on w1: it tolerates the cordon, so it stays there during the reboot, like a DaemonSet pod; " +
                 "remove that toleration from Deployment/operator if it should move",

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import type { EvictablePod } from "../../../../../maintenance/ports/pods";
 import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
 import { RebootingHost } from "../rebootingHost";
+import { changeObjects } from "../../../../fakes/memoryReads";
 
 const START_MILLISECONDS = 10_000;
 
@@ -16,14 +16,14 @@ function replacing(hosts: readonly RebootingHost[], missing: Readonly<Record<str
     for (const host of hosts) {
         host.clock = hosts[0]!.clock;
         host.ownerTurns = hosts[0]!.ownerTurns;
-        host.lacking = ({ owner }) => (missingReplicas(owner) > 0 ? [`${owner} lacks ${missingReplicas(owner)}`] : []);
+        host.missing = missingReplicas;
         host.evictions = ({ owner, serves }) => {
             if (serves) evictedAt.push({ owner, time: now() });
             least[owner] = Math.max(least[owner] ?? 0, missingReplicas(owner));
             return { kind: "evicted" };
         };
     }
-    return { mostAway: least, evictedAt, missingReplicas };
+    return { mostAway: least, evictedAt };
 }
 
 const web = { owner: "Deployment/web" };
@@ -62,8 +62,7 @@ describe("pods of one owner on a host that is drained", () => {
         const hosts = ["w1", "w2"].map((name) => new RebootingHost(name));
         for (const host of hosts) host.pod(host.name, { ...web, graceSeconds: 120 });
         const { evictedAt } = replacing(hosts);
-        for (const host of hosts)
-            host.lacking = () => (evictedAt.length > 0 && host.clock.monotonic() < 100_000 ? ["one"] : []);
+        for (const host of hosts) host.missing = () => Number(evictedAt.length > 0 && host.clock.monotonic() < 100_000);
         await Promise.all(hosts.map((host) => evictRest.run(host.scope)));
         assert.equal(evictedAt.length, 2);
     });
@@ -94,7 +93,8 @@ describe("pods of one owner on a host that is drained", () => {
         replacing([host], { "Deployment/web": 1 });
         await assert.rejects(evictRest.run(host.scope), {
             name: "BlockedError",
-            message: /^reboot of w1 refused: pod shop\/web-1 is not safe to evict \(Deployment\/web lacks 1\); /,
+            message:
+                /^reboot of w1 refused: pod shop\/web-1 is not safe to evict \(Deployment shop\/web has 1 of 2 pods ready\); /,
         });
         assert.deepEqual(evictions(host), []);
         assert.ok(host.clock.monotonic() <= host.scope.settings.deadlines.drain.milliseconds);
@@ -118,7 +118,7 @@ describe("pods of one owner on a host that is drained", () => {
         const gone: number[] = [];
         host.evictions = () => ({ kind: "blocked", budget: "shop/web", reason: "needs 2" });
         host.deletions = () => void gone.push(host.clock.monotonic());
-        host.lacking = () => (host.clock.monotonic() < (gone.at(-1) ?? -Infinity) + START_MILLISECONDS ? ["one"] : []);
+        host.missing = () => Number(host.clock.monotonic() < (gone.at(-1) ?? -Infinity) + START_MILLISECONDS);
         await evictRest.run(host.scope);
         assert.ok(gone[1]! - gone[0]! >= START_MILLISECONDS, gone.join());
         assert.ok(gone[1]! - gone[0]! < 2 * START_MILLISECONDS, "waits for the same budget twice");
@@ -145,9 +145,9 @@ describe("pods of one owner on a host that is drained", () => {
         const host = new RebootingHost("w1");
         const pods = ["web-1", "web-2"].map((name) => host.pod(name, { owner: "CloneSet.apps.kruise.io/web" }));
         const grace = 5000;
-        const evictedAt = new Map<EvictablePod, number>();
+        const evictedAt = new Map<string, number>();
         host.evictions = (pod) => {
-            evictedAt.set(pod, host.clock.monotonic());
+            evictedAt.set(pod.uid, host.clock.monotonic());
             host.endless.add(pod.uid);
             return { kind: "evicted" };
         };
@@ -157,22 +157,22 @@ describe("pods of one owner on a host that is drained", () => {
             async pause(milliseconds) {
                 await pause(milliseconds);
                 const now = host.clock.monotonic();
-                host.pods = host.pods.filter((pod) => now < (evictedAt.get(pod) ?? Infinity) + grace);
+                host.pods = host.pods.filter((pod) => now < (evictedAt.get(pod.uid) ?? Infinity) + grace);
             },
         };
         await evictRest.run(host.scope);
-        assert.ok(evictedAt.get(pods[1]!)! - evictedAt.get(pods[0]!)! >= grace);
+        assert.ok(evictedAt.get(pods[1]!.uid)! - evictedAt.get(pods[0]!.uid)! >= grace);
     });
 });
 
 describe("pods of an owner that tolerates 10 missing replicas", () => {
-    /** Nothing but the drain enforces the limit, as without a PDB. */
+    /** Nothing but the drain enforces the limit: there is no PDB, and `maxUnavailable` is 25% by default. */
     function drained(names: readonly string[], count: number, pod: object = web) {
         const hosts = names.map((name) => new RebootingHost(name));
-        const { mostAway, evictedAt, missingReplicas } = replacing(hosts);
+        const { mostAway, evictedAt } = replacing(hosts);
         for (const host of hosts) {
             for (let index = 0; index < count; index++) host.pod(`${host.name}-${index}`, pod);
-            host.spareReplicas = ({ owner }) => 10 - missingReplicas(owner);
+            host.replicas = 40;
         }
         const run = async () => {
             await Promise.all(hosts.map((host) => evictRest.run(host.scope)));
@@ -208,7 +208,7 @@ describe("pods of an owner that tolerates 10 missing replicas", () => {
 
     it("leave one at a time if the limit cannot be read", async () => {
         const { hosts, run } = drained(["w1"], 3);
-        hosts[0]!.spareReplicas = () => assert.fail("forbidden");
+        changeObjects(hosts[0]!.reads, "policy/v1/poddisruptionbudgets", () => assert.fail("forbidden"));
         assert.equal((await run()).most, 1);
     });
 

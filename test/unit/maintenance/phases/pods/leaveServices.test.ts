@@ -4,9 +4,11 @@ import { stopKubelet } from "../../../../../maintenance/phases/departure/takeDow
 import { BOOT_ID_NOTE, rebootHost } from "../../../../../maintenance/phases/host/rebootHost";
 import { Duration } from "../../../../../model/duration";
 import { RebootingHost } from "../rebootingHost";
+import { memoryReads } from "../../../../fakes/memoryReads";
+import { podObject, sliceObject } from "../../../../fakes/podObjects";
 
 /** A node with a DaemonSet's pod behind a Service. `events` has the changes, each with its second. */
-function node({ name = "w1", pod = {}, ingress = false, delay = "5s" } = {}) {
+function node({ name = "w1", service = {}, ingress = false, delay = "5s" } = {}) {
     const host = new RebootingHost(name);
     host.bootIds = ["b-1", "b-2"];
     const scope = { ...host.scope, host: { ...host.scope.host, ingress } };
@@ -19,8 +21,13 @@ function node({ name = "w1", pod = {}, ingress = false, delay = "5s" } = {}) {
         return result;
     };
     const state = { isReady: true };
-    const daemon = { namespace: "shop", name: "web", uid: "web", isReplaceable: true, ...pod };
-    ports.pods.serving = async () => (state.isReady ? [daemon] : []);
+    const daemon = { name: "web", owner: "DaemonSet/web", node: name };
+    const others = [{ name: "other", node: "w2" }];
+    ports.reads = memoryReads({
+        "v1/pods": [podObject(daemon)],
+        "v1/services": [{ metadata: { namespace: "shop", name: "web" }, spec: service }],
+        "discovery.k8s.io/v1/endpointslices": () => [sliceObject("web", state.isReady ? [daemon, ...others] : others)],
+    });
     ports.pods.markUnready = async (_, { dryRun }) => (dryRun ? "" : ((state.isReady = false), act("mark", "")()));
     ports.kubelets = { disconnect: act("disconnect", ""), reconnect: act("reconnect") };
     Object.assign(ports.hosts, {
@@ -38,11 +45,11 @@ describe("a pod that stops with its host", () => {
         assert.deepEqual(await node().reboot(), LEFT));
 
     it("leaves it if it is an ingress controller whose host is out of rotation", async () =>
-        assert.deepEqual(await node({ pod: { hasLocalNodePort: true }, ingress: true }).reboot(), LEFT));
+        assert.deepEqual(await node({ service: { externalTrafficPolicy: "Local" }, ingress: true }).reboot(), LEFT));
 
     for (const [title, options] of Object.entries({
-        "no other node can take its requests": { pod: { isReplaceable: false } },
-        "another load balancer still uses its node": { pod: { hasLocalNodePort: true } },
+        "no other node can take its requests": { service: { publishNotReadyAddresses: true } },
+        "another load balancer still uses its node": { service: { externalTrafficPolicy: "Local" } },
         "the delay is off": { delay: "0s" },
     }))
         it(`costs no time if ${title}`, async () => assert.deepEqual(await node(options).reboot(), ["0 reboot"]));
@@ -115,13 +122,7 @@ describe("a pod that stops with its host", () => {
     for (const [title, port, method, result, expected] of [
         ["RBAC forbids the patch", "pods", "markUnready", async () => "the cause", ["0 reboot"]],
         ["it would lose its graceful shutdown", "kubelets", "disconnect", async () => "the cause", ["0 reboot"]],
-        [
-            "its endpoints cannot be read",
-            "pods",
-            "serving",
-            () => Promise.reject(new Error("the cause")),
-            ["25 reboot"],
-        ],
+        ["its endpoints cannot be read", "reads", "list", () => Promise.reject(new Error("the cause")), ["25 reboot"]],
     ])
         it(`is a warning, and the host reboots, if ${title}`, async () => {
             const { host, ports, reboot } = node();

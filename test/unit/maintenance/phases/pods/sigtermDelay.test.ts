@@ -5,7 +5,12 @@ import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
 import { recordWorkloads } from "../../../../../maintenance/phases/workloadRecord";
 import { Duration } from "../../../../../model/duration";
 import { RebootingHost } from "../rebootingHost";
+import { podObject, sliceObject } from "../../../../fakes/podObjects";
+import { changeObjects } from "../../../../fakes/memoryReads";
+import { readBudgets } from "../../../../../maintenance/drain/evictions/budgets";
 
+const STUCK = podObject({ name: "stuck", node: "w1", ending: true, isTimedByKubelet: true, graceSeconds: 30 });
+const SLICES = "discovery.k8s.io/v1/endpointslices";
 const BLOCKED = { kind: "blocked", budget: "shop/web", reason: "no disruption allowed" };
 
 /** Unlike on the fake clock, concurrent pauses overlap. */
@@ -38,9 +43,9 @@ function node({ workloads = 1, replicas = 1, pod = {}, withdrawal = 500, startup
     const evictedAt = new Map();
     const pauses = [];
     const isAfter = ({ uid }, time) => now() >= evictedAt.get(uid) + time;
-    host.lacking = ({ owner }) => {
+    host.missing = (owner) => {
         const app = Number(owner.split("/")[1]);
-        return apps[app].filter((one) => evictedAt.has(one.uid) && !isAfter(one, startup(app))).map(() => "starting");
+        return apps[app].filter((one) => evictedAt.has(one.uid) && !isAfter(one, startup(app))).length;
     };
     const { scope } = host;
     const { ports, settings } = scope;
@@ -54,12 +59,12 @@ function node({ workloads = 1, replicas = 1, pod = {}, withdrawal = 500, startup
         return evict(one);
     };
     ports.pods.delete = (one) => evictedAt.set(one.uid, now()) && remove(one);
-    ports.pods.readyEndpoints = () =>
-        Promise.resolve(
-            apps.map(
-                (own) => new Set(["other", ...own.filter((one) => !isAfter(one, withdrawal)).map(({ uid }) => uid)]),
-            ),
-        );
+    const isEndpoint = (one) => (evictedAt.has(one.uid) ? !isAfter(one, withdrawal) : host.pods.includes(one));
+    const other = { name: "other", node: "w2" };
+    const services = { protocol: "TCP", endpoints: () => apps.map((own) => [other, ...own.filter(isEndpoint)]) };
+    changeObjects(host.reads, SLICES, () =>
+        services.endpoints().map((own, app) => sliceObject(`${app}`, own, services.protocol)),
+    );
     ports.kubelets = {
         pause(_, { longest }) {
             pauses.push({ start: now(), end: now() + longest });
@@ -73,7 +78,7 @@ function node({ workloads = 1, replicas = 1, pod = {}, withdrawal = 500, startup
         const sigterm = (at) => pauses.find(({ start, end }) => start <= at && at < end)?.end ?? at;
         return [...evictedAt.values()].map((at) => sigterm(at) - at - withdrawal);
     };
-    return { host, ports, settings, rules, pauses, now, drain, evictedAt };
+    return { host, ports, settings, rules, pauses, now, drain, evictedAt, services };
 }
 
 describe("the SIGTERM of an evicted pod without a preStop sleep", () => {
@@ -105,7 +110,7 @@ describe("the SIGTERM of an evicted pod without a preStop sleep", () => {
             assert.deepEqual(await node({ pod: { isTimedByKubelet: true, sleepSeconds } }).drain(), [5000]));
 
     it("is never delayed by a pause that starts while kubelet runs another pod's hook", async () => {
-        const { drain, host, ports, pauses, now, evictedAt } = node({
+        const { drain, host, pauses, now, evictedAt } = node({
             workloads: 4,
             replicas: 3,
             startup: (app) => 3000 * app,
@@ -118,12 +123,11 @@ describe("the SIGTERM of an evicted pod without a preStop sleep", () => {
             const at = evictedAt.get(uid);
             return pauses.find(({ start, end }) => start <= at && at < end)?.end ?? at;
         };
-        const { evictable } = ports.pods;
         const terminating = () => hooked.filter((pod) => now() < hookStart(pod) + 10_000);
-        ports.pods.evictable = async () => [
-            ...(await evictable()),
-            ...terminating().map((pod) => ({ ...pod, ending: true })),
-        ];
+        changeObjects(host.reads, "v1/pods", (pods) => [
+            ...pods,
+            ...terminating().map((pod) => podObject({ ...pod, ending: true })),
+        ]);
         await drain();
         const shortened = hooked.filter((pod) =>
             pauses.some(({ start }) => hookStart(pod) <= start && start < hookStart(pod) + 10_000),
@@ -132,10 +136,8 @@ describe("the SIGTERM of an evicted pod without a preStop sleep", () => {
     });
 
     it("does not wait beyond the grace period of a pod whose hook hangs", async () => {
-        const { drain, host, ports, pauses } = node();
-        const stuck = { uid: "stuck", owner: "", claims: [], ending: true, isTimedByKubelet: true, graceSeconds: 30 };
-        const { evictable } = ports.pods;
-        ports.pods.evictable = async () => [...(await evictable()), ...(host.pods.length > 0 ? [stuck] : [])];
+        const { drain, host, pauses } = node();
+        changeObjects(host.reads, "v1/pods", (pods) => (host.pods.length > 0 ? [...pods, STUCK] : pods));
         assert.deepEqual([await drain(), pauses[0].start], [[5000], 30_000]);
     });
 
@@ -157,24 +159,32 @@ describe("the SIGTERM of an evicted pod without a preStop sleep", () => {
         });
 
     it("waits for such a pod only once", async () => {
-        const { drain, host, ports, pauses } = node({ replicas: 2, startup: () => 15_000 });
-        const stuck = { uid: "stuck", owner: "", claims: [], ending: true, isTimedByKubelet: true, graceSeconds: 30 };
-        const { evictable } = ports.pods;
-        ports.pods.evictable = async () => [...(await evictable()), ...(host.pods.length > 0 ? [stuck] : [])];
+        const { drain, host, pauses } = node({ replicas: 2, startup: () => 15_000 });
+        changeObjects(host.reads, "v1/pods", (pods) => (host.pods.length > 0 ? [...pods, STUCK] : pods));
         await drain();
         assert.ok(pauses[1].start - pauses[0].start < 30_000, JSON.stringify(pauses));
     });
 
-    for (const [title, pod, endpoint, expected, proxies = [{ node: "w2" }]] of [
-        ["a UDP pod has stopped serving, so that kube-proxy deletes its flows", {}, {}, [500]],
-        ["the same for a UDP pod with a preStop sleep", { sleepSeconds: 10 }, {}, [500]],
-        ["no change to a TCP pod's status", {}, { servesUdp: false }, []],
-        ["no change to a UDP pod's status without kube-proxy", {}, {}, [], []],
+    for (const [title, pod, protocol, expected, proxies = [{ node: "w2" }]] of [
+        ["a UDP pod has stopped serving, so that kube-proxy deletes its flows", {}, "UDP", [500]],
+        ["the same for a UDP pod with a preStop sleep", { sleepSeconds: 10 }, "UDP", [500]],
+        ["no change to a TCP pod's status", {}, "TCP", []],
+        ["no change to a UDP pod's status without kube-proxy", {}, "UDP", [], []],
     ])
         it(`comes after ${title}`, async () => {
-            const { drain, ports, now, pauses } = node({ pod });
+            const { drain, host, ports, now, pauses, services } = node({ pod });
             const marked = [];
-            ports.pods.serving = async () => [{ uid: "0-0", servesUdp: true, ...endpoint }];
+            services.protocol = protocol;
+            // Once it is evicted, the pod is a terminating endpoint until its SIGTERM.
+            const ending = { ...host.pods[0], ending: true };
+            const conditions = { ready: false, serving: true, terminating: true };
+            const isEnding = () => host.pods.length === 0 && now() < 5500;
+            changeObjects(host.reads, "v1/pods", (pods) => (isEnding() ? [podObject(ending)] : pods));
+            changeObjects(host.reads, SLICES, ([slice]) => {
+                const isListed = slice.endpoints.length > 1 || !isEnding();
+                const endpoint = { targetRef: { uid: ending.uid }, conditions };
+                return [isListed ? slice : { ...slice, endpoints: [...slice.endpoints, endpoint] }];
+            });
             ports.proxies = {
                 list: async () => proxies,
                 sendChange: async () => undefined,
@@ -192,18 +202,21 @@ describe("the SIGTERM of an evicted pod without a preStop sleep", () => {
     });
 
     const guarded = JSON.stringify([{ namespace: "shop", owner: "Deployment/0", bound: [], guarded: ["0-0"] }]);
-    for (const [title, { services, note, ...options }] of Object.entries({
+    for (const [title, { endpoints, note, ...options }] of Object.entries({
         "with a preStop sleep that is long enough": { pod: { sleepSeconds: 5 } },
         "if the pod is not ready": { pod: { serves: false } },
         "with a delay of 0s": { delay: "0s" },
-        "without a Service": { services: [["a", "b"]] },
-        "for the only endpoint": { services: [["0-0"]] },
-        "for a primary with its own Service": { pod: { storage: true }, services: [["0-0"], ["0-0", "replica"]] },
+        "without a Service": { endpoints: [["a", "b"]] },
+        "for the only endpoint": { endpoints: [["0-0"]] },
+        "for a primary with its own Service": { pod: { storage: true }, endpoints: [["0-0"], ["0-0", "replica"]] },
         "for a primary with its own PDB": { note: guarded },
     })) {
         it(`is not delayed ${title}`, async () => {
-            const { drain, host, ports, pauses } = node(options);
-            if (services) ports.pods.readyEndpoints = () => Promise.resolve(services.map((uids) => new Set(uids)));
+            const { drain, host, services, pauses } = node(options);
+            // An evicted pod leaves its Services.
+            const isThere = (name) => name !== "0-0" || host.pods.length > 0;
+            if (endpoints)
+                services.endpoints = () => endpoints.map((own) => own.filter(isThere).map((name) => ({ name })));
             if (note) host.notes.set("workloads", note);
             assert.deepEqual([await drain(), pauses], [[-500], []]);
         });
@@ -215,10 +228,14 @@ describe("the SIGTERM of an evicted pod without a preStop sleep", () => {
     ]) {
         it(title, async () => {
             const { drain, host, ports } = node({ pod: { storage: true } });
-            const disrupted = { pods: ["0-0"], allowedAfterExpiry };
-            const budgets = [{ name: "db", disruptionsAllowed: 0, pods: ["0-0"], disrupted }];
-            Object.assign(ports.pods, { budgets: async () => budgets, obstacles: async () => [] });
-            const found = primaryBudgets({ pods: await ports.pods.evictable(["w1"]), budgets });
+            const status = {
+                disruptionsAllowed: 0,
+                desiredHealthy: 1 - allowedAfterExpiry,
+                disruptedPods: { "0-0": "" },
+            };
+            const budget = { metadata: { namespace: "shop", name: "db" }, spec: { selector: {} }, status };
+            changeObjects(host.reads, "policy/v1/poddisruptionbudgets", () => [budget]);
+            const found = primaryBudgets({ pods: host.pods, budgets: await readBudgets(host.reads) });
             await recordWorkloads({ ...host.scope, ports }, undefined);
             assert.deepEqual([await drain(), found], [[delay], primaries]);
         });

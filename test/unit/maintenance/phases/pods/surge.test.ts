@@ -11,6 +11,9 @@ import { settle } from "../../engine/simulation/simControllers";
 import { idleWorld, type World } from "../../engine/simulation/world";
 import { healthyPods } from "../../engine/simulation/worldRules";
 import { RebootingHost } from "../rebootingHost";
+import { evictable } from "../../../../../maintenance/drain/evictablePods";
+import { patchPods, changeObjects } from "../../../../fakes/memoryReads";
+import { writingTo, podObject, unschedulableStatus } from "../../../../fakes/podObjects";
 
 /** w1 is cordoned and has a Deployment's only pod. Records the lowest number of ready pods. */
 function setUp(together = ["w1"]) {
@@ -41,26 +44,22 @@ describe("the only pod of a Deployment", () => {
     it("keeps running until the new one serves elsewhere, so that the drain has nothing to evict", async () => {
         const { world, ports, scope, nodes, leastReady } = setUp();
         await surge.run(scope);
-        assert.deepEqual(await ports.pods.evictable(["w1"]), []);
+        assert.deepEqual(await evictable(ports.reads, ["w1"]), []);
         assert.deepEqual([nodes(), leastReady(), world.restarts.length], [["w2"], 1, 1]);
     });
 
     it("is kept if it has got local data while the new one was starting", async () => {
         const { world, ports, scope } = setUp();
-        const { evictable } = ports.pods;
-        const localVolumes = [{ name: "data", text: "emptyDir data" }];
-        ports.pods.localVolumes = async (pods) => new Map(pods.map(({ uid }) => [uid, localVolumes]));
-        ports.pods.evictable = async (nodes) =>
-            (await evictable(nodes)).map((pod) => (world.restarts.length > 0 ? { ...pod, localVolumes } : pod));
+        patchPods(ports.reads, () => world.restarts.length > 0 && { spec: writingTo("data") });
         await assert.rejects(surge.run(scope), /would lose its data in emptyDir data/);
         assert.ok(world.pods.has("web-0"));
     });
 
     /** Returns for how long kubelet stays paused after the rollout has deleted the old pod. */
-    async function delayAfter(startup: number, pod = {}, { isHeld = true } = {}) {
+    async function delayAfter(startup: number, spec = {}, { isHeld = true } = {}) {
         const { world, ports, scope, warnings } = setUp();
-        const [{ restart }, { pause }, { evictable }] = [ports.rollouts, ports.clock, ports.pods];
-        ports.pods.evictable = async (nodes) => (await evictable(nodes)).map((each) => ({ ...each, ...pod }));
+        const [{ restart }, { pause }] = [ports.rollouts, ports.clock];
+        patchPods(ports.reads, () => ({ spec }));
         ports.rollouts.restart = async (...order) => {
             await restart(...order);
             world.pods.get("web-1")!.readyAt = world.now + startup;
@@ -87,7 +86,12 @@ describe("the only pod of a Deployment", () => {
             assert.match((await delayAfter(startup, {}, { isHeld: false })).warnings, /web-0.*SIGTERM delay/));
 
     it("needs no pause if it has a preStop hook", async () =>
-        assert.deepEqual(await delayAfter(3000, { sleepSeconds: 5 }), { seconds: 0, warnings: "" }));
+        assert.deepEqual(
+            await delayAfter(3000, {
+                containers: [{ name: "app", lifecycle: { preStop: { sleep: { seconds: 5 } } } }],
+            }),
+            { seconds: 0, warnings: "" },
+        ));
 
     it("is left to the drain if its owner cannot create the new one first", async () => {
         const { world, ports, notes, scope } = setUp();
@@ -134,15 +138,12 @@ describe("the only pod of a Deployment", () => {
         assert.deepEqual([nodes(), world.restarts.length], [["w2"], 1]);
     });
 
-    const podWith = (uid, container) => ({
-        metadata: { uid },
-        status: {
-            containerStatuses: [{ restartCount: 0, imageID: "web@sha256:1", state: { running: {} }, ...container }],
-        },
+    const statusWith = (container) => ({
+        containerStatuses: [{ restartCount: 0, imageID: "web@sha256:1", state: { running: {} }, ...container }],
     });
 
     /** The new pod does not become ready. */
-    function setUpStuck(evidence = {}) {
+    function setUpStuck({ container, refusal } = {}) {
         const context = setUp();
         const { world, ports } = context;
         const { restart } = ports.rollouts;
@@ -150,8 +151,17 @@ describe("the only pod of a Deployment", () => {
             await restart(pod);
             for (const each of world.pods.values()) if (each.uid !== "web-0") each.readyAt = Infinity;
         };
-        const pods = [podWith("web-0", {}), podWith("web-1", evidence.container)];
-        ports.replacementPods.evidence = async () => ({ pods, events: [], refusals: [], ...evidence });
+        patchPods(ports.reads, ({ metadata }) => ({ status: statusWith(metadata.uid === "web-0" ? {} : container) }));
+        if (refusal !== undefined) {
+            changeObjects(ports.reads, "v1/pods", (pods) => pods.filter(({ metadata }) => metadata.uid === "web-0"));
+            changeObjects(ports.reads, "apps/v1/replicasets", (sets) => sets.map((set) => ({ ...set, status: {} })));
+            changeObjects(ports.reads, "v1/events", async () => {
+                const [{ metadata }] = await ports.reads.list("apps/v1/replicasets");
+                return [
+                    { metadata, involvedObject: metadata, type: "Warning", reason: "FailedCreate", message: refusal },
+                ];
+            });
+        }
         return context;
     }
 
@@ -159,7 +169,7 @@ describe("the only pod of a Deployment", () => {
         ["has crashed", { container: { restartCount: 2 } }],
         ["does not start (ImagePullBackOff)", { container: { state: { waiting: { reason: "ImagePullBackOff" } } } }],
         ["is not ready, and runs another image", { container: { imageID: "web@sha256:2" } }],
-        ["is rejected (no team label)", { pods: [], refusals: [{ message: "no team label" }] }],
+        ["is rejected (no team label)", { refusal: "no team label" }],
     ])
         it(`keeps running, and blocks the host, if the new one ${cause}`, async () => {
             const { world, scope, nodes, leastReady } = setUpStuck(evidence);
@@ -189,11 +199,16 @@ describe("the only pod of a Deployment", () => {
 
     it("is left to the drain within seconds if no node takes a second pod", async () => {
         const { world, ports, scope, warnings, nodes } = setUpStuck();
-        const pending = { namespace: "default", owner: "Deployment/web", verdict: "2 Insufficient cpu" };
-        ports.replacementPods.unschedulable = async () => (world.pods.has("web-1") ? [pending] : []);
+        const pending = {
+            ...podObject({ namespace: "default", name: "web-1", owner: "Deployment/web" }),
+            status: unschedulableStatus("2 Insufficient cpu"),
+        };
+        changeObjects(ports.reads, "v1/pods", (pods) =>
+            world.pods.has("web-1") ? [...pods.filter(({ metadata }) => metadata.uid !== "web-1"), pending] : pods,
+        );
         const before = world.now;
         await surge.run(scope);
-        assert.match(warnings.join(), /finds no node for a second pod \(2 Insufficient cpu\)/);
+        assert.match(warnings.join(), /finds no node for a second pod \(.*2 Insufficient cpu\)/);
         assert.deepEqual(nodes(), ["w1"]);
         assert.ok(world.now - before < 15_000);
     });

@@ -4,6 +4,7 @@ import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
 import { evictStorage } from "../../../../../maintenance/phases/pods/evictStorage";
 import { surge } from "../../../../../maintenance/phases/pods/surge";
 import { RebootingHost } from "../rebootingHost";
+import { changeObjects } from "../../../../fakes/memoryReads";
 
 /** A host with a drain timeout of 60 s, whose pods all terminate this long after their eviction. */
 function hostWithPods(endAfter: number, ...pods: Partial<EvictablePod>[]): RebootingHost {
@@ -39,7 +40,7 @@ describe("a pod whose grace period is longer than the drain timeout", () => {
         const host = hostWithPods(3600, { graceSeconds: 90, owner: "StatefulSet/db" });
         const [first] = host.pods;
         host.pod("db-1", { graceSeconds: 90, owner: "StatefulSet/db" });
-        host.lacking = () => (host.done.includes("evict db-0") && host.clock.monotonic() < 100_000 ? ["db-0"] : []);
+        host.missing = () => Number(host.done.includes("evict db-0") && host.clock.monotonic() < 100_000);
         const { clock } = host;
         host.clock = {
             ...clock,
@@ -54,7 +55,7 @@ describe("a pod whose grace period is longer than the drain timeout", () => {
 
     it("lengthens no wait for an owner that is short for another reason", async () => {
         const host = hostWithPods(7200, { graceSeconds: 3600, owner: "Deployment/web" });
-        host.lacking = () => ["1 of 2 pods available"];
+        host.missing = () => 1;
         await assert.rejects(evictRest.run(host.scope), /is not safe to evict/);
         assert.equal(host.clock.monotonic(), 60_000);
     });
@@ -68,12 +69,11 @@ describe("a pod whose grace period is longer than the drain timeout", () => {
     it("is queried again if an API server does not respond", async () => {
         for (const failing of [1, 2, 3, 4]) {
             const host = hostWithPods(100, { graceSeconds: 90, owner: "Deployment/db" });
-            const { pods } = host.scope.ports;
             let queries = 0;
-            const evictable: typeof pods.evictable = (names) =>
-                ++queries === failing ? Promise.reject(new Error("connection refused")) : pods.evictable(names);
-            const ports = { ...host.scope.ports, pods: { ...pods, evictable } };
-            await surge.run({ ...host.scope, ports });
+            changeObjects(host.reads, "v1/pods", (pods, { node }) =>
+                node === "w1" && ++queries === failing ? Promise.reject(new Error("connection refused")) : pods,
+            );
+            await surge.run(host.scope);
             assert.ok(queries > failing);
         }
     });

@@ -17,9 +17,6 @@ describe("an outage that the plan has announced @slow", () => {
         // The simulated clock drives no timer.
         mock.timers.enable({ apis: ["setInterval"] });
         before("hosts", "reboot", () => mock.timers.tick(1000));
-        operator.inject(({ pods }) => {
-            pods.risks = async () => ({ db: { readyReplicas: 1, unprobed: [] } });
-        });
     });
     afterEach(() => {
         mock.timers.reset();
@@ -36,15 +33,9 @@ describe("an outage that the plan has announced @slow", () => {
     const failDuring = (host) => before("nodes", "uncordon", (name) => name === host && prober.send(30, { ok: false }));
     const rebooted = () => [...world.hosts].filter(([, { boots }]) => boots > 0).map(([name]) => name);
     const neverReady = () =>
-        operator.inject(({ pods }) => {
+        before("reads", "read", () => {
             const evicted = world.pods.get("db");
-            for (const method of ["lacking", "unsettled"]) {
-                const original = pods[method];
-                pods[method] = (...args) => {
-                    if (evicted.evictedFrom) evicted.readyAt = Infinity;
-                    return original(...args);
-                };
-            }
+            if (evicted.evictedFrom) evicted.readyAt = Infinity;
         });
 
     async function exits(expected, line) {

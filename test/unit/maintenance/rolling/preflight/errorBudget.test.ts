@@ -47,7 +47,15 @@ describe("a run that measures @slow", () => {
             for (const [uid, node] of ["w1", ...Array(8).fill("w2")].entries())
                 world.pods.set(`many-${uid}`, { uid: `many-${uid}`, owner: "many", storage: false, node, readyAt: 0 });
             let isSpreading = false;
-            before("pods", "spreads", () => (isSpreading = true));
+            // Once the hosts are back, only the restoration of the spread lists the Services of all namespaces.
+            before("reads", "list", (resource, where) => {
+                isSpreading ||=
+                    resource === "v1/services" &&
+                    where === undefined &&
+                    world.hosts.get("w1").boots > 0 &&
+                    [...world.hosts.values()].every(({ cordonedBy }) => cordonedBy === undefined) &&
+                    (hosts === "--host w1" || world.hosts.get("w3").boots > 0);
+            });
             before("pods", "evict", (_, { dryRun }) => isSpreading && !dryRun && prober.send(1, FAILED));
             const text = await exits(5, `reboot ${hosts} ${APPLICATION}`);
             assert.match(text, /default\/many is not restored: .*failed.*budget is 0\n/);

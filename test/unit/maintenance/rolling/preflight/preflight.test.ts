@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { drainRecordSchema } from "../../../../../maintenance/ports/drains";
 import { Operator } from "./operator";
+import { addObjects } from "../../../../fakes/memoryReads";
+import { ownerObject } from "../../../../fakes/podObjects";
 
 const KURED = { kind: "kured", namespace: "kube-system", name: "kured" };
 const DISABLED = "kubelet would not start at boot: run `systemctl enable kubelet`";
@@ -18,7 +20,7 @@ const firingAlert = ({ world }: Operator) => (world.blockers = () => [{ name: "D
 const earlierFault = (operator: Operator) => {
     const workloads = [{ host: "w2", namespace: "shop", owner: "Deployment/web", readyBefore: 2 }];
     operator.world.faults = { "run-0": { nodes: [], workloads } };
-    operator.inject(({ pods }) => (pods.unsettled = async () => ["Deployment shop/web has 0 of 2 pods ready"]));
+    operator.inject(({ reads }) => addObjects(reads, "apps/v1/deployments", [ownerObject("web", 2, 0)]));
 };
 
 /** Each safeguard with a fault that only it finds, and the commands that it applies to. */

@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
+import { replicaOf } from "../../engine/simulation/simControllers";
 import { assertNothingBroken, assertNothingLeft } from "../../engine/simulation/invariants";
 import { Operator } from "./operator";
+import { changeObjects, patchPods } from "../../../../fakes/memoryReads";
+import { writingTo } from "../../../../fakes/podObjects";
+import { ApiError } from "../../../../../maintenance/ports/apiErrors";
 
 describe("the spread of pods after a run, through the commands @simulation", () => {
     let operator, world;
@@ -12,18 +16,21 @@ describe("the spread of pods after a run, through the commands @simulation", () 
     const nodesOf = (name) =>
         [...world.pods.values()].flatMap(({ owner, node }) => (owner === name ? [node] : [])).sort();
     const reboot = () => operator.quorate("reboot --role worker --yes");
-    /** Changes the ports once the last host is back. */
+    /** Changes the ports once the last host is back, and the run reads the spread, for which it lists all Services. */
     const afterLastHost = (change) =>
         operator.inject((ports) => {
-            const { spreads } = ports.pods;
-            let isChanged = false;
-            ports.pods.spreads = (wanted) => (isChanged || change(faults), (isChanged = true), spreads(wanted));
             const faults = {};
+            let isChanged = false;
+            changeObjects(ports.reads, "v1/services", (services, { namespace }) => {
+                const isBack = ["w1", "w2", "w3"].every((name) => world.hosts.get(name).boots > 0);
+                if (isChanged || namespace !== undefined || !isBack) return services;
+                isChanged = true;
+                change(faults, ports.reads);
+                return services;
+            });
             for (const [port, name] of [
                 ["pods", "evict"],
-                ["pods", "risks"],
-                ["pods", "tryReplacements"],
-                ["pods", "lacking"],
+                ["pods", "tryCreate"],
                 ["kubelets", "pause"],
             ]) {
                 const call = ports[port][name];
@@ -86,15 +93,18 @@ describe("the spread of pods after a run, through the commands @simulation", () 
         assert.match(text, /moved 1 pod; 1 workload not spread as declared\n/);
     });
 
-    const hasData = (ports) => {
-        const { spreads } = ports.pods;
-        const localVolumes = [{ text: "emptyDir data at /data", staysOnNode: false }];
-        ports.pods.spreads = async (wanted) =>
-            (await spreads(wanted)).map((each) => ({
-                ...each,
-                pods: each.pods.map((pod) => ({ ...pod, localVolumes })),
-            }));
-    };
+    const hasData = ({ reads }) =>
+        patchPods(
+            reads,
+            ({ spec }) =>
+                world.hosts.get("w3").boots > 0 && {
+                    spec: {
+                        ...writingTo("data"),
+                        containers: [{ ...spec.containers[0], ...writingTo("data").containers[0] }],
+                    },
+                },
+        );
+    const reading = (change) => () => afterLastHost((_, reads) => change(reads));
     const failing = (name, call) => () => afterLastHost((faults) => (faults[name] = call));
     for (const [what, inject, reason] of [
         [
@@ -103,16 +113,28 @@ describe("the spread of pods after a run, through the commands @simulation", () 
             /refused \(no budget\)/,
         ],
         ["kubelet cannot be paused", failing("pause", () => ({ kind: "unsafe", reason: "a probe" })), /SIGTERM cannot/],
-        ["it has no readiness probe", failing("risks", ([{ uid }]) => ({ [uid]: { unprobed: ["app"] } })), /readiness/],
-        ["a replica has just failed", failing("lacking", () => ["it has 2 of 3 pods"]), /2 of 3/],
-        ["it has local data", () => operator.inject(hasData), /emptyDir/],
-        ["the API fails", failing("risks", () => Promise.reject(new Error("no route"))), /no route/],
-        ["an alert fires", () => afterLastHost(() => (world.blockers = () => [{ name: "DiskFull" }])), /DiskFull/],
         [
-            "a new pod would be rejected",
-            failing("tryReplacements", () => [{ workload: "default/Deployment/web", kind: "rejected", reason: "no" }]),
-            /dry run/,
+            "it has no readiness probe",
+            reading((reads) =>
+                patchPods(reads, ({ spec }) => ({
+                    spec: { containers: [{ ...spec.containers[0], readinessProbe: undefined }] },
+                })),
+            ),
+            /readiness/,
         ],
+        [
+            "a replica has just failed",
+            reading((reads) => changeObjects(reads, "v1/pods", (pods, { labels }) => (labels ? pods.slice(1) : pods))),
+            /2 of 3/,
+        ],
+        ["it has local data", () => operator.inject(hasData), /emptyDir/],
+        [
+            "the API fails",
+            reading((reads) => changeObjects(reads, "v1/services", () => Promise.reject(new Error("no route")))),
+            /no route/,
+        ],
+        ["an alert fires", () => afterLastHost(() => (world.blockers = () => [{ name: "DiskFull" }])), /DiskFull/],
+        ["a new pod would be rejected", failing("tryCreate", () => new ApiError(403, "no", [])), /dry run/],
     ])
         it(`is named and not moved if ${what}, and the run succeeds`, async () => {
             inject();
@@ -147,13 +169,13 @@ describe("the spread of pods after a run, through the commands @simulation", () 
         afterLastHost((faults) => {
             faults.evict = async (pod, options, evict) => {
                 const result = await evict(pod, options);
-                if (!options.dryRun) world.pods.get(pod.uid).readyAt = Infinity;
+                if (!options.dryRun) replicaOf(world, pod.uid).readyAt = Infinity;
                 return result;
             };
         });
         const { code, text } = await reboot();
         assert.equal(code, 4, text);
-        assert.match(text, /moved 2 pods;.*not healthy afterwards: .* is not ready/);
+        assert.match(text, /moved 2 pods;.*not healthy afterwards: .* has \d of \d pods available/);
         assert.equal((await reboot()).code, 4);
     });
 
@@ -164,7 +186,7 @@ describe("the spread of pods after a run, through the commands @simulation", () 
             start = world.now;
             faults.evict = async (pod, options, evict) => {
                 const result = await evict(pod, options);
-                if (!options.dryRun) world.pods.get(pod.uid).readyAt += 100_000;
+                if (!options.dryRun) replicaOf(world, pod.uid).readyAt += 100_000;
                 return result;
             };
         });

@@ -4,6 +4,8 @@ import { sampleInventory } from "../../../../../fakes/sampleCluster";
 import { random } from "../../../engine/simulation/random";
 import { simPorts } from "../../../engine/simulation/simPorts";
 import { idleWorld } from "../../../engine/simulation/world";
+import { podObject, ownerObject } from "../../../../../fakes/podObjects";
+import { addObjects, changeObjects } from "../../../../../fakes/memoryReads";
 
 const NOTHING = { drained: [], rebootRequiredOf: [], inProgress: [] };
 
@@ -50,17 +52,28 @@ describe("the facts before a reboot", () => {
     const FLANNEL = {
         node: "w1",
         key: "kube-system/DaemonSet/flannel",
-        text: "flannel-1 is not ready",
+        text: "kube-system/flannel-1 is not ready",
         isRecent: true,
     };
+    const flannel = podObject({
+        namespace: "kube-system",
+        name: "flannel-1",
+        owner: "DaemonSet/flannel",
+        node: "w1",
+        serves: false,
+    });
 
     it("record before a plan what stays broken, as a baseline unless the run is strict", async () => {
         const { ports, gather, beforePlan, reported } = setUp();
+        const conditions = [{ type: "Ready", status: "False", lastTransitionTime: "2000-01-01T00:00:00Z" }];
+        const crashed = podObject({ namespace: "default", name: "a-1", owner: "Deployment/a", node: "w2" });
+        addObjects(ports.reads, "v1/pods", [flannel, { ...crashed, status: { conditions } }]);
+        addObjects(ports.reads, "apps/v1/deployments", [ownerObject("a", 3, 2, "default")]);
+        const text = "Deployment default/a has 2 of 3 pods available";
         const faults = [
             FLANNEL,
-            { node: "w2", key: "default/Deployment/a", ready: 2, text: "2 of 3", isRecent: false },
+            { node: "w2", key: "default/Deployment/a", ready: 2, text, isDegraded: true, isRecent: false },
         ];
-        ports.pods.faults = () => Promise.resolve(faults);
         const drained = ["w1", "w2", "w3"];
         assert.deepEqual((await gather({ drained, beforePlan })).baseline, {
             ready: { "default/Deployment/a": 2 },
@@ -75,24 +88,22 @@ describe("the facts before a reboot", () => {
 
     it("omit faults that clear during planning, and the pods of a node that is down", async () => {
         const { ports, gather, beforePlan } = setUp();
-        let polls = 0;
-        ports.pods.faults = () => Promise.resolve((polls += 1) < 5 ? [FLANNEL] : []);
+        const end = ports.clock.monotonic() + 4000;
+        changeObjects(ports.reads, "v1/pods", (pods) => (ports.clock.monotonic() < end ? [...pods, flannel] : pods));
         assert.deepEqual((await gather({ drained: ["w1"], beforePlan })).faults, []);
-        assert.equal(polls, 5);
+        assert.ok(ports.clock.monotonic() >= end && ports.clock.monotonic() < end + 2000);
         const nodes = await ports.nodes.list();
         ports.nodes.list = () => Promise.resolve(nodes.map((node) => ({ ...node, ready: node.name !== "w1" })));
-        polls = 0;
+        addObjects(ports.reads, "v1/pods", [flannel]);
         assert.deepEqual((await gather({ drained: ["w1"], beforePlan })).faults, []);
-        assert.equal(polls, 0);
     });
 
     it("name as blocked only pods that are still blocked once unready pods are ready", async () => {
         const { world, ports, gather, beforePlan } = setUp();
         world.pods.set("a-1", { uid: "a-1", owner: "a", storage: false, node: "w1", readyAt: 0 });
-        const budget = { namespace: "default", name: "a", disruptionsAllowed: 0, pods: ["a-1"] };
-        ports.pods.budgets = () => Promise.resolve([budget]);
+        world.budgets = [{ owner: "a", minAvailable: 1 }];
         let isReady = false;
-        ports.pods.faults = () => Promise.resolve(isReady ? [] : [FLANNEL]);
+        changeObjects(ports.reads, "v1/pods", (pods) => (isReady ? pods : [...pods, flannel]));
         ports.pods.evict = () =>
             Promise.resolve(isReady ? { kind: "evicted" } : { kind: "blocked", budget: "default/a", reason: "short" });
         const { pause } = ports.clock;
