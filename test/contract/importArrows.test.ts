@@ -76,6 +76,11 @@ describe("an import", () => {
         ],
         ["maintenance/phases/gate/gate.ts", "../../actions/actions", /maintenance\/phases may import itself, /],
         ["maintenance/ports/pods.ts", "../adapters/ssh/remote", /maintenance\/ports may import itself, base\./],
+        [
+            "maintenance/drain/podRisks.ts",
+            "../adapters/kubernetes/client/apiCaller",
+            /maintenance\/drain may import itself, /,
+        ],
         ["maintenance/adapters/ssh/ssh.ts", "../open/openClusterPorts", /maintenance\/adapters may import itself, /],
         ["maintenance/rolling/preflight/gates.ts", "../rolling", /maintenance\/rolling\/preflight may import itself, /],
         ["maintenance/engine/runPlan.ts", "../cli/main", /maintenance\/engine may import itself, /],

@@ -59,8 +59,9 @@ describe("directories", () => {
         assert.deepEqual(circles, []);
     });
 
-    it("of the engine, rolling runs and the commands have no import cycle among their files", () => {
-        const files = ["engine", "rolling", "cli/commands"].flatMap((layer) => filesIn(`maintenance/${layer}`));
+    it("of the drain, the API client, the engine, rolling runs and the commands have no import cycle among their files", () => {
+        const layers = ["drain", "adapters/kubernetes/client", "engine", "rolling", "cli/commands"];
+        const files = layers.flatMap((layer) => filesIn(`maintenance/${layer}`));
         const arrows = new Map(files.map((file) => [file, new Set(importsOf(file).map((name) => `${name}.ts`))]));
         assert.ok(arrows.get("maintenance/engine/run.ts")?.has("maintenance/engine/action.ts"));
         assert.deepEqual(
