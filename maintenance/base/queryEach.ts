@@ -12,18 +12,14 @@ interface Answers<T> {
 
 /** Queries these hosts concurrently. */
 export async function queryEach<T>(hosts: readonly string[], query: (host: string) => Promise<T>): Promise<Answers<T>> {
-    const limit = pLimit(PARALLEL);
     const answers: Record<string, T> = {};
     const failed: Record<string, string> = {};
-    const queries = hosts.map((name) =>
-        limit(async () => {
-            try {
-                answers[name] = await query(name);
-            } catch (error) {
-                failed[name] = errorLine(error);
-            }
-        }),
-    );
-    await Promise.all(queries);
+    await pLimit(PARALLEL).map(hosts, async (name) => {
+        try {
+            answers[name] = await query(name);
+        } catch (error) {
+            failed[name] = errorLine(error);
+        }
+    });
     return { answers, failed };
 }

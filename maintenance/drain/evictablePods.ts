@@ -12,6 +12,8 @@ import {
     graceSeconds,
     serves,
     requestsOf,
+    isActive,
+    identityOf,
 } from "./objects/podView";
 import { ownerNames } from "./objects/podOwners";
 import { localState } from "./volumes/localState";
@@ -26,7 +28,7 @@ export async function evictable(reads: ClusterReads, nodes: readonly string[]): 
 /** Whether the pod exists, and has neither finished nor started to terminate. */
 export async function isPresent(reads: ClusterReads, { namespace, name, uid }: PodIdentity): Promise<boolean> {
     const pod = await reads.read("v1/pods", name, namespace);
-    return pod?.metadata?.uid === uid && pod.metadata.deletionTimestamp === undefined && !isFinished(pod);
+    return pod?.metadata?.uid === uid && isActive(pod);
 }
 
 /** What a drain needs to know of a pod. @param owner from {@link ownerNames} */
@@ -35,9 +37,7 @@ export function evictablePod(pod: V1Pod, owner: string): EvictablePod {
     const claims = claimsOf(pod);
     const { priority = 0, preemptionPolicy } = pod.spec ?? {};
     return {
-        namespace: pod.metadata?.namespace ?? "",
-        name: pod.metadata?.name ?? "",
-        uid: pod.metadata?.uid ?? "",
+        ...identityOf(pod),
         node: pod.spec?.nodeName ?? "",
         owner,
         storage: claims.length > 0 || labels[DRAIN_LABEL] === STORAGE_FIRST,

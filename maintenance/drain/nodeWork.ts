@@ -1,7 +1,7 @@
 import type { V1DaemonSet, V1EndpointSlice, V1Pod } from "@kubernetes/client-node";
 import { type OwnDaemonSet, type NodeLocalPods, REMEDIATION_EXCLUSION } from "../ports/nodes";
 import type { ClusterReads } from "../ports/clusterReads";
-import { belongsToNode, controllerOf, isFinished, isMirror, isReady } from "./objects/podView";
+import { belongsToNode, controllerOf, isFinished, isMirror, isReady, qualifiedName } from "./objects/podView";
 import { endpointSlices } from "./objects/endpoints";
 
 // Checks the pods that belong to a node and that a drain does not move: DaemonSet pods and static pods.
@@ -12,7 +12,7 @@ export async function nodeLocalPods(reads: ClusterReads, pods: readonly V1Pod[])
     const uids = new Set(own.map((pod) => controllerOf(pod)?.uid));
     return {
         daemonSets: (await daemonSets(reads)).filter(({ uid }) => uids.has(uid)),
-        staticPods: own.filter(isMirror).map(nameOf),
+        staticPods: own.filter(isMirror).map(qualifiedName),
         containers: own.flatMap(containerIds),
     };
 }
@@ -58,7 +58,7 @@ export async function missingLocalPods(
     const uids = new Set(own.map((pod) => controllerOf(pod)?.uid));
     const gone = before.daemonSets.filter(({ uid }) => !uids.has(uid));
     const currentVersions = new Set((gone.length === 0 ? [] : await daemonSets(reads)).map(version));
-    const mirrors = new Set(own.filter(isMirror).map(nameOf));
+    const mirrors = new Set(own.filter(isMirror).map(qualifiedName));
     return [
         ...gone
             .filter((set) => currentVersions.has(version(set)))
@@ -76,7 +76,7 @@ function terminatedWithoutReplacement(pods: readonly V1Pod[], own: readonly V1Po
     const replaced = new Set(own.map(replacementKey));
     return pods
         .filter((pod) => belongsToNode(pod) && isFinished(pod) && !replaced.has(replacementKey(pod)))
-        .map((pod) => `${nameOf(pod)} has terminated`);
+        .map((pod) => `${qualifiedName(pod)} has terminated`);
 }
 
 /** All DaemonSets, except those whose pods return only after the uncordon. */
@@ -84,7 +84,7 @@ async function daemonSets(reads: ClusterReads): Promise<OwnDaemonSet[]> {
     return (await reads.list("apps/v1/daemonsets"))
         .filter((set) => !avoidsExcludedNodes(set))
         .map((set) => ({
-            name: nameOf(set),
+            name: qualifiedName(set),
             uid: set.metadata?.uid ?? "",
             generation: set.metadata?.generation ?? 0,
         }));
@@ -96,7 +96,7 @@ function version({ uid, generation }: OwnDaemonSet): string {
 
 /** Equal for a pod and its replacement on the same node: the DaemonSet's UID, or a static pod's name. */
 function replacementKey(pod: V1Pod): string | undefined {
-    return isMirror(pod) ? nameOf(pod) : controllerOf(pod)?.uid;
+    return isMirror(pod) ? qualifiedName(pod) : controllerOf(pod)?.uid;
 }
 
 /** Names a DaemonSet or static pod so that its replacement has the same key. */
@@ -105,17 +105,13 @@ export function localPodKey(pod: V1Pod): string {
     return isMirror(pod) ? `${namespace}/Pod/${name}` : `${namespace}/DaemonSet/${controllerOf(pod)?.name}`;
 }
 
-function nameOf({ metadata }: V1Pod | V1DaemonSet): string {
-    return `${metadata?.namespace}/${metadata?.name}`;
-}
-
 function containerIds({ status }: V1Pod): string[] {
     return (status?.containerStatuses ?? []).flatMap(({ containerID }) => containerID ?? []);
 }
 
 /** Ready is not enough: until kubelet updates its status, a pod still shows its containers from before the reboot. */
 function whyUnready(pod: V1Pod, staleContainerIds: ReadonlySet<string>): string[] {
-    const name = nameOf(pod);
+    const name = qualifiedName(pod);
     if (pod.metadata?.deletionTimestamp !== undefined) return [`${name} is being replaced`];
     if (containerIds(pod).some((id) => staleContainerIds.has(id)))
         return [`${name} still reports its status from before the reboot`];

@@ -10,7 +10,7 @@ import { readEach } from "../base/readEach";
 import { orEmpty } from "../ports/apiErrors";
 import { eligibleNodes } from "./scheduling/placement";
 import { ownerNames } from "./objects/podOwners";
-import { serves } from "./objects/podView";
+import { serves, qualifiedName } from "./objects/podView";
 import { hasTightQuota } from "./scheduling/quotas";
 
 /** The labels by which a Service can select one pod of a StatefulSet. */
@@ -45,9 +45,7 @@ export async function podRisks(reads: ClusterReads, pods: readonly EvictablePod[
             unprobed: unprobed.get(uid) ?? [],
             runsToCompletion: owner.startsWith("Job/") || (pod.spec?.restartPolicy ?? "Always") !== "Always",
             ...(competing.has(uid) && { sharesQuota: true }),
-            pauseBlockers: fragile
-                .get(pod.spec?.nodeName)
-                ?.map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`),
+            pauseBlockers: fragile.get(pod.spec?.nodeName)?.map(qualifiedName),
         };
     }
     return risks;

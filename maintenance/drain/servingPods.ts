@@ -7,7 +7,7 @@ import { endpointSlices } from "./objects/endpoints";
 import { localPodKey } from "./nodeWork";
 import { orEmpty } from "../ports/apiErrors";
 import { podsOnNodes } from "./objects/podsOnNodes";
-import { belongsToNode } from "./objects/podView";
+import { belongsToNode, qualifiedName, identityOf } from "./objects/podView";
 
 /** What one Service means for one of its endpoints. */
 interface Membership extends Pick<ServingPod, "isReplaceable" | "servesUdp" | "hasLocalNodePort"> {
@@ -24,17 +24,14 @@ export async function servingPods(reads: ClusterReads, nodes: readonly string[])
     const services = await readEach([...new Set(slices.map(({ metadata }) => metadata?.namespace))], (namespace) =>
         orEmpty(reads.list("v1/services", { namespace })),
     );
-    const byName = new Map(services.flat().map((each) => [`${each.metadata?.namespace}/${each.metadata?.name}`, each]));
+    const byName = new Map(services.flat().map((each) => [qualifiedName(each), each]));
     const memberships = [...Map.groupBy(slices, serviceOf)].flatMap(([name, own]) => membersOf(own, byName.get(name)));
     const byPod = Map.groupBy(memberships, ({ uid }) => uid);
     return pods.flatMap((pod) => {
-        const { namespace = "", name = "", uid = "" } = pod.metadata ?? {};
-        const own = byPod.get(uid);
+        const own = byPod.get(pod.metadata?.uid ?? "");
         if (own === undefined) return [];
         return {
-            namespace,
-            name,
-            uid,
+            ...identityOf(pod),
             node: pod.spec?.nodeName ?? "",
             nodeWorkload: belongsToNode(pod) ? localPodKey(pod) : undefined,
             isReplaceable: own.some(({ isReplaceable }) => isReplaceable),

@@ -1,7 +1,7 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import { OUT_OF_SERVICE_TAINT, type StrandedPods } from "../ports/nodes";
 import { localPodKey } from "./nodeWork";
-import { belongsToNode, claimsOf, isFinished, tolerates } from "./objects/podView";
+import { belongsToNode, claimsOf, isFinished, tolerates, qualifiedName } from "./objects/podView";
 
 /** Sorts the pods of a dead node by what the out-of-service taint does to them. Pure. */
 export function strandedPods(pods: readonly V1Pod[]): StrandedPods {
@@ -16,13 +16,9 @@ export function strandedPods(pods: readonly V1Pod[]): StrandedPods {
     const wasReady = ({ status }: V1Pod): boolean =>
         status?.conditions?.some((each) => each.type === "ContainersReady" && each.status === "True") === true;
     return {
-        leaving: leaving.map(nameOf),
-        tolerating: movable.filter(stays).map(nameOf),
+        leaving: leaving.map(qualifiedName),
+        tolerating: movable.filter(stays).map(qualifiedName),
         claims: leaving.flatMap(claimsOf),
         unready: running.filter((pod) => belongsToNode(pod) && !wasReady(pod)).map(localPodKey),
     };
-}
-
-function nameOf({ metadata }: V1Pod): string {
-    return `${metadata?.namespace}/${metadata?.name}`;
 }

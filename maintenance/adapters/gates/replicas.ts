@@ -2,7 +2,8 @@ import type { V1EndpointSlice, V1Service } from "@kubernetes/client-node";
 import { orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
 import { readJson } from "../kubernetes/client/apiRead";
-import { listPages } from "../kubernetes/client/listPages";
+import { slicesOf } from "../../drain/objects/endpoints";
+import { freshReads } from "../kubernetes/client/freshReads";
 
 /** One server behind a Service. */
 export interface Replica {
@@ -22,10 +23,7 @@ export async function replicasOf(api: ApiCaller, service: string): Promise<Repli
     const [port, name, ...scheme] = target.split(":").reverse();
     const [found, slices] = await Promise.all([
         orUndefined(readJson<V1Service>(api, `/api/v1/namespaces/${namespace}/services/${name}`)),
-        listPages<V1EndpointSlice>(api, {
-            path: `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices`,
-            query: { labelSelector: `kubernetes.io/service-name=${name}` },
-        }),
+        slicesOf(freshReads(api), namespace, name),
     ]);
     const servicePort = found?.spec?.ports?.find((each) => each.name === port || String(each.port) === port);
     const pods = servicePort === undefined ? [] : podsOf(slices, servicePort.name ?? "");

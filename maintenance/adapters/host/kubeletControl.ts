@@ -10,6 +10,7 @@ import { listPages } from "../kubernetes/client/listPages";
 import { restartsAfterOneTimeout } from "../../drain/podRisks";
 import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
+import { freshReads } from "../kubernetes/client/freshReads";
 
 /** The default before Kubernetes 1.32; later versions have 50 s. */
 const DEFAULT_GRACE_PERIOD = "40s";
@@ -19,18 +20,17 @@ const SHARE_OF_GRACE_PERIOD = 0.75;
 const LEASE_AGE_MILLISECONDS = 1000;
 /** For systemd to stop or start kubelet. */
 const UNIT_CHANGE = Duration.seconds(45);
+const CONTROLLER_MANAGER = { matchLabels: { component: "kube-controller-manager" } };
 
 /** Pauses kubelets over SSH, within the limits that the cluster's own settings imply. */
 export function openKubeletControl(remote: Remote, inventory: ClusterInventory, api: ApiCaller): KubeletControl {
     const { run, at } = openHostScripts(remote, inventory, Duration.seconds(10));
+    const reads = freshReads(api);
     return {
         async pause(host, limits) {
             const [pods, managers, [lease]] = await Promise.all([
-                listPages<V1Pod>(api, { path: "/api/v1/pods", query: { fieldSelector: `spec.nodeName=${host}` } }),
-                listPages<V1Pod>(api, {
-                    path: "/api/v1/namespaces/kube-system/pods",
-                    query: { labelSelector: "component=kube-controller-manager" },
-                }),
+                reads.list("v1/pods", { node: host }),
+                reads.list("v1/pods", { namespace: "kube-system", labels: CONTROLLER_MANAGER }),
                 listPages<V1Lease>(api, {
                     path: "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases",
                     query: { fieldSelector: `metadata.name=${host}` },

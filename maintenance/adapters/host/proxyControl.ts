@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import type { V1PodStatus, V1Pod } from "@kubernetes/client-node";
+import type { V1Pod } from "@kubernetes/client-node";
 import { z } from "zod";
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
@@ -44,14 +44,12 @@ export function openProxyControl(remote: Remote, inventory: ClusterInventory, ap
     const { run } = openHostScripts(remote, inventory, Duration.seconds(30));
     return {
         async list() {
-            return (await listPages<V1Pod & { readonly status?: Pick<V1PodStatus, "hostIPs"> }>(api, PODS))
-                .filter(serves)
-                .map(({ metadata, spec, status }) => ({
-                    node: spec?.nodeName ?? "",
-                    address: status?.hostIP ?? "",
-                    families: (status?.hostIPs ?? [{ ip: status?.hostIP ?? "" }]).map(({ ip }) => familyOf(ip)),
-                    instance: status?.containerStatuses?.[0]?.containerID ?? metadata?.uid ?? "",
-                }));
+            return (await listPages<V1Pod>(api, PODS)).filter(serves).map(({ metadata, spec, status }) => ({
+                node: spec?.nodeName ?? "",
+                address: status?.hostIP ?? "",
+                families: (status?.hostIPs ?? [{ ip: status?.hostIP ?? "" }]).map(({ ip }) => familyOf(ip)),
+                instance: status?.containerStatuses?.[0]?.containerID ?? metadata?.uid ?? "",
+            }));
         },
         async lastSyncs(from, proxies) {
             const addresses = proxies.flatMap(({ address }) => (isIP(address) ? [bracketed(address)] : []));

@@ -6,6 +6,7 @@ import type { ApiCaller } from "./client/apiCaller";
 import { freshReads } from "./client/freshReads";
 import { labelTest } from "../../drain/objects/labelSelector";
 import { listPages } from "./client/listPages";
+import { qualifiedName } from "../../drain/objects/podView";
 
 interface Metadata {
     readonly namespace: string;
@@ -93,9 +94,7 @@ function withBackups(
             createdAt: new Date(creationTimestamp),
             last: ended[0],
             completedAt: ended.find(({ phase }) => phase === COMPLETED)?.startedAt,
-            skippedClaims: onHostPaths
-                .filter((claim) => covers(spec.template ?? {}, claim))
-                .map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`),
+            skippedClaims: onHostPaths.filter((claim) => covers(spec.template ?? {}, claim)).map(qualifiedName),
         };
     });
 }

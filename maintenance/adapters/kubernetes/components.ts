@@ -7,6 +7,7 @@ import { readEach } from "../../base/readEach";
 import { freshReads } from "./client/freshReads";
 import { componentCrashes } from "./componentCrashes";
 import { sandboxFailures } from "./sandboxFailures";
+import { isReady } from "../../drain/objects/podView";
 
 /** Components over the Kubernetes API. */
 export function openComponents(
@@ -31,7 +32,7 @@ export function openComponents(
 function daemonSetFacts(set: V1DaemonSet, excused: readonly V1Pod[]): ReplicaCount {
     const unready = excused
         .filter(({ metadata }) => metadata?.ownerReferences?.some(({ uid }) => uid === set.metadata?.uid))
-        .filter(({ status }) => !status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True"));
+        .filter((pod) => !isReady(pod));
     // A pod that does not tolerate its node's taints counts as misscheduled, and not as desired.
     const nodes = new Set(unready.map(({ spec }) => spec?.nodeName)).size - (set.status?.numberMisscheduled ?? 0);
     return {

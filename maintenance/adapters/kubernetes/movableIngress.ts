@@ -7,7 +7,7 @@ import type { ClusterReads } from "../../ports/clusterReads";
 import { readEach } from "../../base/readEach";
 import { freshReads } from "./client/freshReads";
 import { labelTest } from "../../drain/objects/labelSelector";
-import { belongsToNode, hostPorts, isFinished, isReady } from "../../drain/objects/podView";
+import { belongsToNode, hostPorts, isReady, isActive } from "../../drain/objects/podView";
 import { orEmpty } from "../../ports/apiErrors";
 
 /** The inventory's ingress backends whose servers go up and down as pods move. A DaemonSet's backend is not among them. */
@@ -25,7 +25,7 @@ export async function movableIngress(api: ApiCaller, inventory: ClusterInventory
         const all = await (service ? localPods(reads, service) : hostPortPods(reads, name, port));
         if (all.length === 0 || all.some(belongsToNode)) return [];
         const pods = all
-            .filter((pod) => !isFinished(pod) && pod.metadata?.deletionTimestamp === undefined)
+            .filter(isActive)
             .map((pod) => ({ uid: pod.metadata?.uid ?? "", node: pod.spec?.nodeName, ready: isReady(pod) }));
         return [{ backend, pods }];
     });

@@ -33,6 +33,8 @@ import {
     readResources,
     requestsOf,
     sum,
+    identityOf,
+    qualifiedName,
 } from "../../drain/objects/podView";
 import { readRebooters } from "./rebooters";
 import { readRemediators } from "./remediation";
@@ -68,6 +70,9 @@ const DEFAULT_MAX_PODS = 110;
 /** Nodes that are patched concurrently. */
 const PARALLEL = 20;
 
+/** A merge patch. */
+type NodePatch = Partial<Record<"metadata" | "spec", object>>;
+
 const nodePath = (name: string): string => `/api/v1/nodes/${encodeURIComponent(name)}`;
 
 /** Nodes over the Kubernetes API. @param reads the source of reads, which may be cached */
@@ -76,12 +81,15 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
      * Applies the patch that `change` computes from the current node, with retries on conflict. Undefined means no
      * change.
      */
-    const patch = (name: string, change: (node: V1Node) => object | undefined): Promise<void> =>
+    const patch = (name: string, change: (node: V1Node) => NodePatch | undefined): Promise<void> =>
         retryOnConflict(async () => {
             const node = await readJson<V1Node>(api, nodePath(name));
             const wanted = change(node);
             if (wanted === undefined) return;
-            const body = { ...wanted, metadata: { ...metadataOf(wanted), resourceVersion: resourceVersion(node) } };
+            const body = {
+                ...wanted,
+                metadata: { ...wanted.metadata, resourceVersion: node.metadata?.resourceVersion },
+            };
             await patchBody(api, "merge", { path: nodePath(name), object: body });
         });
     /** Like `patch`, but ignores a deleted node, which has nothing to roll back. */
@@ -121,13 +129,8 @@ export function openNodeControl(api: ApiCaller, reads: ClusterReads = freshReads
             const ended = (await podsOnNodes(reads, [name])).filter(
                 (pod) => belongsToNode(pod) && !isMirror(pod) && isEndedByShutdown(pod),
             );
-            const pods = ended.map(({ metadata }) => ({
-                namespace: metadata?.namespace ?? "",
-                name: metadata?.name ?? "",
-                uid: metadata?.uid ?? "",
-            }));
-            await Promise.all(pods.map((pod) => deletePod(api, pod)));
-            return pods.map((pod) => `${pod.namespace}/${pod.name}`);
+            await Promise.all(ended.map((pod) => deletePod(api, identityOf(pod))));
+            return ended.map(qualifiedName);
         },
         async remove(name) {
             await orUndefined(writeJson(api, "DELETE", { path: nodePath(name) }));
@@ -182,7 +185,7 @@ function loadByNode(pods: readonly V1Pod[]): ReadonlyMap<string, Load> {
     return loads;
 }
 
-function cordonPatch({ metadata, spec }: V1Node, runId: string, exclude: boolean): object | undefined {
+function cordonPatch({ metadata, spec }: V1Node, runId: string, exclude: boolean): NodePatch | undefined {
     const { label, marker } = REMEDIATION_EXCLUSION;
     const labels = labelPatch({
         ...(exclude && metadata?.labels?.[EXCLUSION.label] === undefined && { [EXCLUSION.label]: EXCLUSION.value }),
@@ -196,7 +199,7 @@ function cordonPatch({ metadata, spec }: V1Node, runId: string, exclude: boolean
  * Removes the unschedulable taint together with the cordon, so that the node is schedulable immediately. The node
  * lifecycle controller would remove it too, but tries only once, and gives up after a conflicting write.
  */
-function uncordonPatch(node: V1Node, runId: string): object | undefined {
+function uncordonPatch(node: V1Node, runId: string): NodePatch | undefined {
     const { label, marker } = REMEDIATION_EXCLUSION;
     const present = node.metadata?.labels ?? {};
     const cordonedBy = node.metadata?.annotations?.[CORDONED_BY];
@@ -216,7 +219,7 @@ function labelPatch(labels: Readonly<Record<string, string | null>>): object | u
     return Object.keys(labels).length === 0 ? undefined : { labels };
 }
 
-function taintPatch(node: V1Node, taint: V1Taint, isWanted: boolean): object | undefined {
+function taintPatch(node: V1Node, taint: V1Taint, isWanted: boolean): NodePatch | undefined {
     const others = taintsExcept(node, taint.key);
     if (isWanted === others.length < (node.spec?.taints ?? []).length) return undefined;
     return { spec: { taints: [...others, ...(isWanted ? [taint] : [])] } };
@@ -224,12 +227,4 @@ function taintPatch(node: V1Node, taint: V1Taint, isWanted: boolean): object | u
 
 function taintsExcept({ spec }: V1Node, key: string): V1Taint[] {
     return (spec?.taints ?? []).filter((taint) => taint.key !== key);
-}
-
-function metadataOf(change: object): object {
-    return "metadata" in change ? (change.metadata as object) : {};
-}
-
-function resourceVersion({ metadata }: V1Node): string | undefined {
-    return metadata?.resourceVersion;
 }

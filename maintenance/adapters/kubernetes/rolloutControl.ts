@@ -11,6 +11,7 @@ import { wantedPods } from "../../drain/objects/podOwners";
 import { heldDeployments, restartDenial, rolloutChanges } from "./rolloutChanges";
 import { deploymentOf, isStarting, isStaying, lacking, replicaFailure } from "./rolloutStatus";
 import { surgeObstacle } from "./surgeObstacle";
+import { qualifiedName } from "../../drain/objects/podView";
 
 /** Concurrent requests. */
 const PARALLEL = 20;
@@ -34,8 +35,7 @@ export function openRolloutControl(api: ApiCaller, reads: ClusterReads = freshRe
                 const deployment = await deploymentOf(reads, pod);
                 return deployment !== undefined && isStarting(deployment) ? [pod.uid] : [];
             }),
-        held: async () =>
-            (await orEmpty(heldDeployments(api))).map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`),
+        held: async () => (await orEmpty(heldDeployments(api))).map(qualifiedName),
         abandoned: (pods) => ofEach(pods, (pod) => abandoned(reads, pod)),
         ...rolloutChanges(api),
     };

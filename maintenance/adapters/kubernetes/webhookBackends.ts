@@ -1,16 +1,12 @@
-import type {
-    V1CustomResourceDefinition,
-    V1EndpointSlice,
-    V1Service,
-    V1ValidatingWebhookConfiguration,
-} from "@kubernetes/client-node";
-import { orUndefined } from "../../ports/apiErrors";
+import type { V1CustomResourceDefinition, V1ValidatingWebhookConfiguration } from "@kubernetes/client-node";
 import type { ApiCaller } from "./client/apiCaller";
-import { readJson } from "./client/apiRead";
 import { readEach } from "../../base/readEach";
 import { parseLean } from "./client/leanJson";
 import { listPages } from "./client/listPages";
 import { listedIn } from "./client/listResponse";
+import { freshReads } from "./client/freshReads";
+import type { ClusterReads } from "../../ports/clusterReads";
+import { slicesOf } from "../../drain/objects/endpoints";
 
 interface ServiceName {
     readonly namespace: string;
@@ -41,7 +37,10 @@ export async function webhooksWithoutBackend(api: ApiCaller): Promise<string[]> 
     const nameOf = ({ namespace, name }: ServiceName) => `${namespace}/${name}`;
     const services = new Map(webhooks.map(({ service }) => [nameOf(service), service]));
     const problems = new Map(
-        await readEach([...services], async ([name, service]) => [name, await problemOf(api, service)] as const),
+        await readEach(
+            [...services],
+            async ([name, service]) => [name, await problemOf(freshReads(api), service)] as const,
+        ),
     );
     return webhooks.flatMap(({ title, service, alternative }) => {
         const problem = problems.get(nameOf(service));
@@ -84,17 +83,11 @@ function parseConversions(body: Buffer): object {
     return { ...page, items };
 }
 
-async function problemOf(api: ApiCaller, { namespace, name }: ServiceName): Promise<string | undefined> {
-    const within = `namespaces/${encodeURIComponent(namespace)}`;
-    const service = await orUndefined(
-        readJson<V1Service>(api, `/api/v1/${within}/services/${encodeURIComponent(name)}`),
-    );
+async function problemOf(reads: ClusterReads, { namespace, name }: ServiceName): Promise<string | undefined> {
+    const service = await reads.read("v1/services", name, namespace);
     if (service === undefined) return "does not exist";
     if (service.spec?.type === "ExternalName") return undefined;
-    const slices = await listPages<V1EndpointSlice>(api, {
-        path: `/apis/discovery.k8s.io/v1/${within}/endpointslices`,
-        query: { labelSelector: `kubernetes.io/service-name=${name}` },
-    });
+    const slices = await slicesOf(reads, namespace, name);
     // An empty slice has `endpoints: null`, and an unset condition means ready.
     const isReady = slices.some(({ endpoints }) => endpoints?.some(({ conditions }) => conditions?.ready !== false));
     return isReady ? undefined : "has no ready endpoint";

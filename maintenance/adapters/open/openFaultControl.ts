@@ -1,4 +1,4 @@
-import type { V1EndpointSlice, V1Ingress } from "@kubernetes/client-node";
+import type { V1Ingress } from "@kubernetes/client-node";
 import type { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { ACTIVE_FAULT, CLEAR_FAULT, faultScript, injectScript } from "../../../steps/drill/faultScripts";
@@ -14,6 +14,8 @@ import { apiServers } from "../kubernetes/client/apiUrls";
 import { openLaneSources } from "./openLaneSources";
 import { inventoryHost } from "../ssh/inventoryHost";
 import type { Remote } from "../ssh/remote";
+import { slicesOf } from "../../drain/objects/endpoints";
+import { freshReads } from "../kubernetes/client/freshReads";
 
 /** Injects faults over SSH. @param timeout the timeout of each request */
 export function openFaultControl(
@@ -66,10 +68,7 @@ async function applicationAt(api: ApiCaller, host: string, path: string): Promis
         .filter(({ rank, prefix, name }) => rank >= 0 && path.startsWith(prefix) && name !== undefined)
         .sort((a, b) => a.rank - b.rank || b.prefix.length - a.prefix.length);
     if (route === undefined) return undefined;
-    const slices = await listPages<V1EndpointSlice>(api, {
-        path: `/apis/discovery.k8s.io/v1/namespaces/${route.namespace}/endpointslices`,
-        query: { labelSelector: `kubernetes.io/service-name=${route.name}` },
-    });
+    const slices = await slicesOf(freshReads(api), route.namespace, route.name);
     const ready = slices.flatMap(({ endpoints }) => endpoints ?? []).filter(({ conditions }) => conditions?.ready);
     return { service: `${route.namespace}/${route.name}`, nodes: ready.map(({ nodeName = "" }) => nodeName) };
 }

@@ -1,5 +1,5 @@
 import type { IngressRoute } from "../../ports/hosts";
-import { ApiError } from "../../ports/apiErrors";
+import { orEmpty } from "../../ports/apiErrors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
 import { listPages } from "../kubernetes/client/listPages";
 import { type DeclaredRoute, selectRoutes } from "./ingressRoutes";
@@ -59,10 +59,7 @@ export async function declaredHttpRoutes(api: ApiCaller): Promise<DeclaredRoute[
 }
 
 function list<T>(api: ApiCaller, resource: string): Promise<readonly T[]> {
-    return listPages<T>(api, { path: `/apis/gateway.networking.k8s.io/v1/${resource}` }).catch((error: unknown) => {
-        if (error instanceof ApiError && [403, 404].includes(error.code)) return [];
-        throw error;
-    });
+    return orEmpty(listPages<T>(api, { path: `/apis/gateway.networking.k8s.io/v1/${resource}` }));
 }
 
 function routesOf({ metadata, spec }: HttpRoute, gateways: readonly Gateway[]): DeclaredRoute[] {

@@ -13,6 +13,7 @@ import { canProbeFrom } from "../kubernetes/probePod";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk } from "../ssh/remote";
 import { type ProbeContext, removeProbePods, startProbePod } from "./probePods";
+import { freshReads } from "../kubernetes/client/freshReads";
 
 // The second half of the pod network check. The first half probes other pods and DNS from the host; this repeats the
 // probes from inside a pod on that host.
@@ -125,9 +126,7 @@ async function sourcePod(context: ProbeContext, isolated: ReadonlySet<string | u
 }
 
 async function podsOn({ api }: ProbeContext, node: string): Promise<V1Pod[]> {
-    const fieldSelector = `spec.nodeName=${node}`;
-    const items = await listPages<V1Pod>(api, { path: "/api/v1/pods", query: { fieldSelector } });
-    return items.filter(canProbeFrom);
+    return (await freshReads(api).list("v1/pods", { node })).filter(canProbeFrom);
 }
 
 /**

@@ -1,14 +1,8 @@
 import type { V1PodDisruptionBudget } from "@kubernetes/client-node";
 import { type BudgetView, type EvictablePod, settledDisruptions } from "../../ports/pods";
 import type { ClusterReads } from "../../ports/clusterReads";
-
-/** An eviction that a PodDisruptionBudget would refuse. */
-export interface BudgetRefusal {
-    readonly pod: EvictablePod;
-    /** `namespace/name`, or several joined by "and". */
-    readonly budget: string;
-    readonly reason: string;
-}
+import type { BlockedPod } from "../../ports/disruptionFacts";
+import { qualifiedName } from "../objects/podView";
 
 /**
  * Predicts from the PDBs' status which evictions the API server would refuse, for credentials that may not ask it in a dry run
@@ -18,9 +12,9 @@ export async function budgetRefusals(
     reads: ClusterReads,
     pods: readonly EvictablePod[],
     budgets: readonly BudgetView[],
-): Promise<BudgetRefusal[]> {
+): Promise<BlockedPod[]> {
     const [objects, all] = await Promise.all([reads.list("policy/v1/poddisruptionbudgets"), reads.list("v1/pods")]);
-    const lenient = new Set(objects.filter(evictsUnready).map(({ metadata }) => nameOf(metadata ?? {})));
+    const lenient = new Set(objects.filter(evictsUnready).map(qualifiedName));
     const pending = new Set(all.filter(({ status }) => status?.phase === "Pending").map((pod) => pod.metadata?.uid));
     const selections = budgets.flatMap((budget) => budget.pods.map((uid) => ({ uid, budget })));
     const selectionsOf = Map.groupBy(selections, ({ uid }) => uid);
@@ -28,7 +22,7 @@ export async function budgetRefusals(
         const selecting = (selectionsOf.get(pod.uid) ?? []).map(({ budget }) => budget);
         const [first, second] = selecting;
         if (first === undefined || pod.ending || pending.has(pod.uid)) return [];
-        const budget = selecting.map(nameOf).join(" and ");
+        const budget = selecting.map(({ namespace, name }) => `${namespace}/${name}`).join(" and ");
         if (second !== undefined) return { pod, budget, reason: `PDBs ${budget} select the same pod` };
         if (settledDisruptions(first) > 0 || (!pod.serves && lenient.has(budget))) return [];
         return { pod, budget, reason: `PDB ${budget} allows no disruption` };
@@ -40,8 +34,4 @@ function evictsUnready({ spec, status }: V1PodDisruptionBudget): boolean {
     return (
         spec?.unhealthyPodEvictionPolicy === "AlwaysAllow" || (desiredHealthy > 0 && currentHealthy >= desiredHealthy)
     );
-}
-
-function nameOf({ namespace, name }: { readonly namespace?: string; readonly name?: string }): string {
-    return `${namespace}/${name}`;
 }

@@ -4,9 +4,7 @@ import type { BudgetView, EvictablePod } from "../../ports/pods";
 
 import { labelSearch } from "../objects/labelSelector";
 
-import { serves, isFinished } from "../objects/podView";
-
-import type { V1Pod } from "@kubernetes/client-node";
+import { serves, isActive, isReady } from "../objects/podView";
 
 /** The PDBs of the whole cluster, or of one namespace. */
 export async function readBudgets(reads: ClusterReads, within?: string): Promise<BudgetView[]> {
@@ -24,7 +22,7 @@ export async function readBudgets(reads: ClusterReads, within?: string): Promise
         // An empty selector selects every pod, and a missing one none.
         const selected = (spec?.selector && searchIn.get(namespace)?.(spec.selector)) ?? [];
         const unready = selected
-            .filter(isUnready)
+            .filter((pod) => pod.spec?.nodeName !== undefined && isActive(pod) && !isReady(pod))
             .map((pod) => ({ name: pod.metadata?.name ?? "", node: pod.spec?.nodeName ?? "" }));
         const disrupted = Object.keys(status?.disruptedPods ?? {});
         const allowedAfterExpiry = Math.max(0, selected.filter(serves).length - (status?.desiredHealthy ?? Infinity));
@@ -38,11 +36,6 @@ export async function readBudgets(reads: ClusterReads, within?: string): Promise
             ...(disrupted.length > 0 && { disrupted: { pods: disrupted, allowedAfterExpiry } }),
         };
     });
-}
-
-function isUnready(pod: V1Pod): boolean {
-    const isLeaving = isFinished(pod) || pod.metadata?.deletionTimestamp !== undefined;
-    return pod.spec?.nodeName !== undefined && !isLeaving && !serves(pod);
 }
 
 /** The PDB that the server's message names, or else those that select the pod and overlap or are exhausted. */

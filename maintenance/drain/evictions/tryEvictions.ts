@@ -1,7 +1,7 @@
 import pLimit from "p-limit";
 import { alikePods } from "./alikePods";
 import { ownerKey } from "../objects/awaitedOwners";
-import type { BlockedPod } from "../../ports/disruptionFacts";
+import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import type { BudgetView, EvictablePod, EvictionResult } from "../../ports/pods";
 import { evictionsAreWatched } from "./evictionWatchers";
@@ -14,12 +14,6 @@ interface Attempt {
     readonly result: EvictionResult;
 }
 
-interface DryRunResult {
-    readonly blocked: readonly BlockedPod[];
-    /** The API server's message if these credentials may not evict pods; otherwise empty. */
-    readonly forbidden: string;
-}
-
 /**
  * Finds the evictions that the API server would reject now, with dry runs. It tries one pod of each group that the
  * server treats alike, and the rest of a group only if that pod is blocked.
@@ -28,7 +22,7 @@ export async function tryEvictions(
     pods: readonly EvictablePod[],
     budgets: readonly BudgetView[],
     ports: ClusterPorts,
-): Promise<DryRunResult> {
+): Promise<Pick<DisruptionFacts, "blocked" | "forbidden">> {
     const evictable = pods.filter(({ ending }) => !ending);
     const hasAdmission = evictable.length > 0 && (await evictionsAreWatched(ports.reads));
     const alike = hasAdmission ? alikeForAdmission(evictable, budgets) : alikeForBudgets(evictable, budgets);

@@ -47,3 +47,13 @@ export async function endpointsNaming(
             .map(({ targetRef }) => `${namespace}/${targetRef?.name} is still an endpoint of ${name}`),
     );
 }
+
+/** The EndpointSlices of one Service. */
+export function slicesOf(
+    reads: ClusterReads,
+    namespace: string | undefined,
+    service = "",
+): Promise<readonly V1EndpointSlice[]> {
+    const labels = { matchLabels: { "kubernetes.io/service-name": service } };
+    return reads.list("discovery.k8s.io/v1/endpointslices", { namespace, labels });
+}

@@ -1,4 +1,5 @@
-import type { V1LabelSelector } from "@kubernetes/client-node";
+import type { V1LabelSelector, V1NodeSelectorRequirement } from "@kubernetes/client-node";
+import type { MetadataOnly } from "../../ports/clusterReads";
 
 /**
  * A test for the labels that a selector matches, as in Kubernetes. An empty selector matches everything (policy/v1).
@@ -10,14 +11,14 @@ export function labelTest({
     const wanted = Object.entries(matchLabels);
     return (labels) =>
         wanted.every(([key, value]) => labels[key] === value) &&
-        matchExpressions.every(({ key, operator, values = [] }) => OPERATORS[operator]?.(labels[key], values) ?? false);
+        matchExpressions.every((requirement) => isMet(requirement, labels));
 }
 
 /**
  * Returns a search for the objects that a selector matches. It tests only those with the selector's rarest label, so
  * that thousands of selectors in one namespace stay cheap.
  */
-export function labelSearch<T extends Labelled>(objects: readonly T[]): (selector: V1LabelSelector) => T[] {
+export function labelSearch<T extends MetadataOnly>(objects: readonly T[]): (selector: V1LabelSelector) => T[] {
     const pairs = objects.flatMap((object) =>
         Object.entries(object.metadata?.labels ?? {}).map(([key, value]) => ({ label: `${key}=${value}`, object })),
     );
@@ -36,18 +37,24 @@ export function labelSearch<T extends Labelled>(objects: readonly T[]): (selecto
     };
 }
 
-interface Labelled {
-    readonly metadata?: { readonly labels?: Readonly<Record<string, string>> };
+/** Whether labels meet a requirement of a label selector or a node selector. An unknown operator matches nothing. */
+export function isMet(
+    { key, operator, values = [] }: V1NodeSelectorRequirement,
+    labels: Readonly<Record<string, string>>,
+): boolean {
+    const value = labels[key];
+    const [bound = ""] = values;
+    return (
+        {
+            In: value !== undefined && values.includes(value),
+            NotIn: value === undefined || !values.includes(value),
+            Exists: value !== undefined,
+            DoesNotExist: value === undefined,
+            Gt: value !== undefined && Number(value) > Number(bound),
+            Lt: value !== undefined && Number(value) < Number(bound),
+        }[operator] ?? false
+    );
 }
-
-type Operator = (value: string | undefined, values: readonly string[]) => boolean;
-
-const OPERATORS: Readonly<Record<string, Operator>> = {
-    In: (value, values) => value !== undefined && values.includes(value),
-    NotIn: (value, values) => value === undefined || !values.includes(value),
-    Exists: (value) => value !== undefined,
-    DoesNotExist: (value) => value === undefined,
-};
 
 /**
  * A selector in the syntax of a `labelSelector` query

@@ -1,9 +1,9 @@
-import type { V1LabelSelector, V1OwnerReference, V1Pod } from "@kubernetes/client-node";
+import type { V1OwnerReference, V1Pod, V1ReplicaSetSpec, V1ReplicaSetStatus } from "@kubernetes/client-node";
 import { kindToAwait, ownerLabel, type AwaitedKind } from "./awaitedOwners";
 import type { Workload } from "../../ports/pods";
 import { readEach } from "../../base/readEach";
-import type { ClusterReads, Resources, ListFilter } from "../../ports/clusterReads";
-import { controllerOf, isFinished } from "./podView";
+import type { ClusterReads, Resources, ListFilter, MetadataOnly } from "../../ports/clusterReads";
+import { controllerOf, isFinished, qualifiedName } from "./podView";
 
 /**
  * Beyond this many ReplicaSets, one list of all Deployments replaces the single lookups. Listing ReplicaSets would cost
@@ -56,7 +56,7 @@ async function parentsOf(reads: ClusterReads, pods: readonly V1Pod[]): Promise<P
  */
 async function parentsByName(reads: ClusterReads, sets: ReadonlyMap<string | undefined, V1Pod>): Promise<Parents> {
     const deployments = await reads.list("apps/v1/deployments");
-    const existing = new Set(deployments.map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`));
+    const existing = new Set(deployments.map(qualifiedName));
     return new Map(
         [...sets].map(([uid, pod]) => {
             const suffix = `-${pod.metadata?.labels?.[HASH] ?? ""}`;
@@ -81,14 +81,9 @@ function controllerName(controller: V1OwnerReference | undefined): string {
 }
 
 /** The fields that Deployments, ReplicaSets, StatefulSets and ReplicationControllers share. */
-interface Replicated {
-    readonly spec?: {
-        readonly replicas?: number;
-        readonly selector?: V1LabelSelector;
-        readonly template?: { readonly spec?: { readonly nodeName?: string } };
-    };
-    readonly status?: { readonly availableReplicas?: number; readonly observedGeneration?: number };
-    readonly metadata?: { readonly generation?: number };
+export interface Replicated extends MetadataOnly {
+    readonly spec?: Partial<Pick<V1ReplicaSetSpec, "replicas" | "selector" | "template">>;
+    readonly status?: Partial<Pick<V1ReplicaSetStatus, "replicas" | "availableReplicas" | "observedGeneration">>;
 }
 
 const RESOURCES = {

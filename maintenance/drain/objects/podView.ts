@@ -10,19 +10,26 @@ import type {
 import type { Resources } from "../../ports/nodes";
 import type { MetadataOnly } from "../../ports/clusterReads";
 import { parseQuantity } from "../../../model/quantity";
+import type { PodIdentity } from "../../ports/pods";
 
 /** Marks a mirror pod: the API's copy of a static pod. */
-export const MIRROR_ANNOTATION = "kubernetes.io/config.mirror";
+const MIRROR_ANNOTATION = "kubernetes.io/config.mirror";
 /** The taint of a cordoned node. It has no value (kubernetes.io/docs/reference/labels-annotations-taints). */
 export const CORDON_TAINT = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
 
-/** The controller of a pod or another object, if it has one. */
-export function controllerOf({ metadata }: MetadataOnly): V1OwnerReference | undefined {
-    return metadata?.ownerReferences?.find(isController);
+/** An object's name as `namespace/name`. */
+export function qualifiedName({ metadata }: MetadataOnly): string {
+    return `${metadata?.namespace}/${metadata?.name}`;
 }
 
-function isController({ controller }: V1OwnerReference): boolean {
-    return controller === true;
+/** What distinguishes a pod from every other. */
+export function identityOf({ metadata: { namespace = "", name = "", uid = "" } = {} }: V1Pod): PodIdentity {
+    return { namespace, name, uid };
+}
+
+/** The controller of a pod or another object, if it has one. */
+export function controllerOf({ metadata }: MetadataOnly): V1OwnerReference | undefined {
+    return metadata?.ownerReferences?.find(({ controller }) => controller === true);
 }
 
 /** Whether it is a DaemonSet pod or a static pod, which a drain does not evict (TRAPS 35). */
@@ -51,6 +58,11 @@ export function isEndedByShutdown({ status }: V1Pod): boolean {
 /** Whether the pod is in a terminal phase, and so holds no resources. */
 export function isFinished({ status }: V1Pod): boolean {
     return status?.phase === "Succeeded" || status?.phase === "Failed";
+}
+
+/** Whether the pod has neither finished nor started to terminate. */
+export function isActive(pod: V1Pod): boolean {
+    return !isFinished(pod) && pod.metadata?.deletionTimestamp === undefined;
 }
 
 /** Whether a pod's or a node's Ready condition is true. */

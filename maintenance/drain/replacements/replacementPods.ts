@@ -1,10 +1,10 @@
 import type { V1Pod, CoreV1Event } from "@kubernetes/client-node";
 import { kindToAwait } from "../objects/awaitedOwners";
 import type { Workload, PodIdentity } from "../../ports/pods";
-import type { ClusterReads, MetadataOnly, TimedReads } from "../../ports/clusterReads";
+import type { ClusterReads, TimedReads } from "../../ports/clusterReads";
 import { readEach } from "../../base/readEach";
-import { ownerNames, readOwner } from "../objects/podOwners";
-import { controllerOf, isFinished } from "../objects/podView";
+import { ownerNames, readOwner, type Replicated } from "../objects/podOwners";
+import { controllerOf, isFinished, identityOf } from "../objects/podView";
 import { warningEvents } from "../objects/warningEvents";
 import type { Clock } from "../../base/clock";
 
@@ -49,20 +49,12 @@ export async function unschedulablePods({ reads, clock }: TimedReads): Promise<U
     const busy = new Set(terminating.map((pod) => controllerOf(pod)?.uid));
     const pods = rejected.filter((pod) => !busy.has(controllerOf(pod)?.uid));
     const owners = await ownerNames(reads, pods);
-    return pods.map((pod, index) => {
-        const { namespace = "", name = "", uid = "" } = pod.metadata ?? {};
-        return { namespace, name, uid, owner: owners[index] ?? "", verdict: verdictOf(pod) };
-    });
+    return pods.map((pod, index) => ({ ...identityOf(pod), owner: owners[index] ?? "", verdict: verdictOf(pod) }));
 }
 
 /** A pod that is long past its grace period, as on a node that is down, frees nothing soon. */
 function isTerminating({ metadata }: V1Pod, clock: Clock): boolean {
     return new Date(metadata?.deletionTimestamp ?? 0).getTime() > clock.now().getTime() - 60_000;
-}
-
-interface Controller extends MetadataOnly {
-    readonly spec?: { readonly replicas?: number };
-    readonly status?: { readonly replicas?: number };
 }
 
 /** Gathers what may explain why a workload lacks pods. */
@@ -83,10 +75,10 @@ export async function workloadEvidence(reads: ClusterReads, { namespace, owner }
 async function controllersOf(
     reads: ClusterReads,
     workload: Workload,
-): Promise<{ kind: string; controllers: readonly Controller[] }> {
+): Promise<{ kind: string; controllers: readonly Replicated[] }> {
     const kind = kindToAwait(workload.owner);
     if (kind !== "Deployment") {
-        const found = (await readOwner(reads, workload)) as Controller | undefined;
+        const found = await readOwner(reads, workload);
         return { kind: kind?.toLowerCase() ?? "", controllers: found === undefined ? [] : [found] };
     }
     const sets = await reads.list("apps/v1/replicasets", { namespace: workload.namespace });

@@ -30,7 +30,6 @@ export async function tryReplacements(
     const objects = await readEach(samples.slice(0, limits.workloads), (pod) => replacementOf(reads, pod));
     const deadline = clock.monotonic() + limits.time.milliseconds;
     const reason = `dry runs are limited to ${limits.workloads} workloads and ${limits.time}`;
-    const limit = pLimit(PARALLEL);
     const missing = missingReferences(reads);
     const tryOne = async (pod: EvictablePod, index: number): Promise<ReplacementResult[]> => {
         const workload = ownerKey(pod);
@@ -46,7 +45,7 @@ export async function tryReplacements(
         const verdict = lacking?.kind === "rejected" ? lacking : (admission ?? lacking);
         return verdict ? [{ workload, ...verdict }] : [];
     };
-    return (await Promise.all(samples.map((pod, index) => limit(tryOne, pod, index)))).flat();
+    return (await pLimit(PARALLEL).map(samples, tryOne)).flat();
 }
 
 /** Like {@link tryReplacements} with only GET requests: finds missing Secrets, ConfigMaps and ServiceAccounts. */

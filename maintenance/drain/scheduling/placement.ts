@@ -1,13 +1,7 @@
-import type {
-    V1NodeSelector,
-    V1NodeSelectorRequirement,
-    V1PersistentVolume,
-    V1Node,
-    V1Taint,
-    V1Pod,
-} from "@kubernetes/client-node";
+import type { V1NodeSelector, V1PersistentVolume, V1Node, V1Taint, V1Pod } from "@kubernetes/client-node";
 import type { PodObstacle } from "../../ports/pods";
 import { tolerates } from "../objects/podView";
+import { isMet } from "../objects/labelSelector";
 
 /** Why the scheduler could place a pod's replacement on no other node, and what to do. */
 export type SchedulingProblem = Pick<PodObstacle, "why" | "next" | "isBound" | "hasLocalData">;
@@ -106,22 +100,6 @@ export function selectsNode(selector: V1NodeSelector | undefined, { metadata }: 
             matchExpressions.every((requirement) => isMet(requirement, metadata?.labels ?? {})) &&
             matchFields.every((requirement) => isMet(requirement, fields)),
     );
-}
-
-function isMet(
-    { key, operator, values = [] }: V1NodeSelectorRequirement,
-    labels: Readonly<Record<string, string>>,
-): boolean {
-    const value = labels[key];
-    const [bound = ""] = values;
-    return {
-        In: value !== undefined && values.includes(value),
-        NotIn: value === undefined || !values.includes(value),
-        Exists: value !== undefined,
-        DoesNotExist: value === undefined,
-        Gt: value !== undefined && Number(value) > Number(bound),
-        Lt: value !== undefined && Number(value) < Number(bound),
-    }[operator as "In"];
 }
 
 function untoleratedTaints({ spec }: V1Pod, node: V1Node): V1Taint[] {

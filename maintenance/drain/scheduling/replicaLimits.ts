@@ -1,7 +1,7 @@
 import type { V1LabelSelector, V1PersistentVolume, V1Node, V1Pod } from "@kubernetes/client-node";
 import { labelTest } from "../objects/labelSelector";
 import { schedulingProblem, type SchedulingProblem } from "./placement";
-import { controllerOf, hostPorts, isFinished } from "../objects/podView";
+import { controllerOf, hostPorts, isActive } from "../objects/podView";
 
 const HOSTNAME = "kubernetes.io/hostname";
 const ANTI_AFFINITY = "required podAntiAffinity";
@@ -54,8 +54,7 @@ export type Replicas = ReadonlyMap<string, readonly V1Pod[]>;
 
 /** Indexes the pods that are neither terminating nor finished. */
 export function replicasOf(pods: readonly V1Pod[]): Replicas {
-    const staying = pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined && !isFinished(pod));
-    return Map.groupBy(staying, (pod) => ownerNodeKey(pod, pod.spec?.nodeName));
+    return Map.groupBy(pods.filter(isActive), (pod) => ownerNodeKey(pod, pod.spec?.nodeName));
 }
 
 /**

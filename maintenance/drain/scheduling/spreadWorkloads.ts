@@ -7,7 +7,7 @@ import { labelSearch, labelTest } from "../objects/labelSelector";
 import { orEmpty } from "../../ports/apiErrors";
 import { eligibleNodes } from "./placement";
 import { ownerNames } from "../objects/podOwners";
-import { belongsToNode, controllerOf, hostPorts, isFinished, toleratesCordon } from "../objects/podView";
+import { belongsToNode, controllerOf, hostPorts, toleratesCordon, isActive } from "../objects/podView";
 import { evictablePod } from "../evictablePods";
 
 /** What all workloads are evaluated against. */
@@ -23,7 +23,7 @@ interface Cluster {
 /** Those of these workloads that declare a spread, and where their pods run. Lists all pods of the cluster. */
 export async function spreadWorkloads(reads: ClusterReads, wanted: readonly Workload[]): Promise<SpreadWorkload[]> {
     const keys = new Set(wanted.map(ownerKey));
-    const active = (await reads.list("v1/pods")).filter((pod) => !isFinished(pod) && !pod.metadata?.deletionTimestamp);
+    const active = (await reads.list("v1/pods")).filter(isActive);
     const declaring = active.filter((pod) => !belongsToNode(pod) && constraintsOf(pod).length > 0);
     if (declaring.length === 0) return [];
     const [owners, nodes, services] = await Promise.all([

@@ -8,6 +8,7 @@ import type { HostScope } from "../hostScope";
 import { retryUntilAccepted } from "../retryUntilAccepted";
 import { podsThere } from "./evictPods";
 import { workloadEvidence, unschedulablePods } from "../../drain/replacements/replacementPods";
+import { isActive } from "../../drain/objects/podView";
 
 /** The scheduler's longest back-off. */
 const RESCHEDULING_MILLISECONDS = 10_000;
@@ -95,10 +96,6 @@ export class SurgeFallback {
         const settled = pods.filter((pod) => now - (this.since.get(ownerKey(pod)) ?? now) >= RESCHEDULING_MILLISECONDS);
         return new Map(settled.map((pod) => [ownerKey(pod), `finds no node for a second pod (${pod.verdict})`]));
     }
-}
-
-function isActive({ metadata, status }: V1Pod): boolean {
-    return metadata?.deletionTimestamp === undefined && !["Failed", "Succeeded"].includes(status?.phase ?? "");
 }
 
 function imagesOf({ status }: V1Pod): string[] {

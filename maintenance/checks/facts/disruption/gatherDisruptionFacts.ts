@@ -3,7 +3,7 @@ import { inventoryHosts, type ClusterInventory } from "../../../../model/invento
 import { errorLine } from "../../../base/errorLine";
 import { untilOrLast } from "../../../base/until";
 import { distributionOf } from "../../../ports/distributions/distribution";
-import type { DisruptionFacts } from "../../../ports/disruptionFacts";
+import type { DisruptionFacts, PodFacts } from "../../../ports/disruptionFacts";
 import type { ClusterPorts } from "../../../ports/clusterPorts";
 import { ownerKey } from "../../../drain/objects/awaitedOwners";
 import { boundTest, type BudgetView, type EvictablePod, type PodFault } from "../../../ports/pods";
@@ -201,4 +201,17 @@ export function settledFaults(
         describe: (faults) => [...new Set(recent(faults).map(({ text }) => text))].join("; "),
         report,
     });
+}
+
+/**
+ * Gathers only the facts about evicting one host's pods. It uses only the API, so no other host has to be reachable.
+ * @throws if the API cannot be read
+ */
+export async function gatherPodFacts(ports: ClusterPorts, host: string, surge: SurgeSettings): Promise<PodFacts> {
+    const [nodes, podFacts] = await Promise.all([
+        ports.nodes.list({ withRequests: true }),
+        evictable(ports.reads, [host]).then((pods) => queryPods(pods, [host], ports, true)),
+    ]);
+    const singles = await ports.rollouts.singles(podFacts.pods, surge);
+    return { nodes, ...podFacts, singles };
 }

@@ -10,9 +10,6 @@ export async function readCertificates(
     hosts: readonly string[],
     { certificates }: { readonly certificates: CertificateReadings },
 ): Promise<HostCertificates> {
-    const limit = pLimit(PARALLEL);
-    const queries = hosts.map((host) =>
-        limit(async () => [host, await certificates.onHost(host).catch(errorLine)] as const),
-    );
-    return Object.fromEntries(await Promise.all(queries));
+    const read = async (host: string) => [host, await certificates.onHost(host).catch(errorLine)] as const;
+    return Object.fromEntries(await pLimit(PARALLEL).map(hosts, read));
 }
