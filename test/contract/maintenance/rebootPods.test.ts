@@ -47,7 +47,7 @@ describe("pods over the Kubernetes API", () => {
     }
 
     it("lists all but DaemonSet, static and finished pods, with their owners, storage and grace period", async () => {
-        const pods = await open(({ path }) =>
+        await open(({ path }) =>
             path.endsWith("/replicasets")
                 ? list({
                       metadata: {
@@ -213,7 +213,7 @@ describe("pods over the Kubernetes API", () => {
         };
         const deployment = { metadata: { generation: 1 }, spec: { replicas: 3 } };
         let available = 2;
-        const pods = await open(({ path }) =>
+        await open(({ path }) =>
             path.endsWith("/endpointslices")
                 ? list(...(available === 3 ? [] : [slice]))
                 : { body: { ...deployment, status: { observedGeneration: 1, availableReplicas: available } } },
@@ -230,7 +230,7 @@ describe("pods over the Kubernetes API", () => {
         const endpoints = [{ addresses: [], conditions: {}, targetRef: { name: "db-0", uid: "uid-new" } }];
         const slice = { metadata: { name: "db-peers-x", namespace: "shop" }, addressType: "IPv4", endpoints };
         const set = { spec: { replicas: 1 }, status: { observedGeneration: 1, availableReplicas: 1 } };
-        const pods = await open(({ path }) =>
+        await open(({ path }) =>
             path.endsWith("/endpointslices") ? list(slice) : { body: { metadata: { generation: 1 }, ...set } },
         );
         const db0 = { namespace: "shop", name: "db-0", owner: "StatefulSet/db" };
@@ -253,7 +253,7 @@ describe("pods over the Kubernetes API", () => {
             "only-no-execute": [{ operator: "Exists", effect: "NoExecute" }],
             "another-taint": [{ key: "node-role.kubernetes.io/control-plane", operator: "Exists" }],
         };
-        const pods = await open(() =>
+        await open(() =>
             list(...Object.entries(tolerations).map(([name, tolerated]) => pod(name, {}, { tolerations: tolerated }))),
         );
         const found = await evictable(server.reads, ["w1"]);
@@ -264,7 +264,7 @@ describe("pods over the Kubernetes API", () => {
     });
 
     it("counts the disruptions that a PDB allows, with the pods that it selects", async () => {
-        const pods = await evictionRefused({ body: {} }, budget("shop", 1));
+        await evictionRefused({ body: {} }, budget("shop", 1));
         assert.deepEqual(await readBudgets(server.reads), [
             {
                 namespace: "shop",

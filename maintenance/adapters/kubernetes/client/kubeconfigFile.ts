@@ -2,8 +2,7 @@ import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 import { parseDocument } from "yaml";
 import { ConfigError } from "../../../../model/configError";
-import { QUORATE_REMEDIES } from "../../../../model/remedies";
-import type { Remedies } from "../../../../model/remedies";
+import { QUORATE_REMEDIES, type Remedies } from "../../../../model/remedies";
 
 /** A kubeconfig's text, and the directory against which its relative file names are resolved. */
 export interface KubeconfigSource {

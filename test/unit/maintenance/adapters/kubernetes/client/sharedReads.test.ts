@@ -46,6 +46,21 @@ describe("shared reads", () => {
         assert.deepEqual(requests, ["v1/pods"]);
     });
 
+    it("pass on a list by label or field, and one that may be forbidden in other namespaces", async () => {
+        const asked = [];
+        const list = async (...request) => (asked.push(request), []);
+        const reads = sharedReads({ list, listMetadata: list }, fakeClock());
+        const wanted = [
+            ["v1/pods", { labels: { matchLabels: { app: "web" } } }],
+            ["v1/events", { fields: { type: "Warning" } }],
+            ["ceph.rook.io/v1/cephblockpools", { namespace: "ceph" }],
+            ["v1/secrets", { namespace: "shop" }],
+        ];
+        for (const request of wanted.slice(0, -1)) await reads.list(...request);
+        await reads.listMetadata(...wanted.at(-1));
+        assert.deepEqual(asked, wanted);
+    });
+
     it("list again if the list is stale or failed", async () => {
         const clock = fakeClock();
         const reads = sharedReads(fresh, clock);
