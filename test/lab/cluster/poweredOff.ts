@@ -8,9 +8,10 @@ import { Progress } from "../../../lab/progress";
 import { findHost } from "../../../lab/topology";
 import { until } from "../../../lab/wait";
 import { type ClusterLab, untilPrinted } from "../clusterLab";
+import { dataFile, IN_NAMESPACE, removeApplications, statefulSet } from "../defaults/applications";
 import type { Operator } from "../existing/operator";
 import { Hardware } from "./deadHosts";
-import { kubectlOk } from "./pods";
+import { applyObjects, kubectlOk } from "./pods";
 import { installPolicy, removePolicy, STORE_LOG } from "./policyWebhook";
 
 /** What the cases run on. */
@@ -131,7 +132,13 @@ export function shutdownCases(cluster: PoweredCluster): void {
         await healthy();
     });
 
-    it("by hand: hosts are turned on in reverse order after a UPS's shutdown, and one worker stays off", async () => {
+    it("by hand: hosts are turned on in reverse order after a UPS's shutdown, one worker stays off, and an emptyDir survives", async () => {
+        const objects = statefulSet("ledger", "/data").slice(0, 2);
+        objects[1].spec.template.spec.nodeName = names.get("w1");
+        await applyObjects(lab, objects);
+        await kubectlOk(lab, ...IN_NAMESPACE, "rollout", "status", "statefulset/ledger", "--timeout=120s");
+        await lab.on("w1", `echo rows >${await dataFile(lab, "ledger")}`);
+        assert.match(await exits(4, "shutdown", "--yes"), /ledger on \S+ would lose its data.*- charts\/ledger\/data/s);
         await around(async () => {
             await shutDown("--deadline", "10m");
             await turnOnInReverse(machines.slice(0, -1));
@@ -143,6 +150,8 @@ export function shutdownCases(cluster: PoweredCluster): void {
             assert.equal(await cordoned(), names.get(worker));
             await exits(0, "start");
         });
+        assert.equal(await lab.on("w1", `cat ${await dataFile(lab, "ledger")}`), "rows");
+        await removeApplications({ lab });
         assert.equal(await cordoned(), "");
         await healthy();
     });

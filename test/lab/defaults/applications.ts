@@ -3,7 +3,7 @@ import { ordinaryObjects } from "../../../lab/cluster/ordinaryApplication";
 import { ensureCertificate, tlsSecret } from "../../../lab/cluster/tls";
 import { labNetwork } from "../../../lab/topology";
 import { applyObjects, kubectlOk } from "../cluster/pods";
-import { untilPrinted } from "../clusterLab";
+import { type ClusterLab, untilPrinted } from "../clusterLab";
 import { type Site, workersOf } from "./timer";
 
 export const NAMESPACE = "charts";
@@ -23,6 +23,22 @@ export function statefulSet(name: string, dataPath?: string) {
         pod.containers[0].volumeMounts = [{ name: "data", mountPath: dataPath }];
     }
     return [namespace, { ...workload, kind: "StatefulSet", spec: { ...workload.spec, serviceName: name } }, ...rest];
+}
+
+/** A Deployment with one replica that keeps its files in this directory of its node. */
+export function withHostPath(name: string, path: string, mountPath: string) {
+    const [namespace, workload, ...rest] = deployment(name, 1);
+    const pod = workload.spec.template.spec;
+    pod.volumes = [{ name: "home", hostPath: { path, type: "DirectoryOrCreate" } }];
+    pod.containers[0].volumeMounts = [{ name: "home", mountPath }];
+    namespace.metadata.labels = { "pod-security.kubernetes.io/enforce": "privileged" };
+    return [namespace, workload, ...rest];
+}
+
+/** The path of a file in the emptyDir of {@link statefulSet}, on its host. */
+export async function dataFile(lab: ClusterLab, name: string): Promise<string> {
+    const uid = await kubectlOk(lab, ...IN_NAMESPACE, "get", `pod/${name}-0`, "--output=jsonpath={.metadata.uid}");
+    return `/var/lib/kubelet/pods/${uid}/volumes/kubernetes.io~empty-dir/data/table`;
 }
 
 /** Exits with 0 on a GET of `/exit` at port 8080. */
@@ -63,6 +79,6 @@ export async function installOn(site: Site, worker: string, objects): Promise<vo
     }
 }
 
-export async function removeApplications({ lab }: Site): Promise<void> {
+export async function removeApplications({ lab }: Pick<Site, "lab">): Promise<void> {
     await kubectlOk(lab, "delete", "namespace", NAMESPACE, "--ignore-not-found", "--timeout=120s");
 }

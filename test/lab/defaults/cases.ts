@@ -4,13 +4,16 @@ import { kubectlOk } from "../cluster/pods";
 import { ensureVegeta, startPosts } from "../vegeta";
 import {
     barePod,
+    dataFile,
     deployment,
     IN_NAMESPACE,
     installOn,
     lastAttempt,
     removeApplications,
     statefulSet,
+    withHostPath,
 } from "./applications";
+import { ensureServerImages, nginx, redis, REDIS_DATA } from "./debianServers";
 import { invokeTimer, requireReboot, type Site, workersOf } from "./timer";
 
 /** Cases for a timer that passes no option. They need a healthy cluster whose ingress controller serves any host name, and leave one. */
@@ -24,15 +27,10 @@ export function timerCases(site: Site): void {
 
         before(async () => {
             await installOn(site, "w1", [...statefulSet("ledger", "/data"), barePod("by-hand"), lastAttempt("report")]);
-            await lab.on("w1", `echo rows >${await dataFile()}`);
+            await lab.on("w1", `echo rows >${await dataFile(lab, "ledger")}`);
             await requireReboot(site, site.hosts);
         });
         after(() => removeApplications(site));
-
-        async function dataFile(): Promise<string> {
-            const uid = await read(".metadata.uid", "pod/ledger-0");
-            return `/var/lib/kubelet/pods/${uid}/volumes/kubernetes.io~empty-dir/data/table`;
-        }
 
         it("is skipped and named, and every other host is rebooted", async () => {
             const pods = () => read(".items[*].metadata.uid", "pods", "--field-selector=status.phase=Running");
@@ -44,7 +42,7 @@ export function timerCases(site: Site): void {
                 site.hosts.filter((host) => host !== "w1"),
             );
             assert.equal(await pods(), before);
-            assert.equal(await lab.on("w1", `cat ${await dataFile()}`), "rows");
+            assert.equal(await lab.on("w1", `cat ${await dataFile(lab, "ledger")}`), "rows");
             for (const name of [site.nodeOf("w1"), "charts/ledger", "charts/by-hand"])
                 assert.ok(notice.includes(name), notice);
         });
@@ -63,6 +61,45 @@ export function timerCases(site: Site): void {
             const run = await invokeTimer(site);
             assert.deepEqual([run.status, run.rebooted], [0, ["w1"]]);
             assert.match(run.notice.text, /ledger[^\n]* down for \d/);
+        });
+    });
+
+    describe("files: a hostPath, topics below /tmp and a container's own files, beside real servers with scratch", () => {
+        const [first, second, last] = [0, -2, -1].map((index) => workersOf(site).at(index));
+        const HOME = "/srv/jenkins";
+        const inRedis = (...words: string[]) =>
+            kubectlOk(lab, ...IN_NAMESPACE, "exec", "redis-0", "--", "/usr/bin/redis-cli", ...words);
+
+        before(async function () {
+            this.timeout(COLD_BUILD_MS);
+            for (const archive of await ensureServerImages())
+                for (const worker of workersOf(site)) await lab.importImage(worker, archive);
+            await installOn(site, second, [...statefulSet("kafka", "/tmp"), ...statefulSet("traces")]);
+            await installOn(site, last, [...nginx(), ...redis(site.nodeOf(last))]);
+            await installOn(site, first, withHostPath("jenkins", HOME, "/var/jenkins_home"));
+            const id = (await read(".status.containerStatuses[0].containerID", "pod/traces-0")).split("/").at(-1);
+            await lab.on(first, `echo job >${HOME}/config.xml`);
+            await lab.on(second, `head -c 20M /dev/zero >${await dataFile(lab, "kafka")}`);
+            await lab.on(second, `echo span >/run/containerd/io.containerd.runtime.v2.task/k8s.io/${id}/rootfs/spans`);
+            await inRedis("set", "order", "17");
+            await requireReboot(site, workersOf(site));
+        });
+        after(async () => {
+            await removeApplications(site);
+            await kubectlOk(lab, "delete", "persistentvolume/charts", "--ignore-not-found");
+            for (const worker of workersOf(site)) await lab.on(worker, `rm -rf ${HOME} ${REDIS_DATA}`);
+        });
+
+        it("refuses the hosts with data, reboots the other, and loses nothing", async () => {
+            const pods = () => read(".items[*].metadata.uid", "pods", "--selector=app in (jenkins,kafka,traces)");
+            const before = await pods();
+            const { status, rebooted, notice } = await invokeTimer(site);
+            assert.deepEqual([status, rebooted, await pods()], [4, [last], before]);
+            assert.match(notice.text, /jenkins on \S+ would lose its data in hostPath \/srv\/jenkins \(4 B, changed/);
+            assert.match(notice.text, /kafka on \S+ would lose its data in emptyDir data at \/tmp \(20 MiB, changed/);
+            assert.match(notice.text, /traces on \S+ would lose its data in the file system of container traces \(5 B/);
+            assert.doesNotMatch(notice.text, /(nginx|redis) on \S+ would lose|lost the data/);
+            assert.equal(await inRedis("get", "order"), "17");
         });
     });
 
