@@ -1,4 +1,11 @@
-import type { V1NodeSelector, V1PersistentVolume, V1Node, V1Taint, V1Pod } from "@kubernetes/client-node";
+import type {
+    V1NodeSelector,
+    V1NodeSelectorTerm,
+    V1PersistentVolume,
+    V1Node,
+    V1Taint,
+    V1Pod,
+} from "@kubernetes/client-node";
 import type { PodObstacle } from "../../ports/pods";
 import { tolerates } from "../objects/podView";
 import { isMet } from "../objects/labelSelector";
@@ -31,14 +38,14 @@ export function schedulingProblem(
     const isOther = (node: V1Node) => node.metadata?.name !== pod.spec?.nodeName && !isExcluded(node);
     const fits = (node: V1Node) =>
         isOther(node) &&
-        volumes.every(({ spec }) => selectsNode(spec?.nodeAffinity?.required, node)) &&
+        volumes.every((volume) => isReachable(volume, node)) &&
         matchesNodeAffinity(pod, node) &&
         untoleratedTaints(pod, node).length === 0;
     if (nodes.some(fits)) return undefined;
     const others = nodes.filter(isOther);
-    const reached = volumes.map(({ metadata, spec }) => ({
-        name: metadata?.name ?? "",
-        nodes: others.filter((node) => selectsNode(spec?.nodeAffinity?.required, node)),
+    const reached = volumes.map((volume) => ({
+        name: volume.metadata?.name ?? "",
+        nodes: others.filter((node) => isReachable(volume, node)),
     }));
     const bound = reached.find(({ nodes }) => nodes.length === 0);
     if (bound !== undefined) {
@@ -88,6 +95,14 @@ function matchesNodeAffinity({ spec }: V1Pod, node: V1Node): boolean {
         Object.entries(spec?.nodeSelector ?? {}).every(([key, value]) => labels[key] === value) &&
         selectsNode(spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution, node)
     );
+}
+
+/** The scheduler compares a volume's affinity with a node's labels alone, so a term with only `matchFields` allows every node. */
+function isReachable({ spec }: V1PersistentVolume, node: V1Node): boolean {
+    const terms = spec?.nodeAffinity?.required?.nodeSelectorTerms;
+    const allows = ({ matchExpressions = [] }: V1NodeSelectorTerm): boolean =>
+        matchExpressions.every((requirement) => isMet(requirement, node.metadata?.labels ?? {}));
+    return terms?.some(allows) ?? true;
 }
 
 /** Terms are ORed, and a term without requirements matches nothing (core/v1, NodeSelectorTerm). */

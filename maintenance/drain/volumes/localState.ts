@@ -35,8 +35,8 @@ export function localState({ metadata: { labels, annotations } = {}, spec }: V1P
 }
 
 /**
- * By UID, the local volumes of these pods, each with its place on the host. They include the claims on a `hostPath` without
- * node affinity, which has other files on every node. A pod that is gone has no entry.
+ * By UID, the local volumes of these pods, each with its place on the host. They include the claims on a node's disks,
+ * which have other files on every node. A pod that is gone has no entry.
  * @param forGood whether the host is being removed, so that no pod returns to it
  */
 export async function podVolumes(
@@ -96,10 +96,10 @@ function placed(volume: PodVolume, { metadata = {}, status = {} }: V1Pod, claims
 function hostPathClaims({ metadata, spec }: V1Pod, claims: Volumes): PodVolume[] {
     return (spec?.volumes ?? []).flatMap(({ name, persistentVolumeClaim: source }): PodVolume | [] => {
         const claim = `${metadata?.namespace}/${source?.claimName}`;
-        const { hostPath, nodeAffinity } = claims.get(claim)?.spec ?? {};
+        const { local, hostPath = local } = claims.get(claim)?.spec ?? {};
         const isWritten = mountsOf(allContainersOf(spec as Value), name).some(({ isWritable }) => isWritable);
-        if (hostPath === undefined || nodeAffinity !== undefined || source?.readOnly || !isWritten) return [];
-        const text = `hostPath ${hostPath.path}`;
+        if (hostPath === undefined || source?.readOnly || !isWritten) return [];
+        const text = `${local ? "local volume" : "hostPath"} ${hostPath.path}`;
         return { name: `pvc:${claim}`, kind: "hostPath", text, writers: [], place: { directory: hostPath.path } };
     });
 }

@@ -68,9 +68,11 @@ async function losses(scope: HostScope, drains: boolean, onHost: boolean): Promi
     ]);
     // The drain of an interrupted attempt resumes, and rolls its cordon back if it cannot finish.
     const isResumed = (await ports.nodes.node(host.name))?.cordonedByRun === scope.runId;
+    const ofPods = await allLosses(onHost ? ports : { ...ports, hosts: undefined }, pods, { forGood: true });
+    const isOfPod = (claim: string): boolean => ofPods.some(({ entries }) => entries?.[0] === `pvc:${claim}`);
     return [
-        ...claims.map((claim) => lostClaim(host.name, claim)),
-        ...(await allLosses(onHost ? ports : { ...ports, hosts: undefined }, pods, { forGood: true })),
+        ...claims.filter((claim) => !isOfPod(claim)).map((claim) => lostClaim(host.name, claim)),
+        ...ofPods,
         ...(drains && !isResumed ? await currentReplacementLosses(scope, pods) : []),
     ];
 }

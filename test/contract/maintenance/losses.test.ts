@@ -217,6 +217,19 @@ describe("a drain that would destroy something", () => {
         await exits(0, "reboot", "w1", "--dry-run");
     });
 
+    for (const [what, term, code] of [
+        ["the node's label", { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["w1"] }] }, 0],
+        ["a pool", { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["w1", "w2"] }] }, 4],
+        ["a field, which the scheduler ignores", { matchFields: [{ key: "metadata.name", operator: "In", values: ["w1"] }] }, 4],
+    ])
+        it(`is ${code ? "refused" : "allowed"} for a local volume whose affinity selects ${what}`, async () => {
+            const nodeAffinity = { required: { nodeSelectorTerms: [term] } };
+            const spec = { claimRef: { namespace: "shop", name: "files" }, local: { path: "/mnt/a" }, nodeAffinity };
+            cluster.extra.persistentvolumes.push({ metadata: { name: "files" }, spec, status: { phase: "Bound" } });
+            cluster.add("StatefulSet/db", "db-0", "w1", mounting({ persistentVolumeClaim: { claimName: "files" } }, "/db"));
+            assert.equal(/would lose its data in local volume/.test(await exits(code, "reboot", "w1", "--dry-run")), code > 0);
+        });
+
     for (const owner of ["Deployment/app", "Engine/app"])
         it(`is refused for the files in a hostPath of ${owner}, unless no other node could run it`, async () => {
             cluster.ports.hosts.volumeUsage = showing(3, 5 * 2 ** 20);

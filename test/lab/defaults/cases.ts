@@ -99,7 +99,7 @@ export function timerCases(site: Site): void {
             assert.match(notice.text, /kafka on \S+ would lose its data in emptyDir data at \/tmp \(20 MiB, changed/);
             assert.match(notice.text, /traces on \S+ would lose its data in the file system of container traces \(5 B/);
             assert.doesNotMatch(notice.text, /(nginx|redis) on \S+ would lose|lost the data/);
-            assert.equal(await inRedis("get", "order"), "17");
+            assert.equal(await inRedis("get", "order"), "17\n");
         });
     });
 

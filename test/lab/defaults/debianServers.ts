@@ -68,7 +68,7 @@ export function redis(node: string) {
     const common = { accessModes: ["ReadWriteOnce"], storageClassName: "" };
     const claim = { ...common, resources: { requests: { storage: "1Gi" } } };
     workload.spec.volumeClaimTemplates = [{ metadata: { name: "data" }, spec: claim }];
-    const onNode = { matchFields: [{ key: "metadata.name", operator: "In", values: [node] }] };
+    const onNode = { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: [node] }] };
     const spec = {
         ...{ ...common, capacity: { storage: "1Gi" }, claimRef: { namespace: NAMESPACE, name: "data-redis-0" } },
         hostPath: { path: REDIS_DATA, type: "DirectoryOrCreate" },
