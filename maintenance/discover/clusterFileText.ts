@@ -3,6 +3,8 @@ import { Document, isScalar, visit } from "yaml";
 import type { ClusterFileInput } from "../../model/clusterFile";
 import { FLOW_WIDTH } from "../base/editYaml";
 import { printable } from "../base/printable";
+import { disposableLines } from "../../model/disposable";
+import type { LossFinding } from "../drain/checks/losses";
 
 const HEADER = ` Written by \`quorate discover\`. Review it, and pass it to each command with --cluster.
  It contains no secret. Keep a copy: a restore needs it while the API is down.`;
@@ -41,4 +43,18 @@ export function clusterFileText(file: ClusterFileInput, hostComments: ReadonlyMa
         },
     });
     return document.toString({ lineWidth: 0 });
+}
+
+/** Comments for the end of the file, with the entries that would accept these losses; empty without one. */
+export function disposableComments(losses: readonly LossFinding[]): string {
+    const reasons = new Map(losses.flatMap(({ entries, found }) => (entries ? [[entries[0], found]] : [])));
+    if (reasons.size === 0) return "";
+    const [key, ...entries] = disposableLines([...reasons.keys()]);
+    const lines = [...reasons.values()].map((found, index) => `${entries[index]} # ${found}`);
+    return [
+        "",
+        "# Runs refuse to destroy this local state. Uncomment the key, and what may be lost:",
+        ...[key, ...lines].map((line) => `# ${line}`),
+        "",
+    ].join("\n");
 }

@@ -9,7 +9,13 @@ import {
     parseClusterFile,
 } from "../../model/clusterFile";
 import { layoutOf } from "../../model/hostLayout";
-import { type ClusterInventory, inService, inventoryHosts, inventoryMembers } from "../../model/inventory";
+import {
+    type ClusterInventory,
+    inService,
+    inventoryHosts,
+    inventoryMembers,
+    inventoryNodes,
+} from "../../model/inventory";
 import { STORED_FORMATS } from "../../model/storedFormat";
 import { openClusterEtcd } from "../adapters/etcd/emptyCluster";
 import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
@@ -21,7 +27,7 @@ import { errorLine } from "../base/errorLine";
 import { noticeIfSlow } from "../base/noticeIfSlow";
 import { RefusedError } from "../base/refusedError";
 import { discoverBalancers } from "./balancers";
-import { clusterFileText, withoutDefaults } from "./clusterFileText";
+import { clusterFileText, disposableComments, withoutDefaults } from "./clusterFileText";
 import { type ClusterObjects, readClusterObjects } from "./clusterObjects";
 import { withEtcdHosts } from "./etcdHosts";
 import { findBalancerHosts, findNodes, type FoundHost, refuseAny } from "./findHosts";
@@ -35,6 +41,13 @@ import {
     withHostSettings,
 } from "./previousFile";
 import { type Login, resolveOn } from "./reachHosts";
+import { freshReads } from "../adapters/kubernetes/client/freshReads";
+import { sharedReads } from "../adapters/kubernetes/client/sharedReads";
+import { openHostControl } from "../adapters/host/hostControl";
+import { systemClock } from "../base/clock";
+import { isAccepted, type LossFinding, offerOf } from "../drain/checks/losses";
+import { evictable } from "../drain/evictablePods";
+import { allLosses } from "../drain/podVerdict";
 
 /** The input of discovery: access to the cluster, and the settings that cannot be discovered. */
 export interface DiscoveryRequest {
@@ -145,7 +158,30 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
         ...found.flatMap(encryptionWarning),
     ];
     const text = clusterFileText(file, comments);
-    return { text, inventory: inService(readClusterText(text, SUBJECT).inventory, unreached), warnings };
+    const inventory = inService(readClusterText(text, SUBJECT).inventory, unreached);
+    const losses = await openLosses(request, inventory).catch((error: unknown) => {
+        warnings.push(`the pods could not be checked for local data: ${errorLine(error)}`);
+        return [];
+    });
+    const { entries } = offerOf(losses);
+    if (entries.length > 0)
+        warnings.push(
+            `runs refuse to destroy local state unless it is listed in \`disposable\`: ${entries.join(", ")}`,
+        );
+    return { text: text + disposableComments(losses), inventory, warnings };
+}
+
+/** What a drain of each node would destroy without consent. A run waits for a running Job instead. */
+async function openLosses({ api, login }: DiscoveryRequest, inventory: ClusterInventory): Promise<LossFinding[]> {
+    const hosts = openHostControl(login.remote, { inventory, api, route: undefined, timeout: login.timeout });
+    const reads = sharedReads(freshReads(api), systemClock);
+    const pods = await evictable(
+        reads,
+        inventoryNodes(inventory).map(({ name }) => name),
+    );
+    return (await allLosses({ reads, hosts, clock: systemClock }, pods)).filter(
+        (loss) => !loss.isRunningJob && !isAccepted(loss, inventory),
+    );
 }
 
 /** A host's entry in the file. */

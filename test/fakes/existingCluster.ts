@@ -96,6 +96,7 @@ export class ExistingCluster implements Remote {
         return {
             "/version": { body: { gitVersion: "v1.36.3" } },
             "/api/v1/nodes": { body: { items: nodes.map(nodeOf) } },
+            "/api/v1/pods": { body: { items: [] } },
             [SYSTEM]: { body: { metadata: { uid: CLUSTER_ID } } },
             [`${SYSTEM}/services`]: { body: { items: services } },
             [`${SYSTEM}/configmaps/quorate-inventory`]: { status: 404, body: {} },

@@ -18,6 +18,7 @@ import { fakeIo } from "../../../fakes/fakeIo";
 import { shownKubeVip } from "../../../fakes/kubeVip";
 import { testCa, type TestCa } from "../../../fakes/testCertificates";
 import { fenced } from "../../docs/manualText";
+import { podObject, writingTo } from "../../../fakes/podObjects";
 
 const timeout = Duration.seconds(60);
 const CONFIG_MAPS = "/api/v1/namespaces/kube-system/configmaps";
@@ -68,6 +69,17 @@ describe("a cluster of another installer", () => {
             const shown = fenced("docs/guide/existing-cluster.md", "cluster file");
             assert.equal(text.replace(/sha256:\w+/, "sha256:..."), shown);
             assert.deepEqual(warnings, []);
+        });
+
+        it("suggests the entries for its local data as comments, which only the operator turns into consent", async () => {
+            const { name: node } = cluster.machines.find(({ role }) => role === "worker");
+            const items = [podObject({ name: "db-0", owner: "Deployment/db", node }, writingTo("index"))];
+            const { text, saved, warnings } = await runDiscovery({ other: { "/api/v1/pods": { body: { items } } } });
+            assert.equal(saved.disposable, undefined);
+            assert.match(warnings.join(), /listed in `disposable`: shop\/db\/index$/);
+            assert.match(text, /^# {3}- shop\/db\/index # Deployment shop\/db on .* emptyDir index at \/index/m);
+            const uncommented = text.replace(/^# (?=disposable:| {2}- )/gm, "");
+            assert.deepEqual(readAsCommands(uncommented).disposable, ["shop/db/index"]);
         });
 
         it("saves the user and port of a destination", async () => {
