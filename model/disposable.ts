@@ -1,10 +1,11 @@
 import { z } from "zod";
 import { matchesWildcard } from "./matchesWildcard";
 
-const ENTRY = /^(pvc:)?[a-z0-9*-]+\/[\w.:*-]+$|^[a-z0-9*-]+\/[\w.:*-]+\/[a-z0-9:*-]+$/;
+const ENTRY = /^(pvc:|force:)?[a-z0-9*-]+\/[\w.:*-]+$|^[a-z0-9*-]+\/[\w.:*-]+\/[a-z0-9:*-]+$/;
 
 /** The forms of an entry, for a message about a wrong one. */
-export const DISPOSABLE_FORMS = "namespace/name, namespace/name/volume or pvc:namespace/name, such as shop/cache";
+export const DISPOSABLE_FORMS =
+    "namespace/name, namespace/name/volume, pvc:namespace/name or force:namespace/name, such as shop/cache";
 
 /** An entry of the key `disposable`, or an argument of `--disposable`. */
 export const disposableEntry = z.string().regex(ENTRY, `must be ${DISPOSABLE_FORMS}`);
@@ -13,7 +14,8 @@ export const disposableEntry = z.string().regex(ENTRY, `must be ${DISPOSABLE_FOR
 export const DISPOSABLE_DESCRIPTION =
     "What a drain, a shutdown or a host's removal may destroy: `namespace/name` for the local state of a workload or " +
     "pod, `namespace/name/volume` for one of its local volumes, and `pvc:namespace/name` for a " +
-    "PersistentVolumeClaim. `*` matches any part of a name.";
+    "PersistentVolumeClaim. `force:namespace/name` accepts the outage of a workload that blocks a drain. " +
+    "`*` matches any part of a name.";
 
 /** Whether one of these entries covers a subject, which has the form of an entry. A prefix is never matched by `*`. */
 export function isDisposable(entries: readonly string[], subject: string): boolean {

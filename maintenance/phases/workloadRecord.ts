@@ -10,6 +10,8 @@ import { readBudgets } from "../drain/evictions/budgets";
 import { podRisks } from "../drain/podRisks";
 import { countReplicas } from "../drain/replacements/missingReplicas";
 import { unscheduledPods } from "../drain/replacements/replacementPods";
+import { isForced } from "../drain/checks/forced";
+import { consentOf } from "../drain/checks/losses";
 
 // Records in the journal which workloads have pods on a node before it is cordoned, so that the run can wait for them
 // to recover. A pod is "bound" if it can run only on that node.
@@ -40,7 +42,9 @@ export interface WorkloadRecord extends Workload {
 export async function recordWorkloads(scope: HostScope, baseline: RunBaseline | undefined): Promise<void> {
     const { host, ports, notes } = scope;
     if (notes.read(WORKLOADS_NOTE) !== undefined) return;
-    const pods = (await evictable(ports.reads, [host.name])).filter(({ owner }) => isServingOwner(owner));
+    const pods = (await evictable(ports.reads, [host.name])).filter(
+        (pod) => isServingOwner(pod.owner) && !isForced(consentOf(scope), pod),
+    );
     if (pods.length === 0) return;
     const before = baseline?.ready ?? {};
     const isBound = boundTest(await podObstacles(ports, [host.name]));
@@ -107,7 +111,7 @@ export function workloadOf(scope: HostScope, { namespace, owner }: Workload): Wo
     const own: WorkloadRecord = recordOn(host.name) ?? {
         namespace,
         owner,
-        readyBefore: settings.baseline?.ready[key],
+        readyBefore: isForced(consentOf(scope), { namespace, owner }) ? 0 : settings.baseline?.ready[key],
         bound: [],
     };
     if (own.bound.length === 0 || !own.hasBudget) return own;

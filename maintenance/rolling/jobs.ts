@@ -18,7 +18,7 @@ import { announcedOutages } from "./preflight/acceptedOutages";
 import { runsToSettle } from "./preflight/earlierFaults";
 import { refuseUnknownGates } from "./preflight/gates";
 import { operatorAddress } from "../base/operator";
-import type { OfferedLosses } from "../drain/checks/losses";
+import { consentOf, type OfferedLosses } from "../drain/checks/losses";
 import { offeredLosses, plannedImpact } from "./preflight/losses";
 import { preflight, refuseProblems } from "./preflight/preflight";
 import { tryVerification, type Verification } from "./preflight/verification";
@@ -200,7 +200,7 @@ export function leaseJob(
                     operator: operatorAddress(io.environment),
                 }),
                 ...(settledRuns && { settledRuns }),
-                announced: drainFacts && announcedWorkloads(drainFacts, plan),
+                announced: drainFacts && announcedWorkloads(drainFacts, plan, consentOf(planned)),
                 healthWarnings: drainFacts?.health && healthWarnings(drainFacts.health),
             };
             return {

@@ -14,6 +14,8 @@ import type { OutageEvent } from "../probe/maintenanceEvents";
 import { formatLength } from "../report/availability/words";
 import { recordedWorkloads } from "./awaitWorkloads";
 import { countReplicas, missingReplicas } from "../drain/replacements/missingReplicas";
+import { isForced } from "../drain/checks/forced";
+import type { Consent } from "../drain/checks/losses";
 
 /** How often the journal is checked for evictions, and the cluster for ready pods. In milliseconds. */
 const EVERY = { journal: 100, cluster: 1000 };
@@ -31,9 +33,10 @@ interface OpenOutage {
  * The workloads that a plan announces to be down if their pod is evicted, as `namespace/Kind/name`; undefined if there
  * are none. A surged pod is evicted only if its surge fails.
  */
-export function announcedWorkloads(facts: ImpactFacts, plan: Plan): string[] | undefined {
+export function announcedWorkloads(facts: ImpactFacts, plan: Plan, consent: Consent): string[] | undefined {
     const down = impactOf(facts, drainedHosts(plan)).filter(({ effect }) => effect === "down");
-    const keys = down.map(({ namespace, workload }) => ownerKey({ namespace, owner: workload }));
+    const forced = facts.pods.filter((pod) => isForced(consent, pod));
+    const keys = [...down.map(({ namespace, workload }) => ({ namespace, owner: workload })), ...forced].map(ownerKey);
     return keys.length === 0 ? undefined : [...new Set(keys)];
 }
 

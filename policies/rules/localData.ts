@@ -7,7 +7,7 @@ import { resourceRule } from "./rule";
 
 const FIX = "keep data that matters in a PVC, or list the volume in `disposable`";
 const UNSEEN: Consequence = { effect: "loses-data", heading: "Loses local data, if it has any" };
-const UNSEEN_FIX = `a run looks at the files, and needs consent for any that no init container wrote; ${FIX}`;
+const UNSEEN_FIX = `a run looks at the files; ${FIX}`;
 const UNSEEN_STATE = "it has no PVC, so a run looks at the files of its containers";
 const SOURCES = ["emptyDir", "ephemeral", "hostPath"];
 

@@ -1,5 +1,5 @@
 import { type Consent, isAccepted, type LossFinding } from "../../drain/checks/losses";
-import { allLosses } from "../../phases/pods/losses";
+import { allLosses } from "../../drain/podVerdict";
 import { ownerKey } from "../../drain/objects/awaitedOwners";
 import type { BudgetView, EvictablePod } from "../../ports/pods";
 import { primaryBudgets } from "../../drain/evictions/primaries";

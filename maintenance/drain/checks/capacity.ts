@@ -4,6 +4,7 @@ import type { EvictablePod, PodObstacle } from "../../ports/pods";
 import type { PodFacts, DisruptionFacts } from "../../ports/disruptionFacts";
 import { blocker, staysUp, type Check, type Finding, type PlannedDisruption } from "../../base/check";
 import { groupedOnce } from "../../base/groupedOnce";
+import { forceAdvice } from "./forced";
 
 const podsByNode = groupedOnce(({ node }: EvictablePod) => node);
 const obstaclesByPod = groupedOnce(({ pod }: PodObstacle) => pod);
@@ -102,7 +103,7 @@ function capacityFindings(
         return short.map((kind) =>
             blocker(
                 `the pods on ${view.goingDown.join(" and ")} request ${formatAmount(kind, needed(kind))} and the other nodes have ${formatAmount(kind, total(kind))} free`,
-                "add a worker, or lower requests",
+                `add a worker, lower requests, or ${forceAdvice(undefined)}`,
             ),
         );
     }
@@ -111,7 +112,7 @@ function capacityFindings(
     );
     if (stuck === undefined) return [];
     const pod = `pod ${stuck.namespace}/${stuck.name} of ${stuck.node}`;
-    return [blocker(`${pod} fits onto no other node`, "add a worker, or lower its requests")];
+    return [blocker(`${pod} fits onto no other node`, `add a worker, lower its requests, or ${forceAdvice(stuck)}`)];
 }
 
 /**

@@ -4,6 +4,7 @@ import { type EvictablePod, type PodObstacle, settledDisruptions } from "../../p
 import type { BlockedPod, PodFacts, DisruptionFacts } from "../../ports/disruptionFacts";
 import { blocker, joinWithAnd, staysUp, type Check, type Finding, type PlannedDisruption } from "../../base/check";
 import { dataVolumes } from "./losses";
+import { forceAdvice } from "./forced";
 
 // Checks whether the pods of the nodes that go down can be evicted, from dry runs and from their PodDisruptionBudgets
 // (PDBs). A pod is "bound" if it can run only on its node.
@@ -32,7 +33,9 @@ export const podsCanMove: Check<PodFacts> = {
     findings: (view) => [
         ...blockedFindings(
             view.blocked.filter((each) => !staysUp(view, each.pod.node) && isRefused(each, view)),
-            (each) => blockedRemedy(each, view),
+            (each) =>
+                // A database that loses a pod against its PDB may lose data.
+                blockedRemedy(each, view) + (mayBeOperated(each.pod, view) ? "" : `; or ${forceAdvice(each.pod)}`),
         ),
         ...oncePerReason(
             decisiveObstacles(view),

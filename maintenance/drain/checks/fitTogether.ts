@@ -4,6 +4,7 @@ import { type EvictablePod, podNames } from "../../ports/pods";
 import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import { blocker, type Check, staysUp } from "../../base/check";
 import { amount, capacity, type CapacityFacts, freeOn, movingPods, remainingNodes, resourceKinds } from "./capacity";
+import { forceAdvice } from "./forced";
 
 /** The search for a placement gives up after taking back this many choices. The scheduler takes back none. */
 const MAX_RETRIES = 200;
@@ -47,7 +48,7 @@ export const fitTogether: Check<FitFacts> = {
         const preempting = pods.filter(({ mayPreempt }) => mayPreempt);
         const result = preempting.length === 0 ? "" : `, so ${podNames(preempting)} could preempt other pods`;
         const found = `the pods on ${view.goingDown.join(" and ")} do not all fit on the other nodes${result}`;
-        return [blocker(found, "add a worker, or lower requests")];
+        return [blocker(found, `add a worker, lower requests, or ${forceAdvice(undefined)}`)];
     },
 };
 

@@ -6,6 +6,7 @@ import type { ImpactFacts } from "../gatherImpactFacts";
 import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import { blocker, type Check, staysUp } from "../../base/check";
 import { liveWorkloads } from "./liveWorkloads";
+import { forceAdvice } from "./forced";
 
 const NOT_SURGED = "is evicted; quorate starts the replacement first, except with --no-surge";
 
@@ -18,20 +19,25 @@ export function impactOf(facts: ImpactFacts, drained: readonly string[], { surge
     });
 }
 
-/** Reports the workloads that would stay down after an eviction. A pod that is not ready has nothing to lose. */
+/** Reports the workloads that would stay down after an eviction, or may. A pod that is not ready has nothing to lose. */
 export const replacementsAdmitted: Check<Pick<DisruptionFacts, "pods" | "replacements">> = {
     name: "replacements-admitted",
     title: "the replacement of every evicted pod would be admitted, and has its Secrets and ConfigMaps",
 
     findings(view) {
-        const rejected = (view.replacements ?? []).filter(({ kind }) => kind === "rejected");
-        if (rejected.length === 0) return [];
+        const failed = (view.replacements ?? []).filter(({ cause }) => cause === undefined);
+        if (failed.length === 0) return [];
         const goingDown = view.pods.filter(({ node, serves }) => serves && !staysUp(view, node));
-        const labels = new Map(goingDown.map((pod) => [ownerKey(pod), ownerLabel(pod)]));
-        return [...Map.groupBy(rejected, ({ reason }) => reason)].flatMap(([reason, same]) => {
-            const names = shortList(same.flatMap(({ workload }) => labels.get(workload) ?? []));
-            const found = `new pods of ${names} could not start after a drain of ${view.goingDown.join(" and ")} (${reason})`;
-            return names === "" ? [] : [blocker(found, "fix that, or scale the workload to 0")];
+        const pods = new Map(goingDown.map((pod) => [ownerKey(pod), pod]));
+        return [...Map.groupBy(failed, ({ reason }) => reason)].flatMap(([reason, same]) => {
+            const own = same.flatMap(({ workload }) => pods.get(workload) ?? []);
+            const what =
+                same[0]?.kind === "rejected"
+                    ? `could not start after a drain of ${view.goingDown.join(" and ")}`
+                    : "could not be tried in a dry run";
+            const found = `new pods of ${shortList(own.map(ownerLabel))} ${what} (${reason})`;
+            const next = `fix that, or ${forceAdvice(own.length === 1 ? own[0] : undefined)}`;
+            return own.length === 0 ? [] : [blocker(found, next)];
         });
     },
 };

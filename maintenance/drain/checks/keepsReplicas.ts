@@ -21,8 +21,8 @@ export const keepsReplicas: Check<DisruptionFacts> = {
     title: "no batch has all replicas of a workload",
 
     findings: (view) =>
-        [...workloadConflicts(view), ...daemonSetConflicts(view), ...quotaConflicts(view)].map((found) =>
-            blocker(found, "take them down one at a time"),
+        [...workloadConflicts(view), ...claimConflicts(view), ...daemonSetConflicts(view), ...quotaConflicts(view)].map(
+            (found) => blocker(found, "take them down one at a time"),
         ),
 };
 
@@ -40,6 +40,30 @@ function workloadConflicts({ goingDown, pods, risks, budgets }: View): string[] 
             return `${joinWithAnd(hosts)} have all ready pods of ${ownerLabel(pod)}`;
         if (isStateless(pod) || own.every(hasBudget)) return [];
         return `${joinWithAnd(hosts)} have pods of ${ownerLabel(pod)}, which has no PodDisruptionBudget`;
+    });
+}
+
+/**
+ * The claims of one namespace may hold copies of the same data under several owners, such as a primary and its read
+ * replica. They go together only if each pod has a PDB that keeps another pod up, or a storage operator's failure domain.
+ */
+function claimConflicts({ goingDown, pods, budgets, storageLayout }: View): string[] {
+    const leaving = goingDown
+        .flatMap((host) => podsByNode(pods).get(host) ?? [])
+        .filter(({ serves, owner, claims }) => serves && isServingOwner(owner) && claims.length > 0);
+    return [...Map.groupBy(leaving, ({ namespace }) => namespace)].flatMap(([namespace, own]) => {
+        const hosts = hostsOf(own);
+        // The replicas of a Deployment share their claims.
+        const isOneCopy = own.every((pod) => isStateless(pod) && pod.owner === own[0]?.owner);
+        if (hosts.length < 2 || isOneCopy) return [];
+        const keepsAnother = (budget: BudgetView): boolean =>
+            budget.pods.some((uid) => !own.some((pod) => pod.uid === uid));
+        const guards = (budgetsByNamespace(budgets).get(namespace) ?? []).filter(keepsAnother);
+        const isGuarded = ({ uid }: EvictablePod): boolean =>
+            storageLayout?.domains[uid] !== undefined || guards.some((budget) => budget.pods.includes(uid));
+        return own.every(isGuarded)
+            ? []
+            : `${joinWithAnd(hosts)} have claims of ${namespace} that no PodDisruptionBudget covers`;
     });
 }
 

@@ -1,20 +1,19 @@
 import type { LivePod, LiveWorkload } from "../../../policies/graph/live";
 import { isServingOwner, ownerKey } from "../objects/awaitedOwners";
-import { boundTest, type EvictablePod } from "../../ports/pods";
+import type { EvictablePod } from "../../ports/pods";
 import type { ImpactFacts } from "../gatherImpactFacts";
-import { lostWork, volumeText } from "./losses";
+import { type PodVerdict, podVerdicts } from "../podVerdict";
+import { volumeText } from "./losses";
 
 /** The pods on these nodes as the workload rules read them, by owner. Those that are likely to lose the most come first. Pure. */
 export function liveWorkloads(facts: ImpactFacts, drained: readonly string[]): LiveWorkload[] {
     const nodes = new Set(drained);
     const pods = facts.pods.filter(({ node, ending }) => nodes.has(node) && !ending);
-    const describe = podDescriber(facts, pods);
+    const verdicts = podVerdicts({ ...facts, pods });
+    const describe = podDescriber(facts, verdicts);
     const replacements = new Map(facts.replacements?.map((result) => [result.workload, result]));
-    const described = pods
-        .map((pod) => {
-            const live = describe(pod);
-            return { pod, live, rank: rankOf(pod, live) };
-        })
+    const described = verdicts
+        .map((verdict) => ({ pod: verdict.pod, live: describe(verdict), rank: rankOf(verdict) }))
         .sort((a, b) => a.rank - b.rank);
     return [...Map.groupBy(described, ({ pod }) => `${pod.namespace}/${ownerOf(pod)}`).values()].flatMap((own) =>
         own.slice(0, 1).map(({ pod }) => ({
@@ -31,22 +30,19 @@ function ownerOf({ owner, name }: EvictablePod): string {
     return owner || `Pod/${name}`;
 }
 
-function rankOf(pod: EvictablePod, live: LivePod): number {
+function rankOf({ pod, losses }: PodVerdict): number {
     if (pod.doNotEvict) return 0;
-    if (pod.owner.startsWith("Job/") && live.lostWork.length > 0) return 2;
+    if (pod.owner.startsWith("Job/") && losses.length > 0) return 2;
     return /^(Deployment|ReplicaSet|Job)\//.test(pod.owner) ? 3 : 1;
 }
 
-function podDescriber(facts: ImpactFacts, pods: readonly EvictablePod[]): (pod: EvictablePod) => LivePod {
-    const obstaclesOf = Map.groupBy(facts.obstacles, ({ pod }) => pod);
-    const singles = new Map(facts.singles.map(({ uid, obstacle }) => [uid, obstacle]));
-    const boundPods = pods.filter(boundTest(facts.obstacles)).filter(({ serves }) => serves);
-    const waiting = Map.groupBy(boundPods, (pod) => `${pod.node} ${ownerKey(pod)}`);
-    return (pod) => {
+function podDescriber(facts: ImpactFacts, verdicts: readonly PodVerdict[]): (verdict: PodVerdict) => LivePod {
+    const boundPods = verdicts.filter(({ pod, leaves }) => leaves === "waits-for-node" && pod.serves);
+    const waiting = Map.groupBy(boundPods, ({ pod }) => `${pod.node} ${ownerKey(pod)}`);
+    return ({ pod, leaves, why, losses }) => {
         const risks = facts.risks?.[pod.uid];
-        const obstacles = obstaclesOf.get(`${pod.namespace}/${pod.name}`) ?? [];
-        const bound = obstacles.find(({ isBound }) => isBound)?.why;
-        const surgeObstacle = bound ? undefined : singles.get(pod.uid);
+        const bound = leaves === "waits-for-node" ? why : undefined;
+        const surgeObstacle = { "replaced-first": "", evicted: why, "waits-for-node": undefined }[leaves];
         // Pods that can move are evicted one at a time; those that wait for their node are all away at once.
         const away = bound ? waiting.get(`${pod.node} ${ownerKey(pod)}`)?.length : 1;
         return {
@@ -60,7 +56,7 @@ function podDescriber(facts: ImpactFacts, pods: readonly EvictablePod[]): (pod: 
             volumes: (pod.localVolumes ?? []).map((each) =>
                 each.scratch ? each : { ...each, text: volumeText(each) },
             ),
-            lostWork: lostWork(pod, obstacles),
+            lostWork: losses.flatMap(({ work }) => work ?? []),
             isWorking: pod.started && risks?.runsToCompletion === true,
             unprobed: risks?.unprobed ?? [],
             pauseBlockers: risks?.pauseBlockers,

@@ -17,6 +17,8 @@ export interface LossFinding extends Finding {
     readonly pod?: PodIdentity;
     /** What is lost, as a noun phrase. */
     readonly what?: string;
+    /** For the loss of anything but a volume, a clause about the workload. */
+    readonly work?: string;
     /** Identifies the loss, whichever pod of the workload has it. A "yes" at the prompt accepts these. */
     readonly id?: string;
     /** An annotation of the pod accepts it. */
@@ -33,6 +35,17 @@ export interface Consent {
     readonly confirmedLosses?: readonly string[] | undefined;
     /** Who has started the run. */
     readonly operator?: string | undefined;
+}
+
+/** The consent of the cluster's configuration and of a run. */
+export function consentOf({
+    inventory,
+    settings,
+}: {
+    readonly inventory: Consent;
+    readonly settings: Consent;
+}): Consent {
+    return { ...settings, disposable: [...(inventory.disposable ?? []), ...(settings.disposable ?? [])] };
 }
 
 /** Whether the operator has accepted a loss. */
@@ -66,7 +79,7 @@ export function entriesFor(namespace: string, owner: string, volume?: string): [
 }
 
 /** What the eviction of a pod destroys besides its volumes, each as a clause. @param obstacles those of this pod */
-export function lostWork(pod: EvictablePod, obstacles: readonly Pick<PodObstacle, "failsJob" | "why">[]): string[] {
+function lostWork(pod: EvictablePod, obstacles: readonly Pick<PodObstacle, "failsJob" | "why">[]): string[] {
     const isBare = pod.owner === "";
     return [
         ...(isBare && !pod.isSafeToEvict ? ["has no controller, so it would not be recreated"] : []),
@@ -122,7 +135,7 @@ export function lossesOf(
     });
     const lost = (text: string): string => `would lose its data in ${text}`;
     return [
-        ...lostWork(pod, obstacles).map((clause) => loss(clause, clause)),
+        ...lostWork(pod, obstacles).map((work) => ({ ...loss(work, work), work })),
         ...dataVolumes(pod).map((volume) => loss(lost(volume.text), lost(volumeText(volume)), volume)),
     ];
 }

@@ -1,7 +1,6 @@
 import type { V1ObjectReference, V1Pod } from "@kubernetes/client-node";
 import { isServingOwner } from "../objects/awaitedOwners";
 import { readEach } from "../../base/readEach";
-import { orEmpty } from "../../ports/apiErrors";
 import { ownerNames } from "../objects/podOwners";
 import type { ClusterReads } from "../../ports/clusterReads";
 import type { Workload } from "../../ports/pods";
@@ -17,10 +16,10 @@ export interface Preemption {
 
 /**
  * The preemptions of which the API still has the scheduler's event, and whose new pod still exists. Victims with a
- * negative priority are left out, because they only hold a place for others. None without the permission to list events.
+ * negative priority are left out, because they only hold a place for others.
  */
 export async function preemptions(reads: ClusterReads): Promise<Preemption[]> {
-    const events = await orEmpty(reads.list("v1/events", { fields: { reason: "Preempted" } }));
+    const events = await reads.list("v1/events", { fields: { reason: "Preempted" } });
     const pods = events.length === 0 ? [] : await reads.list("v1/pods");
     const byUid = new Map(pods.map((pod) => [pod.metadata?.uid, pod]));
     const found = await readEach(events, async ({ metadata, involvedObject: victim, related, message = "" }) => {

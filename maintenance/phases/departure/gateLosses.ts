@@ -4,12 +4,13 @@ import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/refusedError";
 import { untilOrLast } from "../../base/until";
 import { blocker, findingLines } from "../../base/check";
-import { consentAdvice, isAccepted, type LossFinding, lostClaim } from "../../drain/checks/losses";
+import { consentAdvice, consentOf, isAccepted, type LossFinding, lostClaim } from "../../drain/checks/losses";
 import { summary } from "../awaitNonePending";
 import type { HostScope } from "../hostScope";
-import { allLosses, consentOf, currentReplacementLosses } from "../pods/losses";
+import { currentReplacementLosses } from "../pods/losses";
 import { evictable } from "../../drain/evictablePods";
 import { localClaims } from "../../drain/volumes/localClaims";
+import { allLosses } from "../../drain/podVerdict";
 
 const INTERVAL = Duration.seconds(5);
 

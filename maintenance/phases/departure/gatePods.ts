@@ -17,6 +17,8 @@ import { settledFaults, gatherPodFacts } from "../../checks/facts/disruption/gat
 import { recordWorkloads } from "../workloadRecord";
 import { retryUntilAccepted } from "../retryUntilAccepted";
 import { podFaults } from "../../drain/podFaults";
+import { withoutForced } from "../../drain/checks/forced";
+import { consentOf } from "../../drain/checks/losses";
 
 /** Each poll reads all nodes with their pods, and no host is down meanwhile, so it need not be frequent. */
 const INTERVAL = Duration.seconds(5);
@@ -82,7 +84,10 @@ async function findPodProblems(
     // back.
     if (gathered.nodes.some(({ name, cordonedByRun }) => name === host.name && cordonedByRun === runId))
         return { place: [], all: [], isResumed: true };
-    const facts = settings.surge ? withoutSurging(gathered) : gathered;
+    const facts = withoutForced(
+        settings.surge ? withoutSurging(gathered) : gathered,
+        consentOf({ inventory, settings }),
+    );
     // Control planes count as capacity here. A separate check covers whether a pod tolerates their taint.
     const nodes = facts.nodes
         .filter(({ name }) => name === host.name || !inventory.outOfService?.includes(name))

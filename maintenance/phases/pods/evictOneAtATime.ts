@@ -1,7 +1,7 @@
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
 import { isStateless } from "../../drain/checks/evictions";
-import { dataVolumes } from "../../drain/checks/losses";
+import { consentOf, dataVolumes } from "../../drain/checks/losses";
 import { isServingOwner, kindToAwait, ownerLabel, ownerKey } from "../../drain/objects/awaitedOwners";
 import type { EvictablePod, EvictionResult } from "../../ports/pods";
 import { errorLine } from "../../base/errorLine";
@@ -19,6 +19,7 @@ import type { DrainScope } from "./waitingPods";
 import { isPresent, evictable } from "../../drain/evictablePods";
 import { spareReplicas } from "../../drain/replacements/spareReplicas";
 import { countReplicas } from "../../drain/replacements/missingReplicas";
+import { isForced } from "../../drain/checks/forced";
 
 /** Enough to drain a full node quickly, without overloading the API server. */
 const CONCURRENCY = 10;
@@ -113,7 +114,8 @@ class Evictions {
         );
         if (why === undefined) return;
         this.timedOut.granted.add(ownerKey(pod));
-        if (settings.policy !== "force") return void this.held.push({ pod, why });
+        if (settings.policy !== "force" && !isForced(consentOf(this.scope), pod))
+            return void this.held.push({ pod, why });
         await this.oneAtATime(pod, async () => {
             if (this.isAdmitted(pod, left) || (await this.awaitOwner(pod))) await this.delete(pod, why);
         });

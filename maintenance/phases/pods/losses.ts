@@ -1,16 +1,17 @@
 import { DeferredError } from "../../base/deferredError";
 import { RefusedError } from "../../base/refusedError";
 import { oneLine } from "../../base/printable";
-import { blocker, findingLines } from "../../base/check";
+import { findingLines } from "../../base/check";
 import { fitTogether, type FitFacts } from "../../drain/checks/fitTogether";
 import { replacementsAdmitted } from "../../drain/checks/impact";
-import { acceptedBy, type Consent, isAccepted, type LossFinding, lossesOf } from "../../drain/checks/losses";
-import { ownerLabel, ownerKey } from "../../drain/objects/awaitedOwners";
+import { acceptedBy, type Consent, consentOf, isAccepted, type LossFinding } from "../../drain/checks/losses";
+import { ownerKey } from "../../drain/objects/awaitedOwners";
 import type { ReplacementResult } from "../../ports/impact";
 import { isSingleNode } from "../../ports/outages";
 import type { EvictablePod } from "../../ports/pods";
 import type { DisruptionFacts } from "../../ports/disruptionFacts";
-import { type LocalDataPorts, withLocalData } from "../../drain/volumes/localVolumes";
+import { allLosses } from "../../drain/podVerdict";
+import { withoutForced } from "../../drain/checks/forced";
 import type { HostScope, RollingContext } from "../hostScope";
 import { retryUntilAccepted } from "../retryUntilAccepted";
 import { noteLosses } from "./lostState";
@@ -20,31 +21,8 @@ import { withCachedReads, type ClusterPorts } from "../../ports/clusterPorts";
 import { podRisks } from "../../drain/podRisks";
 import { tryReplacements } from "../../drain/replacements/tryReplacements";
 import { evictable } from "../../drain/evictablePods";
-import type { TimedReads } from "../../ports/clusterReads";
 
 // What a drain would destroy, for the preflight, for the moment before each host, and for the drain itself.
-
-/** The consent of the cluster's configuration and of the run. */
-export function consentOf({ inventory, settings }: Pick<RollingContext, "inventory"> & { settings: Consent }): Consent {
-    return { ...settings, disposable: [...(inventory.disposable ?? []), ...(settings.disposable ?? [])] };
-}
-
-/**
- * What evicting these pods destroys, with or without consent. Sends no query for pods that have neither local state nor a
- * claim.
- * @param forGood whether the host is being removed, so that no pod returns to it
- * @throws if the API cannot be read
- */
-export async function allLosses(
-    ports: LocalDataPorts & TimedReads,
-    pods: readonly EvictablePod[],
-    { forGood = false } = {},
-): Promise<LossFinding[]> {
-    const nodes = [...new Set(pods.filter(({ owner }) => owner.startsWith("Job/")).map(({ node }) => node))];
-    const obstacles = Map.groupBy(nodes.length === 0 ? [] : await podObstacles(ports, nodes), ({ pod }) => pod);
-    const seen = await withLocalData(ports, pods, { forGood });
-    return seen.flatMap((pod) => lossesOf(pod, obstacles.get(`${pod.namespace}/${pod.name}`) ?? []));
-}
 
 /** What evicting these pods destroys without consent. @throws if the API cannot be read */
 export async function localLosses(context: RollingContext, pods: readonly EvictablePod[]): Promise<LossFinding[]> {
@@ -52,11 +30,13 @@ export async function localLosses(context: RollingContext, pods: readonly Evicta
     return (await allLosses(context.ports, pods)).filter((loss) => !isAccepted(loss, consent));
 }
 
-/** Why the pods of each of these hosts could not be replaced, or only by preempting others. No consent covers that. Pure. */
+/** Why the pods of each of these hosts could not be replaced, or only by preempting others. Pure. */
 export function replacementLosses(
-    facts: FitFacts & Pick<DisruptionFacts, "replacements">,
+    all: FitFacts & Pick<DisruptionFacts, "replacements">,
     hosts: readonly string[],
+    consent: Consent,
 ): LossFinding[] {
+    const facts = withoutForced(all, consent);
     return hosts.flatMap((host) =>
         [replacementsAdmitted, fitTogether]
             .flatMap(({ findings }) => findings({ ...facts, goingDown: [host], runId: "" }))
@@ -69,9 +49,10 @@ export function replacementLosses(
  * @throws if the API cannot be read
  */
 export async function currentReplacementLosses(
-    { inventory, ports, settings }: RollingContext,
+    context: RollingContext,
     pods: readonly EvictablePod[],
 ): Promise<LossFinding[]> {
+    const { inventory, ports, settings } = context;
     if (pods.length === 0 || settings.policy === "force" || isSingleNode(inventory)) return [];
     const hosts = [...new Set(pods.map(({ node }) => node))];
     const surveyed = withCachedReads(ports);
@@ -82,14 +63,9 @@ export async function currentReplacementLosses(
         tryEvery(pods, surveyed),
     ]);
     const nodes = listed.filter(({ name }) => !inventory.outOfService?.includes(name));
-    const failures = new Map(replacements.flatMap((each) => (each.cause ? [[each.workload, each.reason]] : [])));
-    const untried = pods
-        .filter((pod) => pod.serves && failures.has(ownerKey(pod)))
-        .map((pod) => {
-            const found = `a new pod of ${ownerLabel(pod)} could not be tried in a dry run (${failures.get(ownerKey(pod))})`;
-            return { ...blocker(oneLine(found), "check the API server and its admission webhooks"), host: pod.node };
-        });
-    return [...replacementLosses({ nodes, pods, obstacles, risks, replacements }, hosts), ...untried];
+    // A plan tolerates a dry run that may succeed later. This is the last attempt.
+    const final = replacements.map(({ cause: _, ...result }) => result);
+    return replacementLosses({ nodes, pods, obstacles, risks, replacements: final }, hosts, consentOf(context));
 }
 
 /** One call limits its dry runs, which suits a plan for all hosts. It always makes at least one. */

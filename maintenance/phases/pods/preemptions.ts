@@ -1,10 +1,12 @@
-import { errorLine } from "../../base/errorLine";
+import { BlockedError } from "../../base/blockedError";
+import { DeadlineError } from "../../base/until";
 import { RefusedError } from "../../base/refusedError";
 import { ownerKey } from "../../drain/objects/awaitedOwners";
 import type { EvictablePod } from "../../ports/pods";
 import { type Preemption, preemptions } from "../../drain/replacements/preemptions";
 import type { HostScope } from "../hostScope";
 import { parseWorkloads, WORKLOADS_NOTE } from "../workloadRecord";
+import { retryUntilAccepted } from "../retryUntilAccepted";
 
 // quorate has no copy of the scheduler, so pods that seemed to fit may still preempt others. The scheduler's events
 // show that.
@@ -32,7 +34,7 @@ export async function notePreemptions({ notes, ports }: HostScope, pods: readonl
 /**
  * Rolls the host back if a replacement has preempted a pod, which gives that pod room again. Its workload then counts
  * as disrupted by the run. The policy `force` only warns.
- * @throws RefusedError
+ * @throws RefusedError; BlockedError if that cannot be checked
  */
 export async function refusePreemptions(scope: HostScope): Promise<void> {
     const { host, notes, action, settings, progress } = scope;
@@ -46,13 +48,21 @@ export async function refusePreemptions(scope: HostScope): Promise<void> {
     throw new RefusedError(`${action.noun} of ${host.name}`, seen, "add a worker, or lower requests");
 }
 
-async function causedPreemptions({ notes, ports, progress }: HostScope): Promise<readonly Preemption[]> {
+async function causedPreemptions(scope: HostScope): Promise<readonly Preemption[]> {
+    const { host, action, notes, ports, settings, progress } = scope;
     const note = notes.read(BASELINE_NOTE);
     if (note === undefined) return [];
     const { workloads, known } = JSON.parse(note) as Baseline;
-    const all = await preemptions(ports.reads).catch((error: unknown) => {
-        progress.warn(`could not check whether pods were preempted: ${errorLine(error)}`);
-        return [];
-    });
+    let all: readonly Preemption[] = [];
+    const wait = { what: "the scheduler's events about preemptions", deadline: settings.deadlines.drain };
+    try {
+        await retryUntilAccepted(scope, wait, async () => void (all = await preemptions(ports.reads)));
+    } catch (error) {
+        if (!(error instanceof DeadlineError)) throw error;
+        const next = "check that these credentials can list events, then run again";
+        if (settings.policy !== "force")
+            throw new BlockedError(`${action.noun} of ${host.name}`, [error.message], next);
+        progress.warn(error.message);
+    }
     return all.filter(({ id, by }) => !known.includes(id) && workloads.includes(ownerKey(by)));
 }

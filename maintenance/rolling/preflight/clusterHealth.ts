@@ -8,12 +8,16 @@ import { drainedHosts, type Plan, plannedHosts, type Step } from "../../engine/p
 import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import type { DisruptionSettings } from "../../phases/hostScope";
 import type { PreflightCheck } from "./check";
+import { withoutForced } from "../../drain/checks/forced";
+import { consentOf } from "../../drain/checks/losses";
 
 /** The cluster tolerates each step of the plan, and the pods of the drained nodes can move. */
 export const clusterHealth: PreflightCheck = {
     name: "the cluster's health",
-    evaluate: ({ drains, plan, facts, settings, runId }) =>
-        drains ? disruptionFindings(plan, facts, { ...settings, runId }) : [],
+    evaluate: ({ drains, plan, facts, inventory, settings, runId }) =>
+        drains
+            ? disruptionFindings(plan, withoutForced(facts, consentOf({ inventory, settings })), { ...settings, runId })
+            : [],
 };
 
 /** Evaluates the pure checks for each step. A step that runs another sequence than that of its role evicts no pod. */

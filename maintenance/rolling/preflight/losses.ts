@@ -1,6 +1,6 @@
 import { blocker, type Finding, withSeverity } from "../../base/check";
 import { impactOf } from "../../drain/checks/impact";
-import { consentAdvice, type LossFinding, type OfferedLosses, offerOf } from "../../drain/checks/losses";
+import { consentAdvice, consentOf, type LossFinding, type OfferedLosses, offerOf } from "../../drain/checks/losses";
 import type { Impact } from "../../ports/impact";
 import { isSingleNode } from "../../ports/outages";
 import { drainedHosts, plannedHosts } from "../../engine/plan";
@@ -18,7 +18,7 @@ export const losses: PreflightCheck = {
     name: "what the drains would destroy",
     async evaluate(run) {
         const { plan, settings, facts } = run;
-        const unreplaced = replacementLosses(facts, run.drains ? drainedHosts(plan) : []);
+        const unreplaced = replacementLosses(facts, run.drains ? drainedHosts(plan) : [], consentOf(run));
         const isForced = settings.policy === "force";
         const found = [...(await plannedLosses(run)), ...(isForced ? [] : unreplaced)];
         const refused = found.filter(({ isRunningJob }) => !isRunningJob);

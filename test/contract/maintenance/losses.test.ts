@@ -7,9 +7,10 @@ import { rebootCluster } from "../../../maintenance/cli/session";
 import { REBOOT_W1 } from "../../unit/maintenance/actions/reboot/sampleRebootOptions";
 import { SETTINGS } from "../../unit/maintenance/engine/simulation/simSession";
 import { RebootingHost } from "../../unit/maintenance/phases/rebootingHost";
-import { ClusterInUse, WORKERS } from "./clusterInUse";
+import { WORKERS } from "./clusterInUse";
+import { ClusterWithState } from "./clusterWithState";
 import { ManagementHost } from "./managementHost";
-import { list, refusal } from "./rebootApi";
+import { refusal } from "./rebootApi";
 
 const SAFE = "cluster-autoscaler.kubernetes.io/safe-to-evict";
 const TIMER = ["reboot", "--role", "worker", "--unattended"];
@@ -26,44 +27,10 @@ const showing =
 const ONCE = { spec: { restartPolicy: "Never" } };
 const requesting = (cpu, more = {}) => ({ spec: { ...container({ resources: { requests: { cpu } } }), ...more } });
 
-/** Adds bare pods, Jobs without retries, Secrets and further volumes. A Job's pod finishes at its `endsAt`. */
-class Cluster extends ClusterInUse {
-    backoffLimit = 0;
-    extra = { secrets: [], persistentvolumes: [], events: [] };
-
-    podObject(pod) {
-        const object = super.podObject(pod);
-        if (pod.owner.startsWith("Pod/")) object.metadata.ownerReferences = [];
-        if (this.world.now >= pod.endsAt) object.status.phase = "Succeeded";
-        if (pod.owner.startsWith("ReplicaSet/")) object.metadata.ownerReferences[0].apiVersion = "apps/v1";
-        object.metadata.generateName = `${pod.owner.split("/")[1]}-`;
-        return object;
-    }
-
-    objects(resource) {
-        const all = [...super.objects(resource), ...(this.extra[resource] ?? [])];
-        for (const { metadata, spec } of ["jobs", "deployments"].includes(resource) ? all : []) {
-            spec.backoffLimit = this.backoffLimit;
-            spec.template.spec = this.pods.find(({ owner }) => owner === metadata.uid).spec ?? {};
-        }
-        return all;
-    }
-
-    recreate(pod) {
-        if (pod.owner.startsWith("Pod/")) this.pods.splice(this.pods.indexOf(pod), 1);
-        else super.recreate(pod);
-    }
-
-    answer(request) {
-        if (request.query.get("fieldSelector") === "reason=Preempted") return list(...this.extra.events);
-        return request.path.endsWith("shop/configmaps") ? list() : super.answer(request);
-    }
-}
-
 describe("a drain that would destroy something", () => {
     let cluster, host;
     beforeEach(async () => {
-        cluster = await new Cluster().start();
+        cluster = await new ClusterWithState().start();
         host = await new ManagementHost().start(cluster.world, cluster.ports);
         cluster.ports.hosts.rebootRequired = async (name) => cluster.world.hosts.get(name).boots === 0;
     });
@@ -218,16 +185,32 @@ describe("a drain that would destroy something", () => {
     });
 
     for (const [what, term, code] of [
-        ["the node's label", { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["w1"] }] }, 0],
+        [
+            "the node's label",
+            { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["w1"] }] },
+            0,
+        ],
         ["a pool", { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["w1", "w2"] }] }, 4],
-        ["a field, which the scheduler ignores", { matchFields: [{ key: "metadata.name", operator: "In", values: ["w1"] }] }, 4],
+        [
+            "a field, which the scheduler ignores",
+            { matchFields: [{ key: "metadata.name", operator: "In", values: ["w1"] }] },
+            4,
+        ],
     ])
         it(`is ${code ? "refused" : "allowed"} for a local volume whose affinity selects ${what}`, async () => {
             const nodeAffinity = { required: { nodeSelectorTerms: [term] } };
             const spec = { claimRef: { namespace: "shop", name: "files" }, local: { path: "/mnt/a" }, nodeAffinity };
             cluster.extra.persistentvolumes.push({ metadata: { name: "files" }, spec, status: { phase: "Bound" } });
-            cluster.add("StatefulSet/db", "db-0", "w1", mounting({ persistentVolumeClaim: { claimName: "files" } }, "/db"));
-            assert.equal(/would lose its data in local volume/.test(await exits(code, "reboot", "w1", "--dry-run")), code > 0);
+            cluster.add(
+                "StatefulSet/db",
+                "db-0",
+                "w1",
+                mounting({ persistentVolumeClaim: { claimName: "files" } }, "/db"),
+            );
+            assert.equal(
+                /would lose its data in local volume/.test(await exits(code, "reboot", "w1", "--dry-run")),
+                code > 0,
+            );
         });
 
     for (const owner of ["Deployment/app", "Engine/app"])
@@ -419,13 +402,13 @@ describe("a drain that would destroy something", () => {
             assert.deepEqual([cluster.boots(), removed()], [[1, 0, 1], []]);
         });
 
-        it("is refused while the dry run fails, but not if this kubeconfig may not make one", async () => {
+        it("is refused while the dry run fails, or this kubeconfig may not make one", async () => {
             cluster.add("StatefulSet/web", "web-0", "w1");
             cluster.admission = () => refusal(500, "Timeout: request did not complete within the allotted timeout");
             assert.match(await exits(4, "reboot", "w1", "--yes"), /shop\/web could not be tried in a dry run/);
             assert.deepEqual(removed(), []);
             cluster.admission = () => refusal(403, 'User "ann" cannot create resource "pods"');
-            assert.match(await exits(0, "reboot", "w1", "--yes"), /Replacement pods were not checked/);
+            assert.match(await exits(4, "reboot", "w1", "--dry-run"), /could not be tried .*may not create pods/);
         });
 
         it("is refused if the plan has had no time for its dry run", async () => {
@@ -462,6 +445,46 @@ describe("a drain that would destroy something", () => {
             cluster.add("StatefulSet/large", "large", "w2", requesting("3"));
             assert.match(await exits(4, "reboot", "w1", "--yes"), /shop\/a could preempt other pods/);
         });
+    });
+
+    for (const when of ["before", "after"])
+        it(`is rolled back if the scheduler's preemptions cannot be read ${when} the evictions`, async () => {
+            cluster.add("StatefulSet/urgent", "urgent-0", "w1", { spec: { priority: 9 } });
+            const answer = cluster.answer.bind(cluster);
+            cluster.answer = (request) =>
+                request.query.get("fieldSelector") === "reason=Preempted" && (when === "before" || removed().length > 0)
+                    ? refusal(403, "events is forbidden")
+                    : answer(request);
+            assert.match(await exits(4, "reboot", "w1", "--yes"), /events is forbidden/);
+            assert.deepEqual([cluster.boots(), cluster.isCordoned("w1")], [[0, 0, 0], false]);
+        });
+
+    describe("of one workload that is stuck", () => {
+        const STUCK = {
+            "its PDB": (name) =>
+                cluster.budgets.push({ name, selects: ({ owner }) => owner.endsWith(name), maxUnavailable: 0 }),
+            admission(name) {
+                const { admission } = cluster;
+                cluster.admission = (pod) =>
+                    pod.metadata.labels.app === name ? refusal(403, "denied") : admission(pod);
+                cluster.operator = () => cluster.pods.forEach((pod) => (pod.isBroken = pod.uid.endsWith("+")));
+            },
+            capacity: (name) =>
+                cluster.pods.forEach((pod) => pod.owner.endsWith(name) && Object.assign(pod, requesting("5"))),
+        };
+        for (const [behind, stick] of Object.entries(STUCK))
+            it(`behind ${behind} is accepted by the printed entry, which covers no other workload and no data`, async () => {
+                for (const node of ["w1", "w2"]) cluster.add("Deployment/app", `app-${node}`, node);
+                stick("app");
+                const reboot = (code, entries) => exits(code, "reboot", "w1", "--yes", "--disposable", entries);
+                const [printed] = /force:\S+/.exec(await reboot(4, "*/*,force:shop/other"));
+                const entry = printed.replace("NAMESPACE/NAME", "shop/app");
+                const data = cluster.add("StatefulSet/app", "data-0", "w1", DATA);
+                assert.match(await reboot(4, entry), /would lose its data/);
+                cluster.pods.splice(cluster.pods.indexOf(data), 1);
+                await reboot(0, entry);
+                assert.deepEqual([cluster.boots(), removed()], [[1, 0, 0], ["app-w1"]]);
+            });
     });
 
     it("is rolled back after a preemption, which stops timers and stays a fault until the victim is back", async () => {

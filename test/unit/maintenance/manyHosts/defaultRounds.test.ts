@@ -169,6 +169,22 @@ describe("the rounds of workers, with default options", () => {
         assert.ok(!(await plan()).share("w4", "w5"));
     });
 
+    it("never have the claims of two workloads of a namespace, unless their PDBs keep other pods up", async () => {
+        const world = withWorkers(15);
+        place("db-primary", "w4", "w13");
+        place("db-read", "w5", "w14");
+        assert.ok((await plan()).share("w4", "w5"));
+        for (const pod of world.pods.values()) Object.assign(pod, { kind: "StatefulSet", storage: true });
+        operator.inject(({ reads }) =>
+            patchPods(reads, ({ metadata: { name } }) => ({
+                spec: { volumes: [{ name: "data", persistentVolumeClaim: { claimName: name } }] },
+            })),
+        );
+        assert.ok(!(await plan()).share("w4", "w5"));
+        world.budgets = ["db-primary", "db-read"].map((owner) => ({ owner, minAvailable: 1 }));
+        assert.ok((await plan()).share("w4", "w5"));
+    });
+
     it("are not made smaller by a PDB whose pods share one host", async () => {
         const world = withWorkers(15);
         place("db", "w4", "w4", "w1");

@@ -41,8 +41,8 @@ describe("the plan where pods cannot be moved", () => {
         assert.deepEqual(plan(AWKWARD, "block"), {
             kind: "refused",
             blockers: [
-                `pod shop/a on w1 cannot be evicted (${denied}): fix the webhook or policy, or contact its owner`,
-                "pod shop/b on w1 cannot be evicted (namespace shop because it is being terminated): wait until its namespace is deleted, or check what blocks the deletion (`kubectl describe namespace`)",
+                `pod shop/a on w1 cannot be evicted (${denied}): fix the webhook or policy, or contact its owner; or accept its outage with force:shop/shop in \`disposable\``,
+                "pod shop/b on w1 cannot be evicted (namespace shop because it is being terminated): wait until its namespace is deleted, or check what blocks the deletion (`kubectl describe namespace`); or accept its outage with force:shop/shop in `disposable`",
                 "pod shop/db-0 on w2 has the volume pv-1, which no other node can reach: move it",
             ],
         });
@@ -70,7 +70,7 @@ describe("the plan where pods cannot be moved", () => {
         const shared = { node: "w2", isPermanent: true, why: "fits nowhere else", next: "move it" };
         const obstacles = ["shop/d", "shop/e"].map((pod) => ({ pod, ...shared }));
         assert.deepEqual(plan({ blocked, obstacles }, "block").blockers, [
-            "PodDisruptionBudget shop/web blocks pod shop/a on w1 (needs 3) (also shop/b, shop/c): run more replicas, or let the PDB allow one disruption",
+            "PodDisruptionBudget shop/web blocks pod shop/a on w1 (needs 3) (also shop/b, shop/c): run more replicas, or let the PDB allow one disruption; or accept its outage with force:shop/shop in `disposable`",
             "pod shop/d on w2 fits nowhere else (also shop/e): move it",
         ]);
     });
@@ -97,7 +97,9 @@ describe("the plan where pods cannot be moved", () => {
         const large = samplePod("w1", "large", { requests: { cpu: 1900, memory: 0 } });
         const facts = { pods: [large, samplePod("w2", "small")] };
         const why = "pod shop/large of w1 fits onto no other node";
-        const expected = [`${why}: add a worker, or lower its requests`];
+        const expected = [
+            `${why}: add a worker, lower its requests, or accept its outage with force:shop/shop in \`disposable\``,
+        ];
         assert.deepEqual(plan(facts, "block"), { kind: "refused", blockers: expected });
         const skipping = plan(facts, "skip");
         assert.ok(skipping.kind === "plan");
