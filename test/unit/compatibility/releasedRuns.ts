@@ -37,6 +37,11 @@ export function worldAt({ inventory, worlds }, entry: number): World {
         if (key === "handWritten") return { ...value, stoppedAt: new Map(Object.entries(value.stoppedAt)) };
         return value === "Infinity" ? Infinity : value;
     });
+    // In the stored clusters, a replacement has the UID of the pod that was evicted.
+    for (const [uid, pod] of Object.entries(stored.pods)) {
+        const nodes = worlds.slice(0, entry).flatMap(({ pods }) => pods[uid]?.node ?? []);
+        if (nodes.some((node) => node !== pod.node)) pod.replaced ??= 1;
+    }
     const world = idleWorld(parseInventory(inventory));
     for (const [name, host] of world.hosts) Object.assign(host, stored.hosts[name]);
     return {
