@@ -11,6 +11,8 @@ export interface ImageRecipe {
     readonly networkTools?: boolean;
     readonly entrypoint: readonly string[];
     readonly command?: readonly string[];
+    /** As a Dockerfile's VOLUME. */
+    readonly volume?: string;
 }
 
 const kubernetesImage = (program: string, version: string, networkTools: boolean): ImageRecipe => ({

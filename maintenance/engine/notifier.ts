@@ -18,7 +18,7 @@ const sentSchema = z.array(z.object({ command: z.string(), key: z.string(), at: 
 type SentNotices = z.output<typeof sentSchema>;
 
 /** Warning lines and the sizes of volumes are ignored when failures are compared: they vary while the cause stays. */
-const VARYING = /\n {2}warning: .*| \(\d+ \w+, changed \w+ ago\)/g;
+const VARYING = /\n {2}warning: .*| \((over )?\d+ \w+, changed \w+ ago\)/g;
 
 /** One command line. */
 interface Invocation {

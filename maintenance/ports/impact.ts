@@ -3,11 +3,13 @@ import type { VolumePlace } from "../../steps/reboot/rebootScripts";
 
 /** What a pod's running containers have written to a volume. */
 export interface VolumeUsage {
-    /** Without a container's temporary files. Counting stops at a limit. */
+    /** Without a container's temporary files. */
     readonly files: number;
     readonly bytes: number;
     /** Since the last change. */
     readonly ageSeconds: number;
+    /** It has more files than were counted. */
+    readonly isPartial?: boolean;
 }
 
 /** A local volume of a running pod. A claim on a `hostPath` has the name `pvc:namespace/name`. */

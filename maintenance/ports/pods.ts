@@ -159,7 +159,7 @@ export interface PodObstacle {
     /** The pod can run only on its node, and returns there after the uncordon. */
     readonly isBound?: true;
     /** It has a volume that no other node can reach. */
-    readonly hasLocalData?: true;
+    readonly hasLocalData?: true | undefined;
     /** A drain waits for it until a controller removes its finalizer. */
     readonly mayBlock?: true;
     /** Its eviction fails its Job. */

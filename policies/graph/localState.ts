@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { matchesWildcard } from "../../model/matchesWildcard";
+import { wildcardSource } from "../../model/matchesWildcard";
 import { UNKNOWN, type Value, at, isAbsent, items, text } from "./value";
 import WELL_KNOWN from "./wellKnownVolumes.json";
 import { type Container, allContainersOf, containersOf } from "./workloads";
@@ -17,9 +17,19 @@ const DO_NOT_EVICT = [
 /** Directories that no program may expect to outlive it, as a POSIX extended regular expression. */
 export const TEMPORARY_DIRECTORIES = "(/var)?/(tmp|run)|/var/cache|/dev/shm|.*/[.]cache";
 const TEMPORARY = new RegExp(`^(${TEMPORARY_DIRECTORIES})(/|$)`);
-/** A volume that is mounted below /tmp was put there for a purpose, as /tmp/kafka-logs is. */
-const BELOW_TMP = /^(\/var)?\/tmp\/(?!(.*\/)?\.cache(\/|$))./;
-const OF_HOST = /^\/(dev|proc|run|sys|var\/(run|log))(\/|$)/;
+/** A volume that is mounted below /tmp was put there for a purpose, as /tmp/kafka-logs is. BIND keeps its zones in a cache. */
+const LASTING = /^(\/var)?\/tmp\/(?!(.*\/)?\.cache(\/|$)).|^\/var\/cache\/bind(\/|$)/;
+/** Disks are mounted in /run/media. */
+const OF_HOST = /^\/(dev|proc|(var\/)?run(?!\/media)|sys|var\/log)(\/|$)/;
+
+const anyOf = (patterns: readonly string[]): string => patterns.map(wildcardSource).join("|");
+/** An image is matched by the end of its repository, so that a mirror's copy matches too. */
+const ROWS = WELL_KNOWN.map(({ application, why, images, paths, labels = {} }) => ({
+    reason: `${application}: ${why}`,
+    image: new RegExp(`(^|/)(${anyOf(images)})(:[^/@]*)?(@.*)?$`),
+    path: new RegExp(`^(${anyOf(paths)})$`),
+    labels: Object.entries(labels),
+}));
 
 /** Files of a pod that its replacement on another node does not get. */
 export interface LocalVolume {
@@ -75,18 +85,16 @@ export function localVolumes(pod: PodShape): LocalVolume[] {
     const listed = (text(at(pod.annotations, `${SAFE_TO_EVICT}-local-volumes`)) ?? "").split(",").map((l) => l.trim());
     const all = [
         ...items(at(pod.podSpec, "volumes")).flatMap((volume) => describe(pod, volume) ?? []),
-        ...(pod.lacksClaim ? containersOf(pod.podSpec).flatMap(ownFileSystem) : []),
+        ...(pod.lacksClaim ? containersOf(pod.podSpec).map(ownFileSystem) : []),
     ];
     return all.map((volume) =>
         isSafeToEvict(pod.annotations) || listed.includes(volume.name) ? { ...volume, isGivenUp: true } : volume,
     );
 }
 
-function ownFileSystem({ name, value }: Container): LocalVolume[] {
-    if (at(value, "securityContext", "readOnlyRootFilesystem") === true) return [];
-    return [
-        { name: `container:${name}`, kind: "container", text: `the file system of container ${name}`, writers: [] },
-    ];
+/** Also with a read-only root, each VOLUME of its image is writable. */
+function ownFileSystem({ name }: Container): LocalVolume {
+    return { name: `container:${name}`, kind: "container", text: `the file system of container ${name}`, writers: [] };
 }
 
 /** A container's use of a volume. A block device has the path `/`. */
@@ -116,22 +124,25 @@ function describe(pod: PodShape, volume: Value): LocalVolume | undefined {
     const all = mountsOf(allContainersOf(pod.podSpec), name);
     // A replacement's init containers fill its own volumes again. On the host, they may add to what is there.
     const written = (kind === "hostPath" ? all : mountsOf(containersOf(pod.podSpec), name)).filter((m) => m.isWritable);
-    const rows = WELL_KNOWN.filter(
-        ({ images, labels = {} }) =>
-            all.some(({ container }) => hasImage(container, images)) &&
-            Object.entries(labels).every(([key, value]) => at(pod.labels, key) === value),
-    );
-    const rowOf = ({ path }: Mount) => rows.find(({ paths }) => paths.some((each) => matchesWildcard(path, each)));
+    // An operator's init container tells what its volume is for. On the host, only the writer's own image does.
+    const rowOf = (mount: Mount) =>
+        ROWS.find(
+            ({ path, image, labels }) =>
+                path.test(mount.path) &&
+                (kind === "hostPath" ? [mount] : all).some((m) =>
+                    image.test(text(at(m.container.value, "image")) ?? ""),
+                ) &&
+                labels.every(([key, value]) => at(pod.labels, key) === value),
+        );
     const unlisted = written.filter((mount) => rowOf(mount) === undefined);
-    const [lasting] = unlisted.filter(({ path }) => !TEMPORARY.test(path) || BELOW_TMP.test(path));
+    const [lasting] = unlisted.filter(({ path }) => !TEMPORARY.test(path) || LASTING.test(path));
     const where = (lasting ?? unlisted[0] ?? written[0] ?? all[0])?.path ?? "/";
     const label = `${kind === "emptyDir" ? kind : "ephemeral volume"} ${name}${where === "/" ? "" : ` at ${where}`}`;
     const writers = [...new Set(written.map(({ container }) => container.name))];
     const found = { name, kind, text: kind === "hostPath" ? `hostPath ${hostPath}` : label, writers, hostPath };
 
     if (written.length === 0) return { ...found, scratch: "no running container may write to it" };
-    const [row] = written.flatMap((mount) => rowOf(mount) ?? []);
-    const listed = row && `${row.application}: ${row.why}`;
+    const [listed] = written.flatMap((mount) => rowOf(mount)?.reason ?? []);
     if (unlisted.length === 0) return { ...found, scratch: listed };
     if (hostPath !== undefined)
         return OF_HOST.test(posix.normalize(hostPath)) ? { ...found, scratch: "it belongs to the host" } : found;
@@ -147,10 +158,4 @@ function kindOf(volume: Value): LocalVolume["kind"] | undefined {
     const sources = Object.keys(volume).filter((key) => key !== "name" && !isAbsent(at(volume, key)));
     if (sources.length === 0) return "emptyDir";
     return (["emptyDir", "ephemeral", "hostPath"] as const).find((kind) => sources.includes(kind));
-}
-
-/** Compares the end of the repository, so that a mirror's copy matches too. */
-function hasImage({ value }: Container, images: readonly string[]): boolean {
-    const repository = `/${text(at(value, "image")) ?? ""}`.replace(/(:[^/@]*)?(@.*)?$/, "");
-    return images.some((image) => matchesWildcard(repository, `*/${image}`));
 }

@@ -1,7 +1,7 @@
 # Inputs: directories, writers, containers, temporary
 
-# Prints `INDEX FILES BYTES AGE` for each volume. FILES leaves out a container's temporary files, and AGE is the time in
-# seconds since the last change. A volume that is missing, or cannot be read to its end, has no line.
+# Prints `INDEX FILES BYTES AGE IS_COMPLETE` for each volume. FILES leaves out a container's temporary files, and AGE is the
+# time in seconds since the last change. A volume that is missing, or cannot be read, has no line.
 
 # More files than this are data in any case.
 limit=20000
@@ -17,31 +17,41 @@ first_start() {
     } | sort -n | head -n 1
 }
 
-# Prints the writable layer of a running container. The runtime's own processes may be in its cgroup, too.
-writable_layer() {
-    local cgroup
+# Sets `roots` to where a running container's own files are: its writable layer, and the directory that the runtime mounts
+# for each VOLUME of its image. The runtime's own processes may be in its cgroup, too.
+find_container() {
+    local cgroup source target rest
     while read -r cgroup; do
-        [ ! "${cgroup%/*}/root" -ef / ] || continue
-        sed -n 's|^[^ ]* [^ ]* [^ ]* [^ ]* / .*[ ,]upperdir=\([^,]*\).*|\1|p' "${cgroup%/*}/mountinfo" && return
+        process=${cgroup%/*}
+        [ ! "$process/root" -ef / ] || continue
+        layer=$(sed -n 's|^[^ ]* [^ ]* [^ ]* [^ ]* / .*[ ,]upperdir=\([^,]*\).*|\1|p' "$process/mountinfo") || continue
+        roots=("$layer")
+        while read -r _ _ _ source target rest; do
+            [[ $source != */$1/volumes/* ]] || roots+=("$process/root$(printf %b "$target")")
+        done <"$process/mountinfo"
+        return
     done < <(grep -lsF -- "$1" /proc/[0-9]*/cgroup)
 }
 
 for index in "${!directories[@]}"; do
-    directory=${directories[index]} tests=(! -type d ! -type s ! -type p ! -type c -printf '1 ')
+    roots=("${directories[index]}") tests=(! -type d ! -type s ! -type p ! -type c -printf '1 ')
     if [ -n "${containers[index]}" ]; then
-        directory=$(writable_layer "${containers[index]}")
+        find_container "${containers[index]}"
         # The runtime creates an empty file for each file that it mounts.
-        tests=(-type f ! -empty \( -regex "$directory($temporary)/.*" -printf '0 ' -o -printf '1 ' \))
+        tests=(-type f ! -empty \( -regex "(${layer-}|${process-}/root)($temporary)/.*" -printf '0 ' -o -printf '1 ' \))
     fi
-    [[ $directory == /* ]] || continue
+    [[ ${roots[0]} == /* ]] || continue
     read -ra own <<<"${writers[index]}"
     {
-        timeout -s KILL 20 find -H "$directory" -ignore_readdir_race -regextype posix-extended "${tests[@]}" \
+        timeout -s KILL 20 find -H "${roots[@]}" -ignore_readdir_race -regextype posix-extended "${tests[@]}" \
             -printf '%s %C@\n' 2>/dev/null && echo end
     } | LC_ALL=C awk -v number="$index" -v since="$(first_start "${own[@]}")" -v now="$(date +%s)" -v limit=$limit '
         $1 == "end" { complete = 1; exit }
         $3 >= since + 0 { files += $1; bytes += $2; if ($3 > last) last = $3 }
         files >= limit { exit }
-        END { if (complete || files) printf "%d %d %.0f %d\n", number, files, bytes, (last && now > last) ? now - last : 0 }'
+        END {
+            age = last && now > last ? now - last : 0
+            if (complete || files) printf "%d %d %.0f %d %d\n", number, files, bytes, age, complete
+        }'
 done
 exit 0

@@ -27,7 +27,7 @@ export const deletePods = preparation(
         const { limit, hosts, consent, state } = scope.settings;
         const unread = await missingAfter(scope, limit.cap("first", RETRY), async () => {
             const nodes = runningNodes(hosts, await api.nodes.list({ withRequests: false }));
-            state.order = await readPodOrder(api, nodes, consent);
+            state.order = await readPodOrder(api, nodes, scope.inventory);
             return [];
         });
         if (unread.length > 0 || state.order === undefined) return unread;

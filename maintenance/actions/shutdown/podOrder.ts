@@ -31,21 +31,25 @@ export interface PodOrder {
 /** A webhook for these API groups may be needed to create a pod. */
 const CORE_GROUPS = ["", "*", "apps"];
 
-/** Reads the pods of these nodes, and orders them. */
-export async function readPodOrder(api: RunningCluster, nodes: readonly string[], consent: Consent): Promise<PodOrder> {
+/** Reads the pods of these nodes, and orders them. A "yes" at the prompt only accepts a risk, so it lets no pod be deleted. */
+export async function readPodOrder(
+    api: RunningCluster,
+    nodes: readonly string[],
+    inventory: Consent,
+): Promise<PodOrder> {
     const [pods, budgets, infrastructure] = await Promise.all([
         evictable(api.reads, nodes),
         readBudgets(api.reads),
         api.infrastructurePods(),
     ]);
     const losses = await allLosses(api, pods);
-    const spared = new Set(losses.flatMap((loss) => (isAccepted(loss, consent) ? [] : (loss.pod?.uid ?? []))));
+    const spared = new Set(losses.flatMap((loss) => (isAccepted(loss, inventory) ? [] : (loss.pod?.uid ?? []))));
     return { ...podOrder(pods, budgets, infrastructure, spared), losses };
 }
 
 /**
  * A PDB marks a primary. Without one, ordinal 0 of a StatefulSet goes last, as when it is scaled down. Pure.
- * @param spared the UIDs of the pods whose deletion would destroy something without consent
+ * @param spared the UIDs of the pods whose deletion would destroy something that is not disposable
  */
 export function podOrder(
     pods: readonly EvictablePod[],

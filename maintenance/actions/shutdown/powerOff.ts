@@ -48,7 +48,7 @@ export const powerOffServers: Phase<ShutdownScope> = {
 
 /** Without kubelet, the host's pods keep their emptyDirs. A control plane's has stopped with its API server. */
 async function shutDown({ inventory, ports, settings }: ShutdownScope, host: string, isForced: boolean): Promise<void> {
-    const isOpen = (loss: LossFinding): boolean => loss.host === host && !isAccepted(loss, settings.consent);
+    const isOpen = (loss: LossFinding): boolean => loss.host === host && !isAccepted(loss, inventory);
     const isWorker = inventory.hosts.some(({ name, role }) => name === host && role === "worker");
     const stopsKubelet = isWorker && (settings.state.order?.losses.some(isOpen) ?? true);
     await ports.machines.powerOff(host, isForced, stopsKubelet);

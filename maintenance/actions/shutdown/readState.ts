@@ -11,7 +11,7 @@ import type { RunningCluster, ShutdownRecord, WholeCluster } from "../../ports/w
 import { distributionOf } from "../../ports/distributions/distribution";
 import { seemsLive } from "../../engine/lock/lease";
 import { findingLines } from "../../base/check";
-import { type Consent, consentAdvice, type LossFinding } from "../../drain/checks/losses";
+import { consentAdvice, type LossFinding } from "../../drain/checks/losses";
 import { queryEach } from "../../base/queryEach";
 import { readDownServers } from "../../checks/facts/disruption/readDownServers";
 import { summary } from "../../phases/awaitNonePending";
@@ -59,6 +59,9 @@ export async function refuseLiveRun({ lease }: RunningCluster): Promise<void> {
     throw new LockHeldError(record.holder, record.acquiredAt, next);
 }
 
+/** What happens to such pods after a "yes", or with a deadline. */
+export const RISK = "their pods stay on their nodes, and survive if those are back within five minutes of the API";
+
 /**
  * Refuses a shutdown that may destroy what nobody has given up. Graceful node shutdown deletes a pod's emptyDirs, and
  * Kubernetes deletes the pods of a node that starts slowly.
@@ -68,7 +71,10 @@ export async function refuseLiveRun({ lease }: RunningCluster): Promise<void> {
 export function refuseLosses(inventory: ClusterInventory, losses: readonly LossFinding[] | undefined): void {
     if (losses?.length === 0) return;
     const seen = losses ? findingLines(losses) : ["its pods could not be checked for local data"];
-    const next = [consentAdvice(losses ?? [], inventory, false), "if the power is about to fail, pass --deadline"];
+    const next = [
+        consentAdvice(losses ?? [], inventory, false),
+        `to take the risk, answer "yes" at the prompt, or pass --deadline: ${RISK}`,
+    ];
     throw new RefusedError("shutdown", seen, next.filter(Boolean).join("\n"), "list");
 }
 
@@ -77,7 +83,6 @@ export async function readCluster(
     inventory: ClusterInventory,
     connected: (inventory: ClusterInventory) => RunningCluster,
     hosts: ShutdownSettings["hosts"],
-    consent: Consent,
     optional: Optional,
 ) {
     const api = connected(inventory);
@@ -90,7 +95,7 @@ export async function readCluster(
     const running = runningNodes(hosts, nodes);
     const serving = connected(inService(inventory, outOfService));
     const [order, faults, downServers] = await Promise.all([
-        optional("the pods cannot be read", () => readPodOrder(api, running, consent)),
+        optional("the pods cannot be read", () => readPodOrder(api, running, inventory)),
         optional("the workloads cannot be read", () => api.workloadFaults(running)),
         distributionOf(inventory).hasAvailabilityGaps
             ? optional("the load balancers cannot be read", async () =>

@@ -23,6 +23,7 @@ import {
     readSaved,
     refuseLiveRun,
     refuseLosses,
+    RISK,
 } from "./readState";
 import { WAVES } from "./podOrder";
 import { planLines, type PowerResult, startCommand } from "./shared";
@@ -85,7 +86,7 @@ async function planShutdown(
     if (api !== undefined && limit.total === undefined) await refuseLiveRun(api);
     const responding = Object.values(hosts).flat();
     const [seen, power = {}] = await Promise.all([
-        connected && readCluster(inventory, connected, hosts, { disposable }, optional),
+        connected && readCluster(inventory, connected, hosts, optional),
         optional("the fence agents were not checked", () => readPower(cluster)),
     ]);
     const losses = seen?.order?.losses.filter((loss) => !isAccepted(loss, { disposable }));
@@ -93,7 +94,8 @@ async function planShutdown(
     const consent = { disposable, confirmedLosses: offered.ids, operator: offered.operator };
     const open = losses?.filter((loss) => !isAccepted(loss, consent));
     if (api !== undefined && limit.total === undefined) refuseLosses(inventory, open);
-    warnings.push(...findingLines(open ?? []).map((line) => `${line}; it stays on its node, which may prevent that`));
+    if (losses?.length)
+        warnings.push(...findingLines(open ?? []), `to keep local state where that is possible, ${RISK}`);
     const wrongPower = responding.filter((host) => power[host] === "off");
     const unknown = unreachable.filter((host) => power[host] !== "off" && power[host] !== "on");
     problems.push(

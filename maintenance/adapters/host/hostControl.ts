@@ -87,8 +87,8 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
             const lines = (await run(host, script, "checking pods' volumes", PACKAGES)).split("\n");
             return places.map((_, index) => {
                 const line = lines.find((each) => each.startsWith(`${index} `));
-                const [, files = 0, bytes = 0, ageSeconds = 0] = line?.split(" ").map(Number) ?? [];
-                return line === undefined ? undefined : { files, bytes, ageSeconds };
+                const [, files = 0, bytes = 0, ageSeconds = 0, complete] = line?.split(" ").map(Number) ?? [];
+                return line === undefined ? undefined : { files, bytes, ageSeconds, isPartial: complete !== 1 };
             });
         },
         async podBridge(host) {

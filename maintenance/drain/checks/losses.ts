@@ -73,8 +73,10 @@ export function acceptedBy(loss: LossFinding, consent: Consent, configured: read
  */
 export function entriesFor(namespace: string, owner: string, volume?: string): [string, ...string[]] {
     if (volume?.startsWith("pvc:")) return [volume];
-    const lasting = owner.replace(/^Job\/(.+)-\d{8}$|^ReplicaSet\/(.+)-[4-9bcdf]{6,10}$|^.*?\/(.+)$/, "$1$2$3");
-    const entry = (name: string): string => [namespace, name, ...(volume === undefined ? [] : [volume])].join("/");
+    const lasting = owner.replace(/^Job\/(.+)-\d{8}$|^ReplicaSet\/(.+)-[4-9bcdf]{6,10}$|^.*?\/(.+)$/s, "$1$2$3");
+    // The API accepts any text as the name of an owner.
+    const entry = (name: string): string =>
+        [namespace, name.replace(/[^\w.:-]/g, "_"), ...(volume === undefined ? [] : [volume])].join("/");
     return [entry(lasting), entry(owner.slice(owner.indexOf("/") + 1))];
 }
 
@@ -103,7 +105,7 @@ export function volumeText({ text, isSeen, usage }: PodVolume): string {
         const [name, size = 1] = units.findLast(([, size]) => value >= size) ?? units[0] ?? [];
         return `${Math.round(value / size)}${name}`;
     };
-    return `${text} (${inUnit(usage.bytes, SIZES)}, changed ${inUnit(usage.ageSeconds, AGES)} ago)`;
+    return `${text} (${usage.isPartial ? "over " : ""}${inUnit(usage.bytes, SIZES)}, changed ${inUnit(usage.ageSeconds, AGES)} ago)`;
 }
 
 const SIZES = [" B", " KiB", " MiB", " GiB"].map((name, power) => [name, 1024 ** power] as const);
@@ -117,7 +119,6 @@ export function lossesOf(
     pod: EvictablePod,
     obstacles: readonly Pick<PodObstacle, "failsJob" | "why">[],
 ): LossFinding[] {
-    if (pod.ending) return [];
     const { namespace, name, uid, node: host } = pod;
     const owner = pod.owner || `Pod/${name}`;
     const label = `${ownerLabel({ namespace, owner })} on ${host}`;
@@ -135,7 +136,7 @@ export function lossesOf(
     });
     const lost = (text: string): string => `would lose its data in ${text}`;
     return [
-        ...lostWork(pod, obstacles).map((work) => ({ ...loss(work, work), work })),
+        ...(pod.ending ? [] : lostWork(pod, obstacles)).map((work) => ({ ...loss(work, work), work })),
         ...dataVolumes(pod).map((volume) => loss(lost(volume.text), lost(volumeText(volume)), volume)),
     ];
 }

@@ -1,4 +1,4 @@
-import type { V1PersistentVolume, V1Pod } from "@kubernetes/client-node";
+import type { V1Node, V1PersistentVolume, V1Pod, V1PodSpec } from "@kubernetes/client-node";
 import { doNotEvictMark, isSafeToEvict, lacksClaim, localVolumes, mountsOf } from "../../../policies/graph/localState";
 import type { Value } from "../../../policies/graph/value";
 import { allContainersOf } from "../../../policies/graph/workloads";
@@ -53,16 +53,21 @@ export async function podVolumes(
     const byClaim = new Map(
         bound.map((each) => [`${each.spec?.claimRef?.namespace}/${each.spec?.claimRef?.name}`, each]),
     );
+    let nodes: Promise<V1Node[]> | undefined;
     const entries = await readEach(pods, async (pod) => {
         const object = byUid.get(pod.uid);
         if (object === undefined) return [];
         const own = (pod.localVolumes ?? []).map((volume) => placed(volume, object, byClaim));
         const volumes = [...own, ...hostPathClaims(object, byClaim)];
         const isOnHost = ({ kind, scratch }: PodVolume): boolean => kind === "hostPath" && scratch === undefined;
-        const returns = !forGood && volumes.some(isOnHost) && (await isPinned(reads, pod, object, byClaim));
+        const mayReturn = !forGood && !pod.ending && volumes.some(isOnHost);
+        const returns =
+            mayReturn && (await isPinned(reads, pod, object, byClaim, await (nodes ??= lastingNodes(reads))));
         const judged = volumes.map((volume) => {
+            // Its files outlast the pod, and no annotation about an eviction gives them up.
+            if (forGood && isOnHost(volume)) return { ...volume, isGivenUp: false };
             if (returns && isOnHost(volume)) return { ...volume, scratch: "the pod returns to this node" };
-            return pod.started ? volume : { ...volume, scratch: "the pod has not started" };
+            return pod.started && !pod.ending ? volume : { ...volume, scratch: "the pod is not running" };
         });
         return [[pod.uid, judged] as const];
     });
@@ -104,10 +109,30 @@ function hostPathClaims({ metadata, spec }: V1Pod, claims: Volumes): PodVolume[]
     });
 }
 
-/** Whether no other node could ever run the pod. One that is cordoned, down or occupied now may take it a moment later. */
-async function isPinned(reads: ClusterReads, pod: EvictablePod, object: V1Pod, claims: Volumes): Promise<boolean> {
-    const [nodes, owner] = await Promise.all([reads.list("v1/nodes"), readOwner(reads, pod)]);
-    if (owner?.spec?.template?.spec?.nodeName !== undefined) return true;
+/** The nodes without their taints, which may be gone in a moment, apart from that of a control plane. */
+async function lastingNodes(reads: ClusterReads): Promise<V1Node[]> {
+    return (await reads.list("v1/nodes")).map(({ metadata = {}, spec }) => {
+        const taints = spec?.taints?.filter(({ key }) => key.startsWith("node-role.kubernetes.io/")) ?? [];
+        return { metadata, spec: { taints } };
+    });
+}
+
+/** Whether no other node could ever run the pod's replacement. One that is cordoned, down or occupied may soon be free. */
+async function isPinned(
+    reads: ClusterReads,
+    pod: EvictablePod,
+    object: V1Pod,
+    claims: Volumes,
+    nodes: readonly V1Node[],
+): Promise<boolean> {
     const volumes = lastingClaimsOf(object).flatMap((claim) => claims.get(claim) ?? []);
-    return nodes.length > 0 && schedulingProblem(object, volumes, nodes) !== undefined;
+    const staysWith = (spec: V1PodSpec | undefined): boolean =>
+        spec?.nodeName === pod.node ||
+        (nodes.length > 0 &&
+            schedulingProblem({ spec: { containers: [], ...spec, nodeName: pod.node } }, volumes, nodes) !== undefined);
+    // Its volumes alone keep it there.
+    if (staysWith({ containers: [], tolerations: [{ operator: "Exists" }] })) return true;
+    // The template may have changed since the pod was made from it.
+    const template = (await readOwner(reads, pod))?.spec?.template?.spec;
+    return staysWith(template ?? (object.spec && { ...object.spec, nodeName: "" }));
 }

@@ -48,7 +48,7 @@ export async function withLocalData(
 
 function withUsage(volume: PodVolume, usage: VolumeUsage | undefined): PodVolume {
     const seen = { ...volume, isSeen: true, usage };
-    if (usage === undefined || usage.bytes > TEMPORARY_BYTES) return seen;
+    if (usage === undefined || usage.isPartial || usage.bytes > TEMPORARY_BYTES) return seen;
     if (usage.files === 0 && usage.bytes === 0) return { ...seen, scratch: "no running container has written a file" };
     return volume.isTemporary || usage.files === 0
         ? { ...seen, scratch: "it has under 10 MiB of temporary files" }

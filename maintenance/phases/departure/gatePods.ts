@@ -1,3 +1,4 @@
+import { isDisposable } from "../../../model/disposable";
 import { Duration } from "../../../model/duration";
 import { MOVES } from "../../checks/checks";
 import { evaluate } from "../../checks/evaluate";
@@ -92,9 +93,17 @@ async function findPodProblems(
     const nodes = facts.nodes
         .filter(({ name }) => name === host.name || !inventory.outOfService?.includes(name))
         .map((node) => ({ ...node, reserved: false }));
+    // A pod whose claim is lost with the host need not run elsewhere.
+    const isGivenUp = (claim: string): boolean => isDisposable(inventory.disposable ?? [], `pvc:${claim}`);
+    const givenUp = new Set(
+        facts.pods.flatMap(({ namespace, name, claims }) => (claims.some(isGivenUp) ? `${namespace}/${name}` : [])),
+    );
     const view = {
         ...facts,
         nodes,
+        obstacles: facts.obstacles.map((each) =>
+            givenUp.has(each.pod) ? { ...each, isPermanent: false, hasLocalData: undefined } : each,
+        ),
         pods: facts.pods.filter(needsReplacement),
         baseline,
         runId,

@@ -7,7 +7,7 @@ import { ownerKey } from "../../drain/objects/awaitedOwners";
 import type { EvictablePod, EvictionResult } from "../../ports/pods";
 import type { HostScope, RollingContext } from "../hostScope";
 import { awaitProxies } from "./awaitProxies";
-import { localLosses } from "./losses";
+import { allLosses } from "../../drain/podVerdict";
 import { SigtermDelay } from "./sigtermDelay";
 import { podRisks } from "../../drain/podRisks";
 import { tryReplacements } from "../../drain/replacements/tryReplacements";
@@ -21,7 +21,7 @@ const BUDGET_UPDATE = Duration.seconds(5);
 /** By pod UID, why it must stay, as a clause. */
 export type Refusals = Map<string, string>;
 
-/** Finds the pods whose eviction would lose data or fail requests, or that would not be replaced. @throws if the API cannot be read */
+/** Finds the pods whose eviction would lose data, even with consent, or fail requests, or that would not be replaced. @throws if the API cannot be read */
 export async function unsafeMoves(context: RollingContext, pods: readonly EvictablePod[]): Promise<Refusals> {
     const [risks, replacements] = await Promise.all([
         podRisks(context.ports.reads, pods),
@@ -30,7 +30,7 @@ export async function unsafeMoves(context: RollingContext, pods: readonly Evicta
     const refusals: Refusals = new Map();
     for (const pod of pods) {
         const failure = replacements.find(({ workload }) => workload === ownerKey(pod));
-        const [loss] = await localLosses(context, [pod]);
+        const [loss] = await allLosses(context.ports, [pod]);
         if (loss !== undefined) refusals.set(pod.uid, loss.found);
         else if (risks[pod.uid]?.unprobed.length) refusals.set(pod.uid, "it has no readiness probe");
         else if (failure?.kind === "rejected" || failure?.cause)

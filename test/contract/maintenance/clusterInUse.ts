@@ -214,7 +214,9 @@ export class ClusterInUse {
             .filter((owner) => `${owner.split("/")[0].toLowerCase()}s` === resource)
             .map((owner) => {
                 const [pods, name] = [this.pods.filter((pod) => pod.owner === owner), owner.split("/")[1]];
-                const template = { spec: pods[0].pin === "nodeName" ? { nodeName: pods[0].home } : {} };
+                const template = {
+                    spec: { nodeName: pods[0].pin === "nodeName" ? pods[0].home : undefined, ...selectorOf(pods[0]) },
+                };
                 return {
                     metadata: { namespace: "shop", name, uid: owner },
                     spec: { replicas: pods.length, selector: { matchLabels: { app: name } }, template },
@@ -244,7 +246,7 @@ export class ClusterInUse {
     }
 
     podObject(pod) {
-        const { name, uid, owner, node, home, pin } = pod;
+        const { name, uid, owner, node, pin } = pod;
         const [kind, app] = owner.split("/");
         const apiVersion = BUILT_IN.includes(kind) ? "apps/v1" : "example.org/v1";
         const labels = {
@@ -263,13 +265,17 @@ export class ClusterInUse {
             spec: {
                 nodeName: node,
                 containers: [],
-                ...(pin === "selector" && { nodeSelector: { [HOSTNAME]: home } }),
+                ...selectorOf(pod),
                 ...(pin === "volume" && { volumes: [{ name: "data", persistentVolumeClaim: { claimName: name } }] }),
                 ...pod.spec,
             },
             status: { startTime: new Date(0), conditions: readiness(this.isReady(pod)), ...pod.status },
         };
     }
+}
+
+function selectorOf({ pin, home }) {
+    return pin === "selector" ? { nodeSelector: { [HOSTNAME]: home } } : {};
 }
 
 function readiness(isTrue) {

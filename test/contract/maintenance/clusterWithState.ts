@@ -19,7 +19,7 @@ export class ClusterWithState extends ClusterInUse {
         const all = [...super.objects(resource), ...(this.extra[resource] ?? [])];
         for (const { metadata, spec } of ["jobs", "deployments"].includes(resource) ? all : []) {
             spec.backoffLimit = this.backoffLimit;
-            spec.template.spec = this.pods.find(({ owner }) => owner === metadata.uid).spec ?? {};
+            Object.assign(spec.template.spec, this.pods.find(({ owner }) => owner === metadata.uid).spec);
         }
         return all;
     }

@@ -11,6 +11,7 @@ import { WORKERS } from "./clusterInUse";
 import { ClusterWithState } from "./clusterWithState";
 import { ManagementHost } from "./managementHost";
 import { refusal } from "./rebootApi";
+import { changeObjects, patchPods } from "../../fakes/memoryReads";
 
 const SAFE = "cluster-autoscaler.kubernetes.io/safe-to-evict";
 const TIMER = ["reboot", "--role", "worker", "--unattended"];
@@ -228,6 +229,28 @@ describe("a drain that would destroy something", () => {
             await dryRun(0);
         });
 
+    it("is refused for a hostPath if only the old pod is pinned, or only a taint keeps it from other nodes", async () => {
+        const { spec } = mounting({ hostPath: { path: "/srv/db" } }, "/db");
+        const pod = cluster.add("StatefulSet/db", "db-0", "w1", { spec });
+        patchPods(
+            cluster.ports.reads,
+            () => pod.isOld && { spec: { nodeSelector: { "kubernetes.io/hostname": "w1" } } },
+        );
+        pod.isOld = true;
+        assert.match(await exits(4, "reboot", "w1", "--dry-run"), /would lose its data in hostPath/);
+        pod.isOld = false;
+        const taints = [{ key: "node.cilium.io/agent-not-ready", effect: "NoSchedule" }];
+        changeObjects(cluster.ports.reads, "v1/nodes", (nodes) => nodes.map((node) => ({ ...node, spec: { taints } })));
+        assert.match(await exits(4, "reboot", "w1", "--dry-run"), /would lose its data in hostPath/);
+    });
+
+    it("prints an entry that is safe to paste, whatever the name of the pod's owner", async () => {
+        cluster.add("Engine/a'b\nc: d", "app", "w1", DATA);
+        const [, entry] = /`--disposable '(.*?)'`/.exec(await exits(4, "reboot", "w1", "--dry-run"));
+        assert.equal(entry, "shop/a_b_c:_d/data");
+        await exits(0, "reboot", "w1", "--dry-run", "--disposable", entry);
+    });
+
     it("is refused for a StatefulSet without a claim that has more than 10 MiB below /tmp", async () => {
         cluster.add("StatefulSet/kafka", "kafka-0", "w1", mounting({ emptyDir: {} }, "/tmp"));
         cluster.add("Deployment/web", "web-0", "w1", mounting({ emptyDir: {} }, "/tmp"));
@@ -237,6 +260,8 @@ describe("a drain that would destroy something", () => {
         const text = await exits(4, "reboot", "w1", "--dry-run");
         assert.match(text, /shop\/kafka on w1 would lose its data in emptyDir data at \/tmp \(20 MiB/);
         assert.doesNotMatch(text, /shop\/web on w1 would lose/);
+        cluster.ports.hosts.volumeUsage = async () => [{ files: 20_000, bytes: 9, ageSeconds: 0, isPartial: true }];
+        assert.match(await exits(4, "reboot", "w1", "--dry-run"), /at \/tmp \(over 9 B/);
     });
 
     it("is refused for a StatefulSet without a claim that writes to its container's file system", async () => {
@@ -576,6 +601,13 @@ describe("a drain that would destroy something", () => {
             const volumes = [{ name: "data", hostPath: { path: "/srv/db" } }];
             cluster.add("StatefulSet/db", "db-0", "w1", { pin: "selector", spec: { ...DATA.spec, volumes } });
             await assert.rejects(check(false), /would lose its data in hostPath \/srv\/db/);
+        });
+
+        it("is refused for the hostPath of a pod that is stuck in Terminating, or is marked safe to evict", async () => {
+            const { spec } = mounting({ hostPath: { path: "/srv/db" } }, "/db");
+            cluster.add("StatefulSet/db", "db-0", "w1", { spec, annotations: { [SAFE]: "true" } });
+            patchPods(cluster.ports.reads, () => ({ metadata: { deletionTimestamp: "2026-01-01T00:00:00Z" } }));
+            await assert.rejects(check(false, false), /would lose its data in hostPath \/srv\/db/);
         });
 
         it("waits for a Job, and is refused for a rejected replacement", async () => {

@@ -90,8 +90,11 @@ describe("the plan, the drain, a shutdown, a removal and doctor", () => {
             place(pod);
             const { plan, drain, shutdown, removal, doctor } = await answers();
             assert.deepEqual({ drain, shutdown }, { drain: plan, shutdown: plan });
-            // No pod returns to a host that is removed.
-            const others = (losses) => losses.filter((loss) => !(pod.isPinned && loss.startsWith("hostPath")));
+            // No pod returns to a host that is removed, and an annotation does not give up its files.
+            const others = (losses) =>
+                losses.filter(
+                    (loss) => !(pod.isPinned ? /^hostPath/ : pod.mark === "true" ? /^hostPath \/srv/ : /^$/).test(loss),
+                );
             assert.deepEqual(others(removal), plan);
             // Doctor also reports the data that a chart's annotation gives up.
             const marked = (losses) =>

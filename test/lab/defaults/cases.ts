@@ -13,7 +13,7 @@ import {
     statefulSet,
     withHostPath,
 } from "./applications";
-import { ensureServerImages, nginx, redis, REDIS_DATA } from "./debianServers";
+import { ensureServerImages, nginx, redis, REDIS_DATA, redisWithoutVolume } from "./debianServers";
 import { invokeTimer, requireReboot, type Site, workersOf } from "./timer";
 
 /** Cases for a timer that passes no option. They need a healthy cluster whose ingress controller serves any host name, and leave one. */
@@ -74,7 +74,11 @@ export function timerCases(site: Site): void {
             this.timeout(COLD_BUILD_MS);
             for (const archive of await ensureServerImages())
                 for (const worker of workersOf(site)) await lab.importImage(worker, archive);
-            await installOn(site, second, [...statefulSet("kafka", "/tmp"), ...statefulSet("traces")]);
+            await installOn(site, second, [
+                ...statefulSet("kafka", "/tmp"),
+                ...statefulSet("traces"),
+                ...redisWithoutVolume(),
+            ]);
             await installOn(site, last, [...nginx(), ...redis(site.nodeOf(last))]);
             await installOn(site, first, withHostPath("jenkins", HOME, "/var/jenkins_home"));
             const id = (await read(".status.containerStatuses[0].containerID", "pod/traces-0")).split("/").at(-1);
@@ -91,13 +95,14 @@ export function timerCases(site: Site): void {
         });
 
         it("refuses the hosts with data, reboots the other, and loses nothing", async () => {
-            const pods = () => read(".items[*].metadata.uid", "pods", "--selector=app in (jenkins,kafka,traces)");
+            const pods = () => read(".items[*].metadata.uid", "pods", "--selector=app in (jenkins,kafka,traces,queue)");
             const before = await pods();
-            const { status, rebooted, notice } = await invokeTimer(site);
+            const { status, rebooted, notice, output } = await invokeTimer(site);
             assert.deepEqual([status, rebooted, await pods()], [4, [last], before]);
             assert.match(notice.text, /jenkins on \S+ would lose its data in hostPath \/srv\/jenkins \(4 B, changed/);
             assert.match(notice.text, /kafka on \S+ would lose its data in emptyDir data at \/tmp \(20 MiB, changed/);
             assert.match(notice.text, /traces on \S+ would lose its data in the file system of container traces \(5 B/);
+            assert.match(output, /queue on \S+ would lose its data in the file system of container queue \(\d+ B/);
             assert.doesNotMatch(notice.text, /(nginx|redis) on \S+ would lose|lost the data/);
             assert.equal(await inRedis("get", "order"), "17\n");
         });

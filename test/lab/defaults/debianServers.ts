@@ -31,7 +31,13 @@ export async function ensureServerImages(): Promise<string[]> {
             await writeFile(path.join(stage, "etc/passwd"), "root:x:0:0::/:\nwww-data:x:33:33::/:\n");
             await writeFile(path.join(stage, "etc/group"), "root:x:0:\nwww-data:x:33:\n");
         });
-        const image = { name: `debian-${name}`, reference: reference(name), programs: {}, entrypoint: [] };
+        const image = {
+            name: `debian-${name}`,
+            reference: reference(name),
+            programs: {},
+            entrypoint: [],
+            volume: "/data",
+        };
         archives.push(await ensureImageArchive(image, [await ensureSkeletonLayer(), layer]));
     }
     return archives;
@@ -55,6 +61,14 @@ export function nginx() {
     const volumeMounts = [{ name: "v0", mountPath: "/page" }];
     pod.initContainers = [{ name: "page", image: imageReference("agnhost"), args, volumeMounts }];
     return objects;
+}
+
+/** Redis as a StatefulSet without any volume, on a read-only root: its data is in its image's VOLUME. */
+export function redisWithoutVolume() {
+    const [namespace, workload] = statefulSet("queue");
+    const args = ["/usr/bin/redis-server", "--dir", "/data", "--appendonly", "yes"];
+    harden(workload.spec.template.spec, "redis", args, { tcpSocket: { port: 6379 } }, []);
+    return [namespace, workload];
 }
 
 /** Redis with Debian's configuration, and a claim on this node. */

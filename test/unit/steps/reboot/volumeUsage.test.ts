@@ -24,7 +24,7 @@ describe("the files in a pod's volume", () => {
     const usage = (...places) =>
         execFileSync("bash", { input: volumeUsageScript(places, TEMPORARY_DIRECTORIES), encoding: "utf8" })
             .split("\n")
-            .flatMap((line) => /^(\d+ \d+ \d+) \d+$/.exec(line)?.[1] ?? []);
+            .flatMap((line) => (line ? line.replace(/ \d+ \d$/, line.endsWith("1") ? "" : " partial") : []));
 
     it("are counted with their size, also hidden and empty ones, and a missing volume is not empty", () => {
         mkdirSync(join(root, "it's $(empty)/below"), { recursive: true });
@@ -34,6 +34,11 @@ describe("the files in a pod's volume", () => {
             directory: join(root, name),
         }));
         assert.deepEqual(usage(...places, { container: "no-such-container" }), ["1 2 5", "2 0 0", "3 1 5"]);
+    });
+
+    it("are marked as partial once there are too many to count", () => {
+        execFileSync("bash", ["-c", "seq 20001 | xargs touch"], { cwd: root });
+        assert.deepEqual(usage({ directory: root }), ["0 20000 0 partial"]);
     });
 
     it("leave out what was written before the first running container was created, and nothing after that", () => {

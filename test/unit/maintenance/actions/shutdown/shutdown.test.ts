@@ -77,10 +77,14 @@ describe("quorate shutdown", () => {
                 assert.deepEqual([cluster.did("delete").includes("db-1"), [...cluster.withoutKubelet]], [true, []]);
             });
 
-            it("asks for it at the prompt", async () => {
+            it("asks at the prompt, and then still leaves the pod and its volumes in place", async () => {
                 const questions = [];
                 await exits(cluster, 0, "shutdown", { ask: async (question) => (questions.push(question), "yes") });
                 assert.match(questions[0], /"yes" accepts these losses:\n.* shop\/db on w1 would lose its data/);
+                assert.deepEqual(
+                    [cluster.did("delete").includes("db-1"), [...cluster.withoutKubelet]],
+                    [false, ["w1"]],
+                );
             });
 
             it("leaves the pod and its volumes in place if the power is about to fail", async () => {

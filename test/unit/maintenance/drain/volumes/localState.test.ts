@@ -26,7 +26,8 @@ describe("a pod's local volumes", () => {
     it("hold data at any path but a temporary one, whatever its words, and also beside a claim", () => {
         const claim = { name: "pvc", persistentVolumeClaim: { claimName: "pvc" } };
         const paths = "/data /config /export /commitlog /kafka/logs /home/step/secrets /etc/pihole /cache /plugins";
-        const near = "/tmp/kafka-logs /var/tmp/db /running /var/cached /app/tmp /run/../data /x.cache /home/.cache-db";
+        const near =
+            "/tmp/kafka-logs /var/tmp/db /running /var/cached /var/cache/bind /app/tmp /run/../data /x.cache /home/.cache-db";
         for (const path of `${paths} ${near}`.split(" "))
             for (const spec of [at(path), at("/tmp", path), { ...at(path), volumes: [claim] }])
                 assert.equal(dataOf(EMPTY_DIR, spec).length, 1, path);
@@ -42,7 +43,15 @@ describe("a pod's local volumes", () => {
         const count = (path, mountPath) => dataOf({ hostPath: { path } }, at(mountPath)).length;
         for (const path of ["/dev/net/tun", "/proc", "/run/x.sock", "/var/run", "/sys", "/var/log/pods"])
             assert.equal(count(path, "/data"), 0, path);
-        for (const path of ["/srv/j", "/etc/app", "/tmp/x", "/usr/local/db", "/var/log/../lib/db", "/devices"])
+        for (const path of [
+            "/srv/j",
+            "/etc/app",
+            "/tmp/x",
+            "/usr/local/db",
+            "/var/log/../lib/db",
+            "/devices",
+            "/run/media/me/disk",
+        ])
             assert.equal(count(path, "/tmp"), 1, path);
     });
 
@@ -72,6 +81,11 @@ describe("a pod's local volumes", () => {
             assert.equal(count(image, "/controller"), 1, image);
     });
 
+    it("are scratch on the host only by a row for the container that writes there", () => {
+        const initContainers = [{ ...mounting("/shared"), image: "bitnami/kafka" }];
+        assert.equal(dataOf({ hostPath: { path: "/srv/a" } }, { initContainers, ...at("/shared") }).length, 1);
+    });
+
     it("are scratch by a row with labels only in a pod that has them", () => {
         const spec = { volumes: [{ name: "data" }], containers: [{ ...mounting("/data"), image: "redis:8" }] };
         const why = (labels) => localState({ metadata: { labels }, spec }, "Deployment/a").localVolumes[0].scratch;
@@ -86,11 +100,12 @@ describe("a pod's local volumes", () => {
         assert.equal(count({ [`${SAFE_TO_EVICT}-local-volumes`]: "database" }), 1);
     });
 
-    it("include the temporary ones and the writable containers of a StatefulSet without a claim", () => {
+    it("include the temporary ones and the containers of a StatefulSet without a claim", () => {
         const of = (spec) => dataOf(EMPTY_DIR, spec, {}, "StatefulSet/db");
         assert.deepEqual(of(at("/tmp")), ["emptyDir data at /tmp", "the file system of container app"]);
         assert.deepEqual(of({ ...at("/tmp"), volumes: [{ name: "pvc", persistentVolumeClaim: {} }] }), []);
-        assert.deepEqual(of({ containers: [{ securityContext: { readOnlyRootFilesystem: true } }] }), []);
+        const readOnly = { name: "app", securityContext: { readOnlyRootFilesystem: true } };
+        assert.deepEqual(of({ containers: [readOnly] }), ["the file system of container app"]);
     });
 });
 

@@ -55,6 +55,17 @@ describe("the pod gate of a host removal", () => {
         assert.ok(seconds() > 50 && seconds() <= 60, `${seconds()} s`);
     });
 
+    it("refuses for a pod with a local claim, until that claim is disposable", async () => {
+        const { world, ports, run } = leavingWith({ claims: ["shop/data"] });
+        const matchExpressions = [{ key: "kubernetes.io/hostname", operator: "In", values: ["w1"] }];
+        const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions }] } };
+        const spec = { claimRef: { namespace: "shop", name: "data" }, nodeAffinity };
+        addObjects(ports.reads, "v1/persistentvolumes", [{ metadata: { name: "pv" }, spec }]);
+        await assert.rejects(run(), /has the volume pv/);
+        world.inventory.disposable = ["pvc:shop/data"];
+        await run();
+    });
+
     it("refuses while the other nodes lack capacity, and passes when they have it", async () => {
         await assert.rejects(leavingWith(HUGE).run(), /pod shop\/db-0 of w1 fits onto no other node/);
         const { world, ports, run, seconds } = leavingWith({ requests: { cpu: ALLOCATABLE.cpu, memory: 0 } });

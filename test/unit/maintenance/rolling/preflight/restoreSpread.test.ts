@@ -145,10 +145,10 @@ describe("the spread of pods after a run, through the commands @simulation", () 
             assert.ok(!nodesOf("web").includes("w3"));
         });
 
-    it("is restored with local data that the operator has given up", async () => {
+    it("is not restored at the cost of local data, even if the operator has given it up for a drain", async () => {
         operator.inject(hasData);
         assert.equal((await operator.quorate("reboot --role worker --yes --disposable default/web")).code, 0);
-        assert.equal(nodesOf("web").join(), "w1,w2,w3");
+        assert.ok(!nodesOf("web").includes("w3"));
     });
 
     it("is restored although a gate defers a host to the end, whose pods stay", async () => {
