@@ -29,6 +29,16 @@ async function remainingRemoval(
     return departureOf({ role: host.role, onHost, node: hasNode, nodeReady, member, balances });
 }
 
+/** A removal may be refused only for the pods that are pinned to its host, which the operator then deletes. */
+function giveUpPinned(world: World, name: string, why: string): void {
+    const pinned = [...world.pods.values()].filter(({ pinnedTo }) => pinnedTo === name);
+    assert.ok(pinned.length > 0, why);
+    for (const { uid, node } of pinned) {
+        assert.equal(node, name, why);
+        world.pods.delete(uid);
+    }
+}
+
 /** Restarts the removal until nothing is left to remove. */
 async function leave(
     world: World,
@@ -50,7 +60,8 @@ async function leave(
                 faultPlan: faultPlans(attempt),
                 action,
             });
-            await session.run({ steps: [{ role, hosts: [name] }], skipped: [] });
+            const outcome = await session.run({ steps: [{ role, hosts: [name] }], skipped: [] });
+            if (outcome.kind === "refused") giveUpPinned(world, name, outcome.why);
         } catch (error) {
             const isExpected =
                 error instanceof Killed || error instanceof HostRunFailed || /connection refused/.test(String(error));
@@ -65,6 +76,8 @@ function assertGone(world: World, name: string): void {
     const { hasNode, isMember, isInstalled } = world.hosts.get(name)!;
     assert.deepEqual({ hasNode, isMember, isInstalled }, { hasNode: false, isMember: false, isInstalled: false });
     world.hosts.delete(name);
+    const stranded = [...world.pods.values()].filter(({ pinnedTo }) => pinnedTo === name);
+    assert.deepEqual(stranded, [], "pinned to the host");
     // Left by a process that was killed after its last phase. The next run overwrites it.
     world.mirror = undefined;
     assertNothingBroken(world);

@@ -44,11 +44,15 @@ export function hasClaim({ storage, pinnedTo, kind }: SimPod): boolean {
 }
 
 function podSpec(world: World, pod: SimPod) {
-    const { uid, owner, storage, pinnedTo } = pod;
+    const { uid, owner, storage, pinnedTo, volume } = pod;
     const labelSelector = selectorOf(owner);
     const spread = { topologyKey: HOSTNAME, maxSkew: 1, whenUnsatisfiable: "ScheduleAnyway", labelSelector };
     const volumes = hasClaim(pod) ? [{ name: "claim", persistentVolumeClaim: { claimName: uid } }] : [];
     const volumeMounts = hasClaim(pod) ? [{ name: "claim", mountPath: "/claim" }] : [];
+    if (volume) {
+        volumes.push({ name: "files", [volume.kind]: volume.kind === "hostPath" ? { path: volume.path } : {} });
+        volumeMounts.push({ name: "files", mountPath: volume.path });
+    }
     return {
         containers: [{ ...container(), volumeMounts }],
         volumes,

@@ -6,7 +6,7 @@ import type { Request } from "./simPorts";
 import { isSelected } from "./simReads";
 import type { SimStore } from "./simStore";
 import type { World } from "./world";
-import { brokenByEviction, isKubeletOffline } from "./worldRules";
+import { brokenByEviction, brokenByLoss, isKubeletOffline } from "./worldRules";
 
 /** The simulated changes of pods, as the API server makes them. */
 export function podChanges(world: World, store: SimStore, random: Random, request: Request) {
@@ -22,13 +22,15 @@ export function podChanges(world: World, store: SimStore, random: Random, reques
             const pod = presentPod(world, uid)!;
             if (world.surge && world.singles.has(pod.owner))
                 world.violations.push(`the only pod of ${pod.owner} was evicted, though a new one could come first`);
-            world.violations.push(...brokenByEviction(world, pod));
+            world.violations.push(...brokenByEviction(world, pod), ...brokenByLoss(world, pod));
             replace(world, pod);
             return { kind: "evicted" };
         }),
         delete: request(({ uid }: EvictablePod) => {
             const pod = presentPod(world, uid);
-            if (pod !== undefined) replace(world, pod);
+            if (pod === undefined) return;
+            world.violations.push(...brokenByLoss(world, pod));
+            replace(world, pod);
         }),
         tryCreate: request(() => undefined),
         markUnready: request(({ uid, node }, { dryRun }) => {

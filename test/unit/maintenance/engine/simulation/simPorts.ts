@@ -8,7 +8,7 @@ import { HEALTH_TIMEOUT } from "../../../../../model/resourceChecks";
 import { CLEAN_PACKAGES } from "../../../../fakes/sampleReleases";
 import { withApiOutages } from "./apiOutage";
 import type { Random } from "./random";
-import { isReserved, settle } from "./simControllers";
+import { isReserved, settle, uidOf } from "./simControllers";
 import { podChanges } from "./simPods";
 import { boot, INGRESS_MILLISECONDS, outOfService, power, READY_MILLISECONDS, turnOff } from "./simPower";
 import { simReads } from "./simReads";
@@ -16,7 +16,7 @@ import { withReleases } from "./simReleases";
 import { withRotation } from "./simRotation";
 import { rollouts } from "./simRollouts";
 import { SimStore } from "./simStore";
-import { ALLOCATABLE, POD_REQUESTS, type SimHost, type World } from "./world";
+import { ALLOCATABLE, POD_REQUESTS, type SimHost, type SimPod, type World } from "./world";
 import {
     brokenByPodStop,
     brokenByReboot,
@@ -110,7 +110,9 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
                 settle(world);
                 if (world.rook) return world.rook.health();
                 const check = { name: "storage", timeout: HEALTH_TIMEOUT };
-                return degradedCopies(world).map(({ uid }) => ({ check, object: uid, failure: "is degraded" }));
+                return degradedCopies(world)
+                    .filter(({ isApplication }) => !isApplication)
+                    .map(({ uid }) => ({ check, object: uid, failure: "is degraded" }));
             }),
         },
         etcd: {
@@ -335,7 +337,10 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
             if (!isUp(world, host(name))) throw new Error(`${name}: no answer`);
             return { hostnames: [`vm-${name}`] };
         },
-        volumeUsage: request(() => []),
+        volumeUsage: request((name: string, places) => {
+            if (!isUp(world, host(name))) throw new Error(`${name}: no answer`);
+            return places.map(({ directory }) => usageOf(world, name, directory));
+        }),
         rebootRequired: request(() => true),
         packageState: () => Promise.resolve(CLEAN_PACKAGES),
         automaticReboots: () => Promise.resolve([]),
@@ -382,6 +387,17 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
         closedIngress: () => Promise.resolve([]),
         whyIngressInconclusive: request(() => ""),
     };
+}
+
+/** What a host has in a directory; undefined if that is no volume of one of its pods. */
+function usageOf(world: World, name: string, directory: string | undefined) {
+    const directoryOf = (pod: SimPod) =>
+        pod.volume?.kind === "emptyDir"
+            ? `/var/lib/kubelet/pods/${uidOf(pod)}/volumes/kubernetes.io~empty-dir/files`
+            : pod.volume?.path;
+    const { volume } =
+        [...world.pods.values()].find((pod) => pod.node === name && directoryOf(pod) === directory) ?? {};
+    return volume && { files: volume.files, bytes: volume.files * 4096, ageSeconds: 60 };
 }
 
 function certificates(world: World, request: Request): ClusterPorts["certificates"] {

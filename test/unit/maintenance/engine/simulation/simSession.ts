@@ -3,6 +3,7 @@ import { gatherDisruptionFacts } from "../../../../../maintenance/checks/facts/d
 import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
 import { checkedReboot } from "../../../../fakes/checkedPlans";
 import type { ClusterPorts } from "../../../../../maintenance/ports/clusterPorts";
+import { baselineOf } from "../../../../../maintenance/ports/runBaseline";
 import type { Action, PlanRun, RunOutcome } from "../../../../../maintenance/engine/action";
 import type { RunPlan } from "../../../../../maintenance/engine/plan";
 import { abortRun, runPlan } from "../../../../../maintenance/engine/runPlan";
@@ -110,10 +111,12 @@ export async function openSession(
             return result;
         }),
     );
+    // Without a baseline, a run refuses every pinned pod.
+    const baseline = [...world.pods.values()].some(({ pinnedTo }) => pinnedTo) && { baseline: baselineOf([]) };
     const run = (plan: RunPlan): PlanRun => ({
         runId: RUN_ID,
         inventory: world.inventory,
-        settings: { ...settings, surge: world.surge },
+        settings: { ...baseline, ...settings, surge: world.surge },
         ports: guarded,
         journal: mirroredJournal(journal, guarded.mirror, { runId: RUN_ID }),
         reporter: SILENT,

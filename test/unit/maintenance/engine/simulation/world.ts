@@ -9,6 +9,7 @@ import { isNode } from "../../../../../model/hosts";
 import { inventoryMembers, type ClusterInventory, type InventoryHost } from "../../../../../model/inventory";
 import { memberOn } from "../../../../../steps/cluster/inventory";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { addLocalWorkloads } from "./localWorkloads";
 import type { Random } from "./random";
 import type { SimReleases } from "./simReleases";
 import type { SimRook } from "./simRook";
@@ -63,6 +64,15 @@ export interface SimHost {
     ingressReadyAt: number;
 }
 
+/** A pod's local volume, named `files`. */
+export interface SimVolume {
+    readonly kind: "emptyDir" | "hostPath";
+    /** Where the pod mounts it, and for a `hostPath` also where it is on the host. */
+    readonly path: string;
+    /** How many files each pod of the replica has in it. */
+    files: number;
+}
+
 /** One replica of a workload. Its pods follow each other, each with a new UID; simObjects.ts renders them. */
 export interface SimPod {
     /** The name and UID of its first pod. */
@@ -79,6 +89,9 @@ export interface SimPod {
     readonly domain?: string;
     /** The only node that it can run on: by its volume if it has a claim, and otherwise by a node selector. */
     readonly pinnedTo?: string;
+    /** It is pinned, but is no part of the storage system: no health check covers it, and it needs no rebuild. */
+    readonly isApplication?: boolean;
+    readonly volume?: SimVolume;
     node: string | undefined;
     /** How many of its pods have been deleted. */
     replaced?: number;
@@ -234,6 +247,7 @@ export function randomWorld(random: Random): World {
     }
     const leader = random.pick(inventoryMembers(world.inventory)).name;
     const addressOwner = random.pick(loadBalancers).host;
+    addLocalWorkloads(world, random);
     return { ...world, budgets, surge, singles, leader, addressOwner, hasDaemonSet: hosts.length % 3 > 0 };
 }
 

@@ -83,8 +83,8 @@ export function isServing(world: World, node: string | undefined, readyAt: numbe
 /** The pinned pods, which hold replicas of the same data, that are down or still catching up. */
 export function degradedCopies(world: World): SimPod[] {
     return [...world.pods.values()].filter(
-        ({ pinnedTo, node, readyAt }) =>
-            pinnedTo && !isServing(world, node, readyAt + (world.rebuildMilliseconds ?? 0)),
+        ({ pinnedTo, node, readyAt, isApplication }) =>
+            pinnedTo && !isServing(world, node, readyAt + (isApplication ? 0 : (world.rebuildMilliseconds ?? 0))),
     );
 }
 
@@ -103,6 +103,18 @@ export function brokenByEviction(world: World, pod: SimPod): string[] {
     const budget = pod.storage ? undefined : world.budgets.find((each) => each.owner === owner);
     if (budget !== undefined && healthy > Math.max(1, budget.minAvailable)) return [];
     return healthy === all ? [] : [`${uid} evicted while ${owner} has ${healthy} of ${all} pods`];
+}
+
+/**
+ * What the end of a pod would destroy without consent: its files, unless they are in /tmp, or on the host that it returns
+ * to.
+ */
+export function brokenByLoss({ inventory }: World, pod: SimPod): string[] {
+    const { uid, owner, namespace = "default", volume, pinnedTo } = pod;
+    if (!volume?.files || volume.path === "/tmp" || (volume.kind === "hostPath" && pinnedTo)) return [];
+    const entries = [`${namespace}/${owner}`, `${namespace}/${owner}/files`];
+    if (entries.some((entry) => inventory.disposable?.includes(entry))) return [];
+    return [`${uid} lost the files of its ${volume.kind} without consent`];
 }
 
 /** What a member's removal would break: quorum, leadership, or a serving API server. */
