@@ -1,8 +1,10 @@
+import assert from "node:assert/strict";
 import { HostRunFailed } from "../../../../../maintenance/engine/hostRun";
 import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
 import type { Action } from "../../../../../maintenance/engine/action";
 import type { RunPlan } from "../../../../../maintenance/engine/plan";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
+import { hostsIn } from "../../../../../maintenance/engine/journal/runState";
 import type { DisruptionSettings } from "../../../../../maintenance/phases/hostScope";
 import type { Random } from "./random";
 import { Killed, openSession, type FaultPlan } from "./simSession";
@@ -21,6 +23,9 @@ export function eachSeed(title: string, runs: number, test: (seed: number) => Pr
         }
     });
 }
+
+/** A run that is refused or fails this often, and finishes no host meanwhile, is stuck. */
+const MAX_STALLS = 50;
 
 interface Drive {
     readonly plan: RunPlan;
@@ -41,7 +46,9 @@ export async function runToCompletion(
     rng: Random,
     { plan, entries = [], faultPlans, betweenAttempts, action = REBOOT, settings, repairs = true }: Drive,
 ): Promise<void> {
+    let [done, stalls] = [0, 0];
     for (let attempt = 0; ; attempt++) {
+        let why: string | undefined;
         try {
             const session = await openSession(world, rng, entries, {
                 pid: 100 + attempt,
@@ -49,12 +56,19 @@ export async function runToCompletion(
                 action,
                 settings,
             });
-            if ((await session.run(plan)).kind === "finished") return;
+            const outcome = await session.run(plan);
+            if (outcome.kind === "finished") return;
+            if (outcome.kind === "refused") why = outcome.why;
         } catch (error) {
             const isExpected =
                 error instanceof Killed || error instanceof HostRunFailed || /connection refused/.test(String(error));
             if (!isExpected) throw error;
+            if (error instanceof HostRunFailed && !(error.cause instanceof Killed)) why = error.message;
         }
+        const before = done;
+        done = hostsIn(entries, ["done"]).length;
+        stalls = done > before ? 0 : stalls + Number(why !== undefined);
+        assert.ok(stalls < MAX_STALLS, `the run never finishes: ${why}`);
         if (repairs) repairHosts(world);
         betweenAttempts?.();
     }
