@@ -57,7 +57,8 @@ export function shutdownCases(cluster: PoweredCluster): void {
     });
     beforeEach(setPower);
     after(async () => {
-        if (original !== undefined) writeFileSync(outputs, original);
+        // A suite's own lab is gone by now.
+        if (lab.isExisting && original !== undefined) writeFileSync(outputs, original);
         await hardware.stop();
     });
 

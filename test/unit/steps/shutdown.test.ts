@@ -10,9 +10,10 @@ describe("the check that a host is up after a shutdown", () => {
         return host().run(resumeScript({ role }));
     }
 
-    it("starts kubelet only on a control plane", () => {
-        assert.match(resume("control-plane").stdout, /^start --no-block kubelet$/m);
-        const { code, stdout } = resume("worker");
+    it("starts kubelet only on a node", () => {
+        for (const role of ["control-plane", "worker"])
+            assert.match(resume(role).stdout, /^start --no-block kubelet$/m);
+        const { code, stdout } = resume("load-balancer");
         assert.deepEqual([code, stdout], [0, ""]);
     });
 
