@@ -1,6 +1,6 @@
 import { WAIT_FOR_DATABASE } from "../../lab/stateful/database";
 import { Duration } from "../../model/duration";
-import { errorLine } from "../../maintenance/base/errorLine";
+import { errorLine } from "../../maintenance/base/errors";
 import { until } from "../../maintenance/base/until";
 import { type EventLog, during } from "./eventLog";
 import type { HandPorts } from "./handPorts";

@@ -1,5 +1,5 @@
 import { Duration } from "../../model/duration";
-import { errorLine } from "../../maintenance/base/errorLine";
+import { errorLine } from "../../maintenance/base/errors";
 import { until } from "../../maintenance/base/until";
 import { type EventLog, during } from "./eventLog";
 import type { HandPorts } from "./handPorts";

@@ -1,4 +1,4 @@
-import { errorLine } from "../../maintenance/base/errorLine";
+import { errorLine } from "../../maintenance/base/errors";
 import type { Clock } from "../../maintenance/base/clock";
 import { until } from "../../maintenance/base/until";
 import { Duration } from "../../model/duration";

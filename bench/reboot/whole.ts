@@ -5,7 +5,7 @@ import { LabError } from "../../lab/errors";
 import { readJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
 import type { NodeView } from "../../maintenance/ports/nodes";
 import { exchange } from "../../maintenance/probe/httpExchange";
-import { errorLine } from "../../maintenance/base/errorLine";
+import { errorLine } from "../../maintenance/base/errors";
 import type { Clock } from "../../maintenance/base/clock";
 import { DeadlineError, until } from "../../maintenance/base/until";
 import { Duration } from "../../model/duration";

@@ -1,9 +1,7 @@
 import { CommanderError } from "commander";
 import { ConfigError } from "../../model/configError";
 import { printable } from "./printable";
-import { InterruptedError } from "./interruptedError";
-import { LockHeldError, LockLostError } from "./lockErrors";
-import { RefusedError } from "./refusedError";
+import { InterruptedError, LockHeldError, LockLostError, RefusedError } from "./errors";
 
 /** Exit statuses of `quorate`; `quorate probe` has its own (runProbe.ts). */
 export const EXIT = {

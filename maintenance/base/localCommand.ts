@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import { createInterface } from "node:readline";
-import { InterruptedError } from "./interruptedError";
+import { InterruptedError } from "./errors";
 import { verbatim } from "./verbatim";
 
 /** Runs a command that the operator supplied, in a shell on this machine. */

@@ -1,4 +1,4 @@
-import { errorLine } from "./errorLine";
+import { errorLine } from "./errors";
 
 /** Runs the same work on all hosts concurrently, and waits for all of them. @throws the only failure, or an Error with every failure */
 export async function onAllHosts(hosts: readonly string[], work: (host: string) => Promise<unknown>): Promise<void> {

@@ -1,5 +1,5 @@
 import pLimit from "p-limit";
-import { errorLine } from "./errorLine";
+import { errorLine } from "./errors";
 
 /** Concurrent queries of one kind, so that hundreds of hosts overload neither the API server nor this machine. */
 const PARALLEL = 20;

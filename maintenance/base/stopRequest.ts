@@ -1,5 +1,5 @@
 import type { Clock } from "./clock";
-import { InterruptedError } from "./interruptedError";
+import { InterruptedError } from "./errors";
 
 /** A request to stop a run, from the operator or after a failure. It cannot be withdrawn. */
 export class StopRequest {

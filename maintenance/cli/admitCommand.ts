@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { clusterFileNote, MEMBER_COMMANDS } from "../../model/installers";
-import { RefusedError } from "../base/refusedError";
+import { RefusedError } from "../base/errors";
 import { incompleteFileError } from "../ports/fileDifference";
 
 /** Reads `--cluster` into the options `clusterFile` and `commandName`. @throws ConfigError; RefusedError for an unsupported command */

@@ -1,7 +1,7 @@
 import { ConfigError } from "../../model/configError";
 import { type ClusterInventory, inService, inventoryHosts } from "../../model/inventory";
 import { ApiError } from "../ports/apiErrors";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import { shortList } from "../base/shortList";
 import { markDrained } from "../ports/drains";
 import { knownDrains } from "../rolling/drained";

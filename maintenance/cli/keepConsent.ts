@@ -1,6 +1,6 @@
 import { disposableLines } from "../../model/disposable";
 import type { ClusterInventory } from "../../model/inventory";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import { type Io, isYes } from "../base/io";
 import { saveDisposable } from "../discover/savedFile";
 import { remediesFor } from "../ports/distributions/distribution";

@@ -8,7 +8,7 @@ import type { Remote, RemoteHost, Tunnels } from "../adapters/ssh/remote";
 import { openSsh } from "../adapters/ssh/ssh";
 import { type SshIdentity, stackIdentity } from "../adapters/ssh/sshDial";
 import { withOtherLogin } from "../adapters/ssh/withOtherLogin";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 
 const SUBJECT = "quorate leave, standard input";
 

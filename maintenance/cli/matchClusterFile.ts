@@ -5,7 +5,7 @@ import { apiServers } from "../adapters/kubernetes/client/apiUrls";
 import type { StackOutputs } from "../adapters/pulumi/stackOutputs";
 import type { Remote, Tunnels } from "../adapters/ssh/remote";
 import type { Io } from "../base/io";
-import { RefusedError } from "../base/refusedError";
+import { RefusedError } from "../base/errors";
 import { type FileDifference, UPDATE_FILE } from "../ports/fileDifference";
 import { compareWithCluster, type Comparison } from "../discover/differences";
 import { identifyingRemote } from "../discover/identifyingRemote";

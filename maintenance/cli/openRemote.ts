@@ -8,7 +8,7 @@ import type { Remote, RemoteHost, Tunnels } from "../adapters/ssh/remote";
 import { openSsh } from "../adapters/ssh/ssh";
 import { SudoPassword, SudoPasswordError } from "../adapters/ssh/sudoPassword";
 import type { Io } from "../base/io";
-import { RefusedError } from "../base/refusedError";
+import { RefusedError } from "../base/errors";
 import { readTextFile } from "../base/textFile";
 import { distributionOf } from "../ports/distributions/distribution";
 import { sshIdentity } from "./clusterSource";

@@ -8,7 +8,7 @@ import { text } from "node:stream/consumers";
 import { createSecureContext } from "node:tls";
 import { ConfigError } from "../../model/configError";
 import { Duration } from "../../model/duration";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import type { Io } from "../base/io";
 import { streamedBytes } from "../base/textFile";
 import { trusting } from "../base/trust";

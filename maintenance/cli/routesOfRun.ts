@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import { replaceFile } from "../base/replaceFile";
 import { printable } from "../base/printable";
 import type { MaintenanceCluster } from "../engine/session";

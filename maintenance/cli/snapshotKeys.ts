@@ -2,7 +2,7 @@ import { closeSync, existsSync, fsyncSync, mkdirSync, openSync, readdirSync } fr
 import { dirname, isAbsolute, join } from "node:path";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { ConfigError } from "../../model/configError";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import type { Io } from "../base/io";
 import { operatorHome } from "../base/operator";
 import { replaceFile } from "../base/replaceFile";

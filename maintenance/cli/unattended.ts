@@ -1,9 +1,7 @@
 import { createHash } from "node:crypto";
-import { errorLine } from "../base/errorLine";
+import { errorLine, LockHeldError, RefusedError } from "../base/errors";
 import { EXIT, exitCodeOf } from "../base/exitCodes";
 import type { Io } from "../base/io";
-import { LockHeldError } from "../base/lockErrors";
-import { RefusedError } from "../base/refusedError";
 import { shortList } from "../base/shortList";
 import { isOpen, parseWindow } from "../base/window";
 import type { ClusterPorts } from "../ports/clusterPorts";

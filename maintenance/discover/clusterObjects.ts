@@ -8,7 +8,7 @@ import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
 import { readJson } from "../adapters/kubernetes/client/apiRead";
 import { listPages } from "../adapters/kubernetes/client/listPages";
 import { nodeManagerOf, NOT_KUBEADM } from "../adapters/kubernetes/nodeManagers";
-import { RefusedError } from "../base/refusedError";
+import { RefusedError } from "../base/errors";
 
 /** A Node, in the terms of a cluster file. */
 export interface ListedNode {

@@ -6,7 +6,7 @@ import { keyHashes } from "../adapters/host/keyHashes";
 import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
 import { openDrainStore } from "../adapters/kubernetes/runRecords";
 import type { Remote } from "../adapters/ssh/remote";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import { markDrained } from "../ports/drains";
 import type { FileDifference } from "../ports/fileDifference";
 import { type ClusterIdentity, readIdentity } from "./clusterObjects";

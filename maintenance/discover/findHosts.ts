@@ -2,7 +2,7 @@ import { isIP, isIPv4 } from "node:net";
 import type { HostInput } from "../../model/clusterFile";
 import { Duration } from "../../model/duration";
 import { isNode } from "../../model/hosts";
-import { RefusedError } from "../base/refusedError";
+import { RefusedError } from "../base/errors";
 import { staggered } from "../base/staggered";
 import { keepalivedAddresses } from "../adapters/loadBalancers/keepalived/keepalivedSetup";
 import { type ListedNode, ownClusterError } from "./clusterObjects";

@@ -1,5 +1,5 @@
 import type { ClusterFileInput, HostInput } from "../../model/clusterFile";
-import { RefusedError } from "../base/refusedError";
+import { RefusedError } from "../base/errors";
 import { withoutDefaults } from "./clusterFileText";
 import type { FoundHost } from "./findHosts";
 import { knownHost } from "./reachHosts";

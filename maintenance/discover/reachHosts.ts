@@ -4,7 +4,7 @@ import type { Duration } from "../../model/duration";
 import { resolveScript } from "../../steps/discover/discoverScripts";
 import { parseDescribed } from "../adapters/host/described";
 import { execOk, type Remote, type RemoteHost } from "../adapters/ssh/remote";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import { withoutName } from "../base/withoutName";
 import { parseDestination } from "./destination";
 import { describeHost, type HostDescription } from "./hostDescription";

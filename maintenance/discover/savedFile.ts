@@ -6,7 +6,7 @@ import { parseConfig } from "../../model/parseConfig";
 import { refuseNewerFormat } from "../../model/storedFormat";
 import { parseClusterYaml, readClusterText } from "../adapters/readClusterFile";
 import { editYaml, entryKey, isMapping } from "../base/editYaml";
-import { RefusedError } from "../base/refusedError";
+import { RefusedError } from "../base/errors";
 import { refuseUnwritable, replaceFile } from "../base/replaceFile";
 import { decodeText, encodeLike, readBytes } from "../base/textFile";
 import { withDestinations } from "./sshNames";

@@ -19,7 +19,7 @@ import { listPages } from "../adapters/kubernetes/client/listPages";
 import { inventoryHost } from "../adapters/ssh/inventoryHost";
 import { warningEvents } from "../drain/objects/warningEvents";
 import { execOk, type Remote } from "../adapters/ssh/remote";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import { type PodQuery, queryFromPods } from "./podNetwork";
 import { freshReads } from "../adapters/kubernetes/client/freshReads";
 

@@ -1,4 +1,4 @@
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import { stopsApi } from "../ports/outages";
 import type { Context } from "../phases/hostScope";
 import type { RequestCounts } from "../probe/requestCounts";

@@ -1,8 +1,6 @@
-import { errorLine } from "../base/errorLine";
+import { errorLine, LockLostError, RefusedError } from "../base/errors";
 import { EXIT } from "../base/exitCodes";
-import { LockLostError } from "../base/lockErrors";
 import { type RunReporter, combineReporters } from "../base/runReporter";
-import { RefusedError } from "../base/refusedError";
 import type { Window } from "../base/window";
 import type { NodeEvents } from "../ports/nodes";
 import { remediesFor } from "../ports/distributions/distribution";

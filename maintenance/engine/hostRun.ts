@@ -1,11 +1,7 @@
 import type { InventoryHost } from "../../model/inventory";
-import { ageOf, type ClockReading } from "../base/clockReading";
-import { errorLine } from "../base/errorLine";
-import { InterruptedError } from "../base/interruptedError";
-import { LockLostError } from "../base/lockErrors";
+import { ageOf, type ClockReading } from "../base/clock";
+import { errorLine, InterruptedError, LockLostError, RefusedError, RollbackError } from "../base/errors";
 import type { Phase } from "../base/phase";
-import { RefusedError } from "../base/refusedError";
-import { RollbackError } from "../base/rollbackError";
 import { interruptibleClock } from "../base/stopRequest";
 import { stopsApi } from "../ports/outages";
 import { type Context, type HostScope, newBatchScope, GATE_VALIDITY, type HostRunScope } from "../phases/hostScope";

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { z } from "zod";
 import { type Clock, systemClock } from "../base/clock";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import { EXIT } from "../base/exitCodes";
 import type { Io } from "../base/io";
 import { replaceFile } from "../base/replaceFile";

@@ -1,6 +1,6 @@
 import { chatServiceOf } from "../adapters/webhook/chatServices";
 import { postJson } from "../adapters/webhook/postJson";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 
 /** The body of a webhook notification. */
 export interface Notice {

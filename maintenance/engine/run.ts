@@ -1,13 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { Duration } from "../../model/duration";
 import type { ClusterInventory } from "../../model/inventory";
-import { type Clock, systemClock } from "../base/clock";
-import { ageOf, readClock } from "../base/clockReading";
-import { errorLine } from "../base/errorLine";
+import { ageOf, type Clock, readClock, systemClock } from "../base/clock";
+import { errorLine, InterruptedError, RefusedError } from "../base/errors";
 import { EXIT } from "../base/exitCodes";
-import { InterruptedError } from "../base/interruptedError";
 import { type Io, isYes } from "../base/io";
-import { RefusedError } from "../base/refusedError";
 import type { Window } from "../base/window";
 import { stopsApi } from "../ports/outages";
 import { restoreId } from "../ports/restoreRevision";

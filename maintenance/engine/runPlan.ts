@@ -1,7 +1,4 @@
-import { DeferredError } from "../base/deferredError";
-import { InterruptedError } from "../base/interruptedError";
-import { LockLostError } from "../base/lockErrors";
-import { RefusedError } from "../base/refusedError";
+import { DeferredError, InterruptedError, LockLostError, RefusedError } from "../base/errors";
 import type { RunReporter } from "../base/runReporter";
 import { isOpen } from "../base/window";
 import { type Context, newBatchScope } from "../phases/hostScope";

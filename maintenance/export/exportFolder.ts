@@ -4,7 +4,7 @@ import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { ConfigError } from "../../model/configError";
 import { refuseNewerFormat } from "../../model/storedFormat";
-import { RefusedError } from "../base/refusedError";
+import { RefusedError } from "../base/errors";
 import { readTextFile } from "../base/textFile";
 import { isRecord } from "./apiObject";
 import { parseYaml } from "./kubernetesYaml";

@@ -1,7 +1,6 @@
 import { Duration } from "../../model/duration";
 import type { HostScope } from "./hostScope";
-import { errorLine } from "../base/errorLine";
-import { LockLostError } from "../base/lockErrors";
+import { errorLine, LockLostError } from "../base/errors";
 import { until } from "../base/until";
 
 /** Short, because every second of waiting prolongs the host's downtime. A poll usually costs one or two requests. */

@@ -1,7 +1,6 @@
 import { Duration } from "../../model/duration";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
-import type { Clock } from "../base/clock";
-import type { ClockReading } from "../base/clockReading";
+import type { Clock, ClockReading } from "../base/clock";
 import type { ClusterPorts } from "../ports/clusterPorts";
 import type { Reachable } from "../ports/hosts";
 import type { Outage } from "../ports/outages";

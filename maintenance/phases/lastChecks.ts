@@ -1,7 +1,6 @@
 import { Duration } from "../../model/duration";
 import { inventoryHosts } from "../../model/inventory";
-import { errorLine } from "../base/errorLine";
-import { RefusedError } from "../base/refusedError";
+import { errorLine, RefusedError } from "../base/errors";
 import { untilOrLast } from "../base/until";
 import { isHealthyVoter } from "../ports/etcd";
 import { needsEveryMember } from "../ports/outages";

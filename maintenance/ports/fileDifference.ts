@@ -1,4 +1,4 @@
-import { RefusedError } from "../base/refusedError";
+import { RefusedError } from "../base/errors";
 
 /** One way in which a cluster differs from its cluster file. */
 export interface FileDifference {

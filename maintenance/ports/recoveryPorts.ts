@@ -1,7 +1,7 @@
 import { type ClusterInventory, hasMember, inventoryHosts } from "../../model/inventory";
 import { StoredFormatError } from "../../model/storedFormat";
 import type { Clock } from "../base/clock";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import type { BalancerControl } from "./balancers";
 import type { CertificateControl } from "./certificates";
 import type { DrainRecord } from "./drains";

@@ -1,6 +1,6 @@
 import type { TLSSocket } from "node:tls";
 import { ConfigError } from "../../model/configError";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import { printable } from "../base/printable";
 import { awakeTimeout } from "./awakeTimeout";
 import { ATTEMPTS } from "./precheckTarget";

@@ -1,6 +1,6 @@
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from "node:http2";
 import type { TLSSocket } from "node:tls";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import { awakeTimeout } from "./awakeTimeout";
 import { failureClass, type FailureClass } from "./failureClass";
 import { type HttpRequest, type Exchange, withChunk } from "./httpExchange";

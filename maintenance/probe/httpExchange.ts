@@ -1,7 +1,7 @@
 import * as http from "node:http";
 import * as https from "node:https";
 import type { Socket } from "node:net";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import { awakeTimeout } from "./awakeTimeout";
 import { failureClass, type FailureClass } from "./failureClass";
 import type { Method } from "./ingressRequests";

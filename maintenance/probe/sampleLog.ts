@@ -1,6 +1,6 @@
 import { type FileHandle, open } from "node:fs/promises";
 import { coalesced } from "../base/coalesced";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import type { Sample } from "./sample";
 
 /** Writes samples to a file as they come. */

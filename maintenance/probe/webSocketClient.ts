@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import { awakeTimeout } from "./awakeTimeout";
 import type { Call, Caller } from "./caller";
 import { failureClass } from "./failureClass";

@@ -1,7 +1,7 @@
 import pLimit from "p-limit";
 import type { Duration } from "../../model/duration";
 import { HEALTH_TIMEOUT } from "../../model/resourceChecks";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import { AFTER_SLEEP } from "../base/until";
 import { kindToAwait, ownerLabel, ownerKey } from "../drain/objects/awaitedOwners";
 import { type ClusterPorts, withCachedReads } from "../ports/clusterPorts";

@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { Duration } from "../../model/duration";
-import { errorLine } from "../base/errorLine";
-import { LockLostError } from "../base/lockErrors";
+import { errorLine, LockLostError } from "../base/errors";
 import { untilOrLast } from "../base/until";
 import { isServingOwner, kindToAwait, ownerKey } from "../drain/objects/awaitedOwners";
 import { markDrained } from "../ports/drains";

@@ -1,6 +1,6 @@
 import { Duration } from "../../model/duration";
 import { HEALTH_TIMEOUT } from "../../model/resourceChecks";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import { untilOrLast } from "../base/until";
 import { blocker } from "../base/check";
 import { consentAdvice, type LossFinding } from "../drain/checks/losses";

@@ -1,6 +1,6 @@
 import { type ClusterInventory, inService } from "../../model/inventory";
 import { StoredFormatError } from "../../model/storedFormat";
-import { RefusedError } from "../base/refusedError";
+import { RefusedError } from "../base/errors";
 import { drainOf, type DrainRecord, markDrained } from "../ports/drains";
 import type { Plan } from "../engine/plan";
 import type { MaintenanceCluster } from "../engine/session";

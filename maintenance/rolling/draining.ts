@@ -1,8 +1,7 @@
 import { Duration } from "../../model/duration";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
 import { AVOIDED_TAINT } from "../adapters/kubernetes/nodeControl";
-import { errorLine } from "../base/errorLine";
-import { LockLostError } from "../base/lockErrors";
+import { errorLine, LockLostError } from "../base/errors";
 import { untilOrLast } from "../base/until";
 import type { BatchLimit } from "../ports/batchLimit";
 import type { HostScope } from "../phases/hostScope";

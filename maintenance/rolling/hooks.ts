@@ -1,8 +1,6 @@
-import { errorLine } from "../base/errorLine";
-import { InterruptedError } from "../base/interruptedError";
+import { errorLine, InterruptedError, RefusedError } from "../base/errors";
 import type { LocalCommand } from "../base/localCommand";
 import type { Phase, Purpose } from "../base/phase";
-import { RefusedError } from "../base/refusedError";
 import type { HostScope } from "../phases/hostScope";
 import type { Sequence, Sequences } from "../engine/action";
 

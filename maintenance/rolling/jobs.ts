@@ -1,6 +1,6 @@
 import { Duration } from "../../model/duration";
 import type { Io } from "../base/io";
-import { LockHeldError } from "../base/lockErrors";
+import { LockHeldError } from "../base/errors";
 import type { ClusterPorts } from "../ports/clusterPorts";
 import { drainOf, type DrainRecord } from "../ports/drains";
 import { healthWarnings } from "../ports/health";

@@ -1,6 +1,6 @@
 import pLimit from "p-limit";
 import { Duration } from "../../model/duration";
-import { unlessLockLost } from "../base/lockErrors";
+import { unlessLockLost } from "../base/errors";
 import { interruptibleClock } from "../base/stopRequest";
 import { untilOrLast } from "../base/until";
 import { excessOf, type SpreadMove, spreadMoves } from "../drain/checks/spreadMoves";

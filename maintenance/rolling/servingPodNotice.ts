@@ -1,5 +1,5 @@
 import { isNode } from "../../model/hosts";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import { shortList } from "../base/shortList";
 import { isSingleNode } from "../ports/outages";
 import type { ServingPod } from "../ports/pods";

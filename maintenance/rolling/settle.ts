@@ -1,6 +1,6 @@
 import { Duration } from "../../model/duration";
 import type { ClusterInventory } from "../../model/inventory";
-import { errorLine } from "../base/errorLine";
+import { errorLine } from "../base/errors";
 import { DeadlineError, until, untilOrLast } from "../base/until";
 import { HEALTH } from "../checks/checks";
 import { reasons } from "../checks/evaluate";

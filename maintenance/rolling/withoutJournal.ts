@@ -1,4 +1,4 @@
-import { unlessLockLost } from "../base/lockErrors";
+import { unlessLockLost } from "../base/errors";
 import type { Phase } from "../base/phase";
 import type { Sequence, Sequences } from "../engine/action";
 import { handOverAddress, mayHaveAddress, moveVip } from "../phases/address/handOverAddress";

@@ -9,7 +9,7 @@ import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kuber
 import { openPodControl } from "../../maintenance/adapters/kubernetes/podControl";
 import { openRolloutControl } from "../../maintenance/adapters/kubernetes/rolloutControl";
 import { systemClock } from "../../maintenance/base/clock";
-import { LockLostError } from "../../maintenance/base/lockErrors";
+import { LockLostError } from "../../maintenance/base/errors";
 import { until } from "../../maintenance/base/until";
 import { surge } from "../../maintenance/phases/pods/surge";
 import { Duration } from "../../model/duration";

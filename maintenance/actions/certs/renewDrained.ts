@@ -1,5 +1,5 @@
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import type { HostSequence, Steps } from "../../engine/action";
 import type { RollingAction } from "../../rolling/rolling";
 import { startApiServer } from "../../phases/apiServer/stopApiServer";

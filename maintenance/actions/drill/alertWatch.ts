@@ -1,5 +1,5 @@
 import type { ClusterInventory } from "../../../model/inventory";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 
 const INTERVAL_MILLISECONDS = 2000;

@@ -1,5 +1,5 @@
 import type { ClusterInventory } from "../../../model/inventory";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { shortList } from "../../base/shortList";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import { isHealthyVoter } from "../../ports/etcd";

@@ -1,9 +1,8 @@
 import { Duration } from "../../../model/duration";
 import { type ClusterInventory, inventoryHosts, inventoryNodes } from "../../../model/inventory";
 import { FAULT_DELAY, FAULT_UNIT } from "../../../steps/drill/faultScripts";
-import { errorLine } from "../../base/errorLine";
+import { errorLine, RefusedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
 import { printable } from "../../base/printable";
 import { DeadlineError, until, untilOrLast } from "../../base/until";
 import { isRenewed } from "../../checks/leases";

@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { mebibytes } from "../../../model/mebibytes";
 import type { Remedies } from "../../../model/remedies";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { until } from "../../base/until";
 import { MEMBERSHIP } from "../../checks/checks";
 import { reasons } from "../../checks/evaluate";

@@ -2,7 +2,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import type { ChangeRequest, LeavingHost } from "../../../model/leaveRequest";
 import type { Clock } from "../../base/clock";
 import type { Io } from "../../base/io";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { StopRequest } from "../../base/stopRequest";
 import type { AddressChanges } from "../../ports/address";
 import { drainedText, type DrainRecord, type DrainStore } from "../../ports/drains";

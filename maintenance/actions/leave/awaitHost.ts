@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
 import { StoredFormatError } from "../../../model/storedFormat";
 import type { NodeReadings } from "../../ports/nodes";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { DeadlineError, until } from "../../base/until";
 import type { ReadStoredState } from "./hostState";
 import type { WaitContext } from "./servingControlPlanes";

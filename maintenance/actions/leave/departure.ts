@@ -1,7 +1,7 @@
 import { isNode } from "../../../model/hosts";
 import type { InventoryHost } from "../../../model/inventory";
 import { RemoteError } from "../../adapters/ssh/remote";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import type { RunReporter } from "../../base/runReporter";
 import type { Action, Sequence, Steps } from "../../engine/action";

@@ -4,7 +4,7 @@ import type { HostTeardown } from "../../adapters/host/hostTeardown";
 import { type StoredHostState, RESET } from "../../adapters/host/storedHostState";
 import { systemClock } from "../../base/clock";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import type { Action } from "../../engine/action";
 import { type Proposal, run } from "../../engine/run";
 import type { Session } from "../../engine/session";

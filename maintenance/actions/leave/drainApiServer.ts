@@ -4,7 +4,7 @@ import { drainScript, restartPendingScript } from "../../../steps/apiDrain/apiDr
 import { endServerConnectionsScript } from "../../../steps/connections/connectionScripts";
 import { ADMIN_SOCKET } from "../../../steps/loadBalancer/haproxyConfig";
 import { execOk, type Remote } from "../../adapters/ssh/remote";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import type { HostProgress } from "../../phases/hostScope";
 
 const TIMEOUT = Duration.seconds(60);

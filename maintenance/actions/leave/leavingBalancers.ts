@@ -2,7 +2,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import type { ChangeRequest } from "../../../model/leaveRequest";
 import { inventoryBalancers } from "../../../model/inventory";
 import { HostKeyError, type RemoteHost, UnreachableError } from "../../adapters/ssh/remote";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import type { ReadStoredState } from "./hostState";
 import { ownership } from "./ownership";
 

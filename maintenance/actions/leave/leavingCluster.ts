@@ -9,7 +9,7 @@ import { openClusterPorts } from "../../adapters/open/openClusterPorts";
 import type { Remote, Tunnels } from "../../adapters/ssh/remote";
 import { withoutHost } from "../../adapters/ssh/withoutHost";
 import { systemClock } from "../../base/clock";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { leavingInventory } from "./leavingInventory";
 import type { DepartureReadings, ReachedCluster } from "./prepareDeparture";
 

@@ -1,7 +1,7 @@
 import type { HostLeaveRequest, LeavingHost, ReplaceRequest } from "../../../model/leaveRequest";
 import { dialAddress } from "../../adapters/ssh/remote";
 import { EXIT } from "../../base/exitCodes";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { isReachable } from "./awaitHost";
 import type { ReadStoredState } from "./hostState";
 import { ownership } from "./ownership";

@@ -3,7 +3,7 @@ import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest"
 import { StoredFormatError } from "../../../model/storedFormat";
 import type { HostProgress } from "../../phases/hostScope";
 import type { Clock } from "../../base/clock";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { DeadlineError, until } from "../../base/until";
 import { ownership, foreignHostWarning } from "./ownership";
 import type { HostState, ReadStoredState } from "./hostState";

@@ -1,6 +1,6 @@
 import type { ClusterInventory } from "../../../model/inventory";
 import type { InventoryRequest } from "../../../model/leaveRequest";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import type { ChangeReadings } from "./admitChange";
 import { awaitServing, type WaitContext } from "./servingControlPlanes";
 

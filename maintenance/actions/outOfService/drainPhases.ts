@@ -1,5 +1,5 @@
 import type { Phase } from "../../base/phase";
-import { RollbackError } from "../../base/rollbackError";
+import { RollbackError } from "../../base/errors";
 import { DeadlineError } from "../../base/until";
 import type { HostSequence, Steps } from "../../engine/action";
 import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { hasMember } from "../../../model/inventory";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { shortList } from "../../base/shortList";
 import { blocker, type Finding, findingsOf } from "../../base/check";
 import { canReplace } from "../../checks/disruption/drainedPeers";

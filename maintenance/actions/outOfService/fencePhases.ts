@@ -1,10 +1,8 @@
 import { Duration } from "../../../model/duration";
 import { isNode } from "../../../model/hosts";
-import { ageOf, readClock } from "../../base/clockReading";
-import { errorLine } from "../../base/errorLine";
-import { LockLostError } from "../../base/lockErrors";
+import { ageOf, readClock } from "../../base/clock";
+import { errorLine, LockLostError, RefusedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
 import { shortList } from "../../base/shortList";
 import { DeadlineError } from "../../base/until";
 import type { Fence } from "../../ports/drains";

@@ -1,6 +1,6 @@
 import type { Duration } from "../../../model/duration";
 import { inventoryNodes } from "../../../model/inventory";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { shortList } from "../../base/shortList";
 import { drainedText, type DrainRecord } from "../../ports/drains";
 import { isVerified } from "../../ports/power";

@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import type { InventoryHost, InventoryLoadBalancer } from "../../../model/inventory";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { isOwnMachine } from "../../base/machineName";
 import { shortList } from "../../base/shortList";
 import { blocker, type Finding, findingsOf } from "../../base/check";

@@ -1,5 +1,5 @@
 import { isNode } from "../../../model/hosts";
-import { BlockedError } from "../../base/blockedError";
+import { BlockedError } from "../../base/errors";
 import type { Io } from "../../base/io";
 import type { Finding } from "../../base/check";
 import { outagesOf } from "../../ports/outages";

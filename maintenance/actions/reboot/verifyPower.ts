@@ -1,9 +1,8 @@
 import { Duration } from "../../../model/duration";
 import type { InventoryHost } from "../../../model/inventory";
-import { errorLine } from "../../base/errorLine";
+import { errorLine, RefusedError } from "../../base/errors";
 import type { Io } from "../../base/io";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, until } from "../../base/until";
 import { blocker, type Finding } from "../../base/check";
 import { isVerified, updatePowerRecord } from "../../ports/power";

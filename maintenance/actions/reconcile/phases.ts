@@ -1,8 +1,7 @@
 import type { Duration } from "../../../model/duration";
 import { type ClusterInventory, inventoryHosts } from "../../../model/inventory";
-import { errorLine } from "../../base/errorLine";
+import { errorLine, RefusedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, until } from "../../base/until";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import type { Drift } from "../../ports/drift";

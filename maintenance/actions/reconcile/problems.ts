@@ -1,5 +1,5 @@
 import type { ClusterInventory } from "../../../model/inventory";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { apiServers } from "../../checks/apiServers";
 import { HEALTH } from "../../checks/checks";
 import { evaluate, findingText } from "../../checks/evaluate";

@@ -1,6 +1,6 @@
 import { hasApiServer, inService, inventoryHosts } from "../../../model/inventory";
 import type { Io } from "../../base/io";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import type { DrainRecord } from "../../ports/drains";
 import { namesDrainedHost, refuseChangedDrains, withoutDrained } from "../../rolling/drained";
 import { downWorkers, skipWarnings, type Tolerance, withoutDeclared } from "../../rolling/outOfService";

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { inventoryHosts } from "../../../model/inventory";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import type { StopRequest } from "../../base/stopRequest";
 import { untilOrLast } from "../../base/until";
 import { CLUSTER_STEPS, type Drift } from "../../ports/drift";

@@ -1,6 +1,6 @@
 import { type ClusterInventory, hasApiServer } from "../../../model/inventory";
 import { RemoteError } from "../../adapters/ssh/remote";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
 import { settableBalancers } from "../../ports/balancers";

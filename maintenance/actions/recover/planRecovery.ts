@@ -1,4 +1,4 @@
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import type { LogEntry, MemberData, MemberRemains } from "../../ports/recovery";
 
 /** What is left of etcd on a host with a member. */

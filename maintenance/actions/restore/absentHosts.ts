@@ -1,8 +1,7 @@
 import { type ClusterInventory, hasMember, inventoryHosts } from "../../../model/inventory";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
-import { errorLine } from "../../base/errorLine";
+import { errorLine, RefusedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
 import { isHealthyVoter } from "../../ports/etcd";
 import { fenceCommandFor } from "../../ports/power";
 import { type RecoveryPorts, servingHosts } from "../../ports/recoveryPorts";

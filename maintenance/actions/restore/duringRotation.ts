@@ -1,4 +1,4 @@
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { servingHosts } from "../../ports/recoveryPorts";
 import { FINISH_ROTATION } from "../../ports/rotation";
 import type { LockState } from "../../engine/lock/hostLock";

@@ -1,8 +1,7 @@
 import { type ClusterInventory, inventoryHosts, parseInventory } from "../../../model/inventory";
 import { parses } from "../../../model/storedValues";
 import { Version } from "../../../model/version";
-import { errorLine } from "../../base/errorLine";
-import { RefusedError } from "../../base/refusedError";
+import { errorLine, RefusedError } from "../../base/errors";
 import { findSnapshot, type SnapshotCluster, snapshotProblems } from "../../ports/findSnapshot";
 import type { Report } from "../../ports/report";
 import type { NewerObjects, OtherCluster, RestoreReadings } from "../../ports/restore";

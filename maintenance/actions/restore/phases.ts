@@ -1,10 +1,8 @@
 import { hasMember, inventoryNodes } from "../../../model/inventory";
 import { RemoteError } from "../../adapters/ssh/remote";
-import { errorLine } from "../../base/errorLine";
-import { LockLostError } from "../../base/lockErrors";
+import { errorLine, LockLostError, RefusedError } from "../../base/errors";
 import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
 import { shortList } from "../../base/shortList";
 import { servingHosts } from "../../ports/recoveryPorts";
 import type { RestoreSource } from "../../ports/restore";

@@ -3,7 +3,7 @@ import { layoutOf } from "../../../model/hostLayout";
 import { type ClusterInventory, hasMember, inventoryMembers } from "../../../model/inventory";
 import type { Remedies } from "../../../model/remedies";
 import { withSnapshotFile } from "../../adapters/host/snapshotFile";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import type { EtcdReadings, EtcdView } from "../../ports/etcd";
 import { lockableHosts, servingHosts } from "../../ports/recoveryPorts";
 import { lockedCommand, type RestoreLock, type StoredRestoreState, withAbsentHosts } from "../../ports/restore";

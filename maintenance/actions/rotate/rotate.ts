@@ -2,7 +2,7 @@ import pLimit from "p-limit";
 import { type ClusterInventory, inventoryHosts } from "../../../model/inventory";
 import { StoredFormatError } from "../../../model/storedFormat";
 import type { RotationScope } from "../../../steps/rotation/rotationScripts";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import type { Io } from "../../base/io";
 import { findingsOf } from "../../base/check";
 import type { ClusterPorts } from "../../ports/clusterPorts";

@@ -1,6 +1,6 @@
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
-import { unlessLockLost } from "../../base/lockErrors";
+import { unlessLockLost } from "../../base/errors";
 import { type EvictablePod, podNames } from "../../ports/pods";
 import type { RunningCluster } from "../../ports/wholeCluster";
 import { acceptedBy, isAccepted } from "../../drain/checks/losses";

@@ -2,7 +2,7 @@ import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
 import { UnreachableError } from "../../adapters/ssh/remote";
 import { withLockCheck } from "../../base/lockGuard";
-import { unlessLockLost } from "../../base/lockErrors";
+import { unlessLockLost } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import { isAccepted, type LossFinding } from "../../drain/checks/losses";
 import { hasAgent, lackingAfter, PARALLEL } from "./shared";

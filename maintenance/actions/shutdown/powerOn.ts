@@ -1,9 +1,8 @@
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
 import { hasApiServer } from "../../../model/inventory";
-import { unlessLockLost } from "../../base/lockErrors";
+import { RefusedError, unlessLockLost } from "../../base/errors";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
 import { servingHosts } from "../../ports/recoveryPorts";
 import { remediesFor } from "../../ports/distributions/distribution";
 import { firstLock, heldBy, isUnfinished } from "../../engine/lock/hostLock";

@@ -1,9 +1,7 @@
 import { type ClusterInventory, inService } from "../../../model/inventory";
 import { UnreachableError } from "../../adapters/ssh/remote";
-import { errorLine } from "../../base/errorLine";
-import { LockHeldError } from "../../base/lockErrors";
+import { errorLine, LockHeldError, RefusedError } from "../../base/errors";
 import { isOwnMachine } from "../../base/machineName";
-import { RefusedError } from "../../base/refusedError";
 import { shortList } from "../../base/shortList";
 import { withoutName } from "../../base/withoutName";
 import { baselineOf } from "../../ports/runBaseline";

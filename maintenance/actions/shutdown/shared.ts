@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { type ClusterInventory, hasMember, type InventoryHost } from "../../../model/inventory";
 import type { Clock } from "../../base/clock";
-import { unlessLockLost } from "../../base/lockErrors";
+import { unlessLockLost } from "../../base/errors";
 import { untilOrLast } from "../../base/until";
 import { withoutName } from "../../base/withoutName";
 import { drainedText, type DrainRecord } from "../../ports/drains";

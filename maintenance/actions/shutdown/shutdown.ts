@@ -1,6 +1,6 @@
 import type { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { shortList } from "../../base/shortList";
 import { podNames } from "../../ports/pods";
 import { lockableHosts, type RecoveryPorts } from "../../ports/recoveryPorts";

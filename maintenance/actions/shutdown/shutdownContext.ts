@@ -1,6 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { InterruptedError } from "../../base/interruptedError";
-import { unlessLockLost } from "../../base/lockErrors";
+import { InterruptedError, unlessLockLost } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import type { RunningCluster, ShutdownRecord } from "../../ports/wholeCluster";
 import { summary } from "../../phases/awaitNonePending";

@@ -1,4 +1,4 @@
-import { unlessLockLost } from "../../base/lockErrors";
+import { unlessLockLost } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import { SHUTDOWN_COMMAND } from "../../ports/wholeCluster";
 import type { Action } from "../../engine/action";

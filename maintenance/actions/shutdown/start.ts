@@ -1,6 +1,6 @@
 import type { Duration } from "../../../model/duration";
 import { type ClusterInventory, hasApiServer, hasMember, inService } from "../../../model/inventory";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { shortList } from "../../base/shortList";
 import { untilOrLast } from "../../base/until";
 import { markDrained } from "../../ports/drains";

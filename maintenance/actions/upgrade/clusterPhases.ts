@@ -1,9 +1,7 @@
 import { inventoryHosts, type InventoryHost } from "../../../model/inventory";
 import { type Addon, addonImage, ADDONS, isOwnAddon } from "../../../steps/release/releaseScripts";
-import { errorLine } from "../../base/errorLine";
-import { LockLostError } from "../../base/lockErrors";
+import { errorLine, LockLostError, RollbackError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
-import { RollbackError } from "../../base/rollbackError";
 import { DeadlineError, until } from "../../base/until";
 import { remediesFor } from "../../ports/distributions/distribution";
 import { awaitCheck } from "../../phases/verify";

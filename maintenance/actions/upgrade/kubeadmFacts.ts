@@ -2,7 +2,7 @@ import { type ClusterInventory, type InventoryHost, inventoryNodes } from "../..
 import { isOlder, oldestFirst, packagedRelease, type Release } from "../../../model/release";
 import type { Addon } from "../../../steps/release/releaseScripts";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { findingsOf } from "../../base/check";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import {

@@ -1,7 +1,5 @@
 import pLimit from "p-limit";
-import { errorLine } from "../../base/errorLine";
-import { LockLostError } from "../../base/lockErrors";
-import { RefusedError } from "../../base/refusedError";
+import { errorLine, LockLostError, RefusedError } from "../../base/errors";
 import { shortList } from "../../base/shortList";
 
 const PARALLEL = 20;

@@ -1,6 +1,6 @@
 import { isNode } from "../../../model/hosts";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import type { Step } from "../../engine/plan";
 import type { Scope as AnyScope } from "../../phases/hostScope";
 import { onEveryHost } from "./onEveryHost";

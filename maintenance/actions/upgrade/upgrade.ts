@@ -1,11 +1,10 @@
 import { ConfigError } from "../../../model/configError";
 import type { PackageScope } from "../../../steps/packages/packageScript";
 import { type Addon, ADDONS } from "../../../steps/release/releaseScripts";
-import { ageOf, readClock } from "../../base/clockReading";
-import { DeferredError } from "../../base/deferredError";
+import { ageOf, readClock } from "../../base/clock";
+import { DeferredError, RefusedError } from "../../base/errors";
 import type { Io } from "../../base/io";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
-import { RefusedError } from "../../base/refusedError";
 import { findingLines, findingsOf } from "../../base/check";
 import { evaluate } from "../../checks/evaluate";
 import { hostsReachable } from "../../checks/hostsReachable";

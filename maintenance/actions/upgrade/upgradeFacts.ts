@@ -4,7 +4,7 @@ import { changedKeys, minorDistance, type Release } from "../../../model/release
 import { StoredFormatError } from "../../../model/storedFormat";
 import type { PackageScope } from "../../../steps/packages/packageScript";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import { withoutName } from "../../base/withoutName";
 import { type Finding, findingsOf, hostFindings } from "../../base/check";

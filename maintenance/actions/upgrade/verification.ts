@@ -2,7 +2,7 @@ import { z } from "zod";
 import { Duration } from "../../../model/duration";
 import { type Release, UNMANAGED } from "../../../model/release";
 import { RemoteError } from "../../adapters/ssh/remote";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { DeadlineError, until } from "../../base/until";
 import type { RunningComponents } from "../../ports/releases";
 import type { HostScope } from "../../phases/hostScope";

@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import type { EtcdControl } from "../../ports/etcd";
 import type { Clock } from "../../base/clock";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { until } from "../../base/until";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { EtcdViews, hostOfMember } from "./etcdViews";

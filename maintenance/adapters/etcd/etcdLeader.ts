@@ -1,5 +1,5 @@
 import { inventoryMembers, type ClusterInventory } from "../../../model/inventory";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { hostOfMember } from "./etcdViews";
 import type { Etcd } from "./etcdctl";
 

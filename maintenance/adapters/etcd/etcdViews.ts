@@ -2,7 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import { inventoryMembers, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
 import { drainOf } from "../../ports/drains";
 import type { EtcdView, EtcdMember, EtcdHealth, EtcdAlarm } from "../../ports/etcd";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import type { Etcd } from "./etcdctl";
 
 /** How long the first host is queried alone. It usually responds sooner, so a poll costs one command. */

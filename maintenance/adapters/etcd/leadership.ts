@@ -3,7 +3,7 @@ import { inventoryHosts, inventoryMembers, type ClusterInventory, type Inventory
 import type { EtcdStatus } from "../../ports/etcd";
 import type { Leadership } from "../../ports/membership";
 import type { Clock } from "../../base/clock";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { until } from "../../base/until";
 import { hostOfMember } from "./etcdViews";
 import type { Etcd } from "./etcdctl";

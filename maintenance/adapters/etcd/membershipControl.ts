@@ -3,7 +3,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { SYNC_DEADLINE } from "../../../steps/members/memberScripts";
 import type { MembershipChanges, MembershipReadings } from "../../ports/membership";
 import type { Clock } from "../../base/clock";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { until } from "../../base/until";
 import { removeById } from "./etcdControl";
 import { EtcdViews, hostOfMember } from "./etcdViews";

@@ -2,7 +2,7 @@ import { get as getHttp, type IncomingMessage } from "node:http";
 import { get as getHttps } from "node:https";
 import type { Duration } from "../../../model/duration";
 import type { AlertServer } from "../../../model/gates";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { readTextFile } from "../../base/textFile";
 import { trusting } from "../../base/trust";
 import { NoAnswerError, isForbidden } from "../../ports/apiErrors";

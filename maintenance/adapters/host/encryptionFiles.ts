@@ -2,7 +2,7 @@ import { layoutOf } from "../../../model/hostLayout";
 import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../model/inventory";
 import { shellQuote } from "../../../steps/shellQuote";
 import { EXTRACT_COMMAND } from "../../../steps/snapshot/uninstalledProgram";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { missingProviders } from "../../ports/encryptionConfiguration";
 import { execOk, type Remote, UnreachableError } from "../ssh/remote";
 

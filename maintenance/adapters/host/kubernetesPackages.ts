@@ -6,7 +6,7 @@ import {
     type PackagesVerb,
     unpackedKubeadm,
 } from "../../../steps/packages/kubernetesScripts";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import type { KubernetesPackages, PackageOffer } from "../../ports/kubernetesPackages";
 import type { Report } from "../../ports/report";
 import type { Remote } from "../ssh/remote";

@@ -23,7 +23,7 @@ import {
 import { revisionBump } from "../../ports/restoreRevision";
 import type { RestoreChanges, RestoreReadings, RestoreSource } from "../../ports/restore";
 import type { Report } from "../../ports/report";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { distributionOf, remediesFor } from "../../ports/distributions/distribution";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { RemoteError, type Remote } from "../ssh/remote";

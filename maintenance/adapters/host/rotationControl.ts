@@ -5,7 +5,7 @@ import { type ClusterInventory, inventoryHosts } from "../../../model/inventory"
 import { KEY_PREFIX, ROTATION } from "../../../steps/keys/keyFunctions";
 import * as scripts from "../../../steps/rotation/rotationScripts";
 import { shellQuote } from "../../../steps/shellQuote";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { onAllHosts } from "../../base/onAllHosts";
 import { missingProviders } from "../../ports/encryptionConfiguration";
 import { encryptedResources, encryptionStages } from "../../ports/encryptionStages";

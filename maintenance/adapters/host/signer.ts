@@ -2,7 +2,7 @@ import { createHmac } from "node:crypto";
 import type { Duration } from "../../../model/duration";
 import { type ClusterInventory, inventoryHosts } from "../../../model/inventory";
 import { signingKeyScript } from "../../../steps/controlPlane/signingKeyScript";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import type { RunMirror } from "../../ports/runStore";
 import { execOk, type Remote } from "../ssh/remote";
 

@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { type ClusterInventory, hasMember, type InventoryHost, inventoryHosts } from "../../../model/inventory";
 import type { Report } from "../../ports/report";
 import type { Clock } from "../../base/clock";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { distributionOf, remediesFor } from "../../ports/distributions/distribution";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, UnreachableError, type ExecResult, type Remote } from "../ssh/remote";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { buffer } from "node:stream/consumers";
 import { ConfigError } from "../../../model/configError";
 import { UPLOAD_STORE } from "../../../steps/snapshot/snapshotScripts";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { readTextFile } from "../../base/textFile";
 import type { Report } from "../../ports/report";
 import {

@@ -7,7 +7,7 @@ import {
     type SnapshotPlace,
     type Snapshots,
 } from "../../ports/snapshots";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { distributionOf } from "../../ports/distributions/distribution";
 import { execOk, RemoteError, tail, type Remote, type RemoteHost } from "../ssh/remote";
 import { encryptionProblems } from "./encryptionFiles";

@@ -1,7 +1,7 @@
 import type { ClusterInventory } from "../../../model/inventory";
 import { MEMBER_START_DEADLINE, startMemberScript } from "../../../steps/restore/otherClusterScripts";
 import type { Report } from "../../ports/report";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { openEtcdMaintenance } from "../etcd/maintenanceControl";
 import { runDetached, type DetachedStep } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";

@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { listImagesScript, pullScript, renderAddonScript } from "../../../steps/kubeadmUpgrade/upgradeScripts";
 import { ADDONS } from "../../../steps/release/releaseScripts";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { imageParts, type KubeadmControl, type KubeadmTarget, type NodePreview } from "../../ports/kubeadm";
 import { runDetached } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";

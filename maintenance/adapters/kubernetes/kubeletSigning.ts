@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { V1CertificateSigningRequest } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
 import type { Clock } from "../../base/clock";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { until } from "../../base/until";
 import { ApiError, CONFLICT, NoAnswerError } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";

@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import type { Duration } from "../../../model/duration";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { OVERLOAD, type Overload } from "../../ports/faults";
 import { ApiError } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";

@@ -1,5 +1,5 @@
 import type { V1ValidatingWebhook, V1ValidatingWebhookConfiguration } from "@kubernetes/client-node";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { createBody, patchBody } from "./client/apiRead";
 import type { ApiCaller } from "./client/apiCaller";
 import { listPages } from "./client/listPages";

@@ -1,4 +1,4 @@
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import type {
     BalancerControl,
     BalancerServer,

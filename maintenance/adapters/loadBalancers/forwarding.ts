@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory, InventoryHost } from "../../../model/inventory";
 import { onlyOwner, type AddressControl, type VipObstacle } from "../../ports/address";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { until } from "../../base/until";
 import {
     CHECK_FORWARDING,

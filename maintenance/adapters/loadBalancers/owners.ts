@@ -1,6 +1,6 @@
 import type { ClusterInventory } from "../../../model/inventory";
 import { type HostAddresses, parseAddresses } from "../host/addressOutput";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { type EndpointContext, runOn } from "./context";
 import { vipOf } from "./design";
 

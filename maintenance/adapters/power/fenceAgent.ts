@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { basename } from "node:path";
 import { type HostPower, isSecretOption } from "../../../model/cluster/power";
 import { Duration } from "../../../model/duration";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { type ProgramRequest, type ProgramResult, runProgram } from "../../base/localProgram";
 import { PowerError, type PowerState } from "../../ports/power";
 import { agentFailure } from "./agentFailure";

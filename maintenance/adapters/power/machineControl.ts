@@ -8,7 +8,7 @@ import {
 } from "../../../steps/apiServer/apiServerScripts";
 import { FORCE_POWER_OFF, resumeScript } from "../../../steps/power/shutdownScripts";
 import { bootIdScript, rebootScript } from "../../../steps/reboot/rebootScripts";
-import { unlessLockLost } from "../../base/lockErrors";
+import { unlessLockLost } from "../../base/errors";
 import { RebootInhibitedError } from "../../ports/hosts";
 import type { Machines } from "../../ports/wholeCluster";
 import { unreadyApiServer } from "../host/apiServerOnHost";

@@ -4,7 +4,7 @@ import { settableBalancers } from "../../ports/balancers";
 import { isAmong, type ServerName } from "../../ports/downServers";
 import type { IngressRoute, CheckResult } from "../../ports/hosts";
 import { hasNoReadyPod, type MovableIngress } from "../../ports/services";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
 import { movableIngress } from "../kubernetes/movableIngress";
 import { httpRoutes } from "./httpRoutes";

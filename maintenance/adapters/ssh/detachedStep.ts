@@ -1,8 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { Duration } from "../../../model/duration";
 import { followCommand, forgetCommand, type DetachedRun } from "../../../steps/detached/detachedScripts";
-import { systemClock, type Clock } from "../../base/clock";
-import { ageOf, readClock, type ClockReading } from "../../base/clockReading";
+import { ageOf, type Clock, type ClockReading, readClock, systemClock } from "../../base/clock";
 import {
     BrokenConnectionError,
     execOk,

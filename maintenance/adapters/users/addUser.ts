@@ -1,5 +1,5 @@
 import type { Duration } from "../../../model/duration";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { accountName } from "../../base/userName";
 import { ApiError, CONFLICT, orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";

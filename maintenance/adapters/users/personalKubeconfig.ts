@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
 import type { ClusterInventory } from "../../../model/inventory";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import type { ClusterAccess } from "../kubernetes/client/kubeconfig";
 
 /** A kubeconfig's entry for a cluster. */

@@ -1,4 +1,4 @@
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { accountName } from "../../base/userName";
 import { orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { Clock } from "../../base/clock";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { until } from "../../base/until";
 import type { MemberHash, EtcdMaintenanceReadings } from "../../ports/etcdMaintenance";
 import type { Report } from "../../ports/report";

@@ -1,6 +1,6 @@
 import pLimit from "p-limit";
 import { type ClusterInventory, inventoryNodes } from "../../../model/inventory";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { CLUSTER_STEPS, type Comparison, type Drift, type DriftControl } from "../../ports/drift";
 import type { NodeReadings } from "../../ports/nodes";
 

@@ -1,5 +1,5 @@
 import type { Duration } from "../../../model/duration";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 
 /** The result of a query: its value, or the error. In a troubled cluster, many queries fail. */
 export type QueryResult<T> =

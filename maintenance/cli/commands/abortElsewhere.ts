@@ -2,7 +2,7 @@ import { ROLLING_ACTIONS } from "../../actions/actions";
 import { findLeftovers, LEFTOVER_SETTINGS, REMOVE_LEFTOVERS } from "../../actions/reboot/leftovers";
 import { systemClock } from "../../base/clock";
 import type { Io } from "../../base/io";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { verbatim } from "../../base/verbatim";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import type { DrainRecord } from "../../ports/drains";

@@ -2,7 +2,7 @@ import type { DeadHostRequest } from "../../actions/outOfService/deadHostJob";
 import { needsNewMember, powerOnJob } from "../../actions/outOfService/rejoin";
 import { replaceJob } from "../../actions/etcd/members";
 import { EXIT } from "../../base/exitCodes";
-import { InterruptedError } from "../../base/interruptedError";
+import { InterruptedError } from "../../base/errors";
 import { run } from "../../engine/run";
 import type { MaintenanceCluster, Session } from "../../engine/session";
 

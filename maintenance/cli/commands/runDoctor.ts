@@ -7,7 +7,7 @@ import { apiServers } from "../../adapters/kubernetes/client/apiUrls";
 import { availabilityGaps } from "../../adapters/loadBalancers/gaps/availabilityGaps";
 import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";
 import type { Remote } from "../../adapters/ssh/remote";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { refuseUnwritable } from "../../base/replaceFile";

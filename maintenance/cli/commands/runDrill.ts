@@ -4,7 +4,7 @@ import { drillJob, drillsNamed } from "../../actions/drill/drill";
 import type { Scenario } from "../../actions/drill/drills";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { refuseUnwritable, replaceFile } from "../../base/replaceFile";
 import type { ProberResult } from "../../engine/prober";
 import { run } from "../../engine/run";

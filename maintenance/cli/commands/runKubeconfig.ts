@@ -5,7 +5,7 @@ import { KUBECONFIG_MAX_MIB, kubeconfigPaths, parseKubeconfig } from "../../adap
 import { conflictsIn, merged, renamed } from "../../adapters/kubernetes/client/mergeKubeconfig";
 import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";
 import type { Io } from "../../base/io";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { replaceFile } from "../../base/replaceFile";
 import { readTextFile } from "../../base/textFile";
 import { outputsSource } from "../clusterSource";

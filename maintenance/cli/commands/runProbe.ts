@@ -6,7 +6,7 @@ import { ConfigError } from "../../../model/configError";
 import type { Duration } from "../../../model/duration";
 import type { ClusterAccess } from "../../adapters/kubernetes/client/kubeconfig";
 import { readStackOutputs, type StackOutputs } from "../../adapters/pulumi/stackOutputs";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { EXIT, messageOf } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { replaceFile } from "../../base/replaceFile";

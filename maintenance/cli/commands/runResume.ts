@@ -3,7 +3,7 @@ import { interruptedJob, ROLLING_ACTIONS } from "../../actions/actions";
 import { systemClock } from "../../base/clock";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { parseHolder } from "../../ports/lockHolder";
 import { stopsApi } from "../../ports/outages";
 import type { Survey } from "../../ports/recoveryPorts";

@@ -3,7 +3,7 @@ import { shutdownJob, type ShutdownRequest } from "../../actions/shutdown/shutdo
 import { startJob, type StartRequest, startServersJob } from "../../actions/shutdown/start";
 import { readStackOutputs, type StackOutputs } from "../../adapters/pulumi/stackOutputs";
 import { openShutdownStore, savedOutputs, type StackName } from "../../adapters/shutdownRecord";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import type { WholeCluster } from "../../ports/wholeCluster";

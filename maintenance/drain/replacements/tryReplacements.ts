@@ -1,7 +1,7 @@
 import type { V1PodSpec, V1StatefulSet, V1Pod } from "@kubernetes/client-node";
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import type { ReplacementResult } from "../../ports/impact";
 import { ownerKey } from "../objects/awaitedOwners";
 import type { EvictablePod, PodControl } from "../../ports/pods";

@@ -3,8 +3,7 @@ import { dirname } from "node:path";
 import { STORED_FORMATS } from "../../../model/storedFormat";
 import { appendWhole } from "../../base/appendWhole";
 import type { Clock } from "../../base/clock";
-import { errorLine } from "../../base/errorLine";
-import { LockLostError } from "../../base/lockErrors";
+import { errorLine, LockLostError } from "../../base/errors";
 import { type Journal, type JournalEntry, parseJournal } from "./journal";
 
 /**

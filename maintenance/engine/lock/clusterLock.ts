@@ -1,9 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { StoredFormatError } from "../../../model/storedFormat";
-import { errorLine } from "../../base/errorLine";
-import { InterruptedError } from "../../base/interruptedError";
-import { LockHeldError } from "../../base/lockErrors";
-import { RefusedError } from "../../base/refusedError";
+import { errorLine, InterruptedError, LockHeldError, RefusedError } from "../../base/errors";
 import { lockableHosts, type RecoveryPorts } from "../../ports/recoveryPorts";
 import type { LeaseRecord, RunLease } from "../../ports/runStore";
 import type { RollingContext } from "../../phases/hostScope";

@@ -1,11 +1,10 @@
 import { uptime } from "node:os";
 import { Duration } from "../../../model/duration";
-import { ageOf, type ClockReading, readClock } from "../../base/clockReading";
+import { ageOf, type ClockReading, readClock } from "../../base/clock";
 import { withLockCheck } from "../../base/lockGuard";
-import { LockHeldError, LockLostError } from "../../base/lockErrors";
+import { LockHeldError, LockLostError, RefusedError } from "../../base/errors";
 import { machineName } from "../../base/machineName";
 import { onAllHosts } from "../../base/onAllHosts";
-import { RefusedError } from "../../base/refusedError";
 import { holderText, parseHolder } from "../../ports/lockHolder";
 import { hostLocks, type RecoveryPorts, type Survey } from "../../ports/recoveryPorts";
 import { lockedCommand, type RestoreLock, storedCommand } from "../../ports/restore";

@@ -1,7 +1,7 @@
 import { NoAnswerError } from "../../ports/apiErrors";
 import { systemClock } from "../../base/clock";
 import type { Io } from "../../base/io";
-import { LockHeldError, LockLostError } from "../../base/lockErrors";
+import { LockHeldError, LockLostError } from "../../base/errors";
 import { machineName } from "../../base/machineName";
 import { operatorName } from "../../base/operator";
 import { interruptibleClock, StopRequest } from "../../base/stopRequest";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { appendWholeTo } from "../../base/appendWhole";
-import { LockHeldError } from "../../base/lockErrors";
+import { LockHeldError } from "../../base/errors";
 import { holderText, parseHolder } from "../../ports/lockHolder";
 import { isAliveHere, ownHolder } from "./lease";
 

@@ -1,5 +1,5 @@
 import type { Clock } from "../../base/clock";
-import { LockHeldError } from "../../base/lockErrors";
+import { LockHeldError } from "../../base/errors";
 import { isPlanning, type LockHolder, parseHolder } from "../../ports/lockHolder";
 import type { LeaseRecord, RunLease } from "../../ports/runStore";
 import { type SilenceWatch, staysUnrenewed } from "./silence";

@@ -1,8 +1,7 @@
 import { Duration } from "../../../model/duration";
-import { ageOf, type ClockReading, readClock } from "../../base/clockReading";
-import { errorLine } from "../../base/errorLine";
+import { ageOf, type ClockReading, readClock } from "../../base/clock";
+import { errorLine, LockHeldError, LockLostError } from "../../base/errors";
 import { withLockCheck } from "../../base/lockGuard";
-import { LockHeldError, LockLostError } from "../../base/lockErrors";
 import { holderText, type LockHolder, planningText } from "../../ports/lockHolder";
 import type { LeaseRecord } from "../../ports/runStore";
 import { held, isFree, lenderOf, type LockOptions } from "./lockClaim";

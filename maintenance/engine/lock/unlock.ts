@@ -1,5 +1,5 @@
 import type { Clock } from "../../base/clock";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { parseHolder } from "../../ports/lockHolder";
 import type { RunLease } from "../../ports/runStore";
 import { staysUnrenewed } from "./silence";

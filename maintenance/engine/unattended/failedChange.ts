@@ -1,4 +1,4 @@
-import { InterruptedError } from "../../base/interruptedError";
+import { InterruptedError } from "../../base/errors";
 import type { Context } from "../../phases/hostScope";
 import { PREEMPTED_NOTE } from "../../phases/pods/preemptions";
 import { allPhases, type PlanRun } from "../action";

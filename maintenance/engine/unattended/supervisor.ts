@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { isOwnMachine } from "../../base/machineName";
 import { StopRequest } from "../../base/stopRequest";
 import { untilOrLast } from "../../base/until";

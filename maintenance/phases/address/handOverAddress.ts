@@ -3,7 +3,7 @@ import { onlyOwner } from "../../ports/address";
 import type { HostScope } from "../hostScope";
 import { HAND_OVER_DEADLINE } from "../../adapters/loadBalancers/forwarding";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { DeadlineError } from "../../base/until";
 import { awaitNonePending } from "../awaitNonePending";
 import { type MovePoint, vipOf } from "../../adapters/loadBalancers/design";

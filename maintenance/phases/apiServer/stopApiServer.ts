@@ -1,6 +1,6 @@
 import { API_SERVER_START_DEADLINE, API_SERVER_STOP_DEADLINE } from "../../../steps/apiServer/apiServerScripts";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { EndpointDownError, EndpointUnwatchedError } from "../../ports/hosts";
 import { electsApiAddress } from "../../adapters/loadBalancers/design";
 import { requireOtherApiServer } from "../lastChecks";

@@ -1,8 +1,6 @@
 import { isNode } from "../../../model/hosts";
-import { errorLine } from "../../base/errorLine";
-import { LockLostError } from "../../base/lockErrors";
+import { errorLine, LockLostError, RefusedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
 import type { HostScope } from "../hostScope";
 import { isKubeletRenewed } from "./renewedNotes";
 

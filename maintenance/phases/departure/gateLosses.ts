@@ -1,7 +1,6 @@
 import { Duration } from "../../../model/duration";
-import { errorLine } from "../../base/errorLine";
+import { errorLine, RefusedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
 import { untilOrLast } from "../../base/until";
 import { blocker, findingLines } from "../../base/check";
 import { consentAdvice, consentOf, isAccepted, type LossFinding, lostClaim } from "../../drain/checks/losses";

@@ -1,10 +1,9 @@
 import { Duration } from "../../../model/duration";
 import { MEMBERSHIP } from "../../checks/checks";
 import { reasons } from "../../checks/evaluate";
-import { readClock } from "../../base/clockReading";
-import { errorLine } from "../../base/errorLine";
+import { readClock } from "../../base/clock";
+import { errorLine, RefusedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
 import { DeadlineError, until } from "../../base/until";
 import type { HostScope } from "../hostScope";
 

@@ -7,7 +7,7 @@ import { withoutSurging } from "../../drain/checks/singlePods";
 import { kindToAwait } from "../../drain/objects/awaitedOwners";
 import type { EvictablePod, PodFault } from "../../ports/pods";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { DeadlineError } from "../../base/until";
 import { awaitNonePending } from "../awaitNonePending";
 import { SETTLE } from "../gate/gate";

@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { inventoryHosts } from "../../../model/inventory";
 import type { LeaseFacts } from "../../ports/leaders";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import { until } from "../../base/until";
 import { gatherHostnames, possibleHolders } from "../../checks/facts/hostnames";

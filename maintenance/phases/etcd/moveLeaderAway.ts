@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { hasMember } from "../../../model/inventory";
 import type { HostContext, HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { DeadlineError } from "../../base/until";
 import { needsEveryMember } from "../../ports/outages";
 import { awaitNonePending } from "../awaitNonePending";

@@ -1,8 +1,7 @@
 import { ConfigError } from "../../../model/configError";
 import type { ClusterInventory } from "../../../model/inventory";
 import { QUORATE_REMEDIES, type Remedies } from "../../../model/remedies";
-import { errorLine } from "../../base/errorLine";
-import { RefusedError } from "../../base/refusedError";
+import { errorLine, RefusedError } from "../../base/errors";
 import { unknownHostAdvice } from "../../base/suggestHost";
 import { corruptMemberAdvice } from "../../checks/memberWords";
 import { expiresBy, type HostCertificates, isAmong, NEEDED_TO_SERVE } from "../../ports/certificates";

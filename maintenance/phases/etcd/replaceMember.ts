@@ -1,7 +1,6 @@
 import { hasApiServer, inventoryHosts } from "../../../model/inventory";
-import { errorLine } from "../../base/errorLine";
+import { errorLine, RefusedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
 import { type EtcdView, isHealthyVoter } from "../../ports/etcd";
 import type { StoredReplacementState } from "../../ports/replacement";
 import { distributionOf } from "../../ports/distributions/distribution";

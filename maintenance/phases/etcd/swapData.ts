@@ -1,5 +1,5 @@
 import { RemoteError } from "../../adapters/ssh/remote";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
 import type { Report } from "../../ports/report";

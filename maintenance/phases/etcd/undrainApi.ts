@@ -1,4 +1,4 @@
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { onAllHosts } from "../../base/onAllHosts";
 import type { Phase } from "../../base/phase";
 import type { RecoveryPorts } from "../../ports/recoveryPorts";

@@ -1,7 +1,6 @@
 import { Duration } from "../../../model/duration";
-import { errorLine } from "../../base/errorLine";
+import { errorLine, RefusedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
 import { untilOrLast } from "../../base/until";
 import type { HostReadings } from "../../ports/hosts";
 import type { HostScope } from "../hostScope";

@@ -1,4 +1,4 @@
-import { BlockedError } from "../../base/blockedError";
+import { BlockedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
 import type { HostScope } from "../hostScope";

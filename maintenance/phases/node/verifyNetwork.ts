@@ -1,6 +1,6 @@
 import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import type { CheckResult, Reachable } from "../../ports/hosts";
 import { awaitCheck, awaitVerification, checkFailures } from "../verify";
 

@@ -1,6 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { errorLine } from "../../base/errorLine";
-import { LockLostError } from "../../base/lockErrors";
+import { errorLine, LockLostError } from "../../base/errors";
 import { shortList } from "../../base/shortList";
 import { untilOrLast } from "../../base/until";
 import type { LastSync, ProxyControl, ServiceProxy } from "../../ports/proxies";

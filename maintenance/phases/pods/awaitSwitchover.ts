@@ -1,4 +1,4 @@
-import { BlockedError } from "../../base/blockedError";
+import { BlockedError } from "../../base/errors";
 import { DeadlineError } from "../../base/until";
 import type { EvictablePod } from "../../ports/pods";
 import { awaitNonePending } from "../awaitNonePending";

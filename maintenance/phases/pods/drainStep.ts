@@ -1,4 +1,4 @@
-import { BlockedError } from "../../base/blockedError";
+import { BlockedError } from "../../base/errors";
 import type { HostScope } from "../hostScope";
 import { awaitProxies } from "./awaitProxies";
 import { evictedBefore } from "./evictedPods";

@@ -1,6 +1,6 @@
 import type { EvictablePod, EvictedPod } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
-import { BlockedError } from "../../base/blockedError";
+import { BlockedError } from "../../base/errors";
 import { DeadlineError } from "../../base/until";
 import { awaitNonePending } from "../awaitNonePending";
 import { workloadOf } from "../workloadRecord";

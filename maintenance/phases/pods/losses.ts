@@ -1,5 +1,4 @@
-import { DeferredError } from "../../base/deferredError";
-import { RefusedError } from "../../base/refusedError";
+import { DeferredError, RefusedError } from "../../base/errors";
 import { oneLine } from "../../base/printable";
 import { findingLines } from "../../base/check";
 import { fitTogether, type FitFacts } from "../../drain/checks/fitTogether";

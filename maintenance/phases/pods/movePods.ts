@@ -1,6 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { InterruptedError } from "../../base/interruptedError";
-import { unlessLockLost } from "../../base/lockErrors";
+import { InterruptedError, unlessLockLost } from "../../base/errors";
 import { oneLine } from "../../base/printable";
 import { untilOrLast } from "../../base/until";
 import { ownerKey } from "../../drain/objects/awaitedOwners";

@@ -1,4 +1,4 @@
-import { BlockedError } from "../../base/blockedError";
+import { BlockedError } from "../../base/errors";
 import { untilOrLast } from "../../base/until";
 import type { HostScope } from "../hostScope";
 import type { EvictionNote } from "./evictedPods";

@@ -1,6 +1,5 @@
-import { BlockedError } from "../../base/blockedError";
+import { BlockedError, RefusedError } from "../../base/errors";
 import { DeadlineError } from "../../base/until";
-import { RefusedError } from "../../base/refusedError";
 import { ownerKey } from "../../drain/objects/awaitedOwners";
 import type { EvictablePod } from "../../ports/pods";
 import { type Preemption, preemptions } from "../../drain/replacements/preemptions";

@@ -1,9 +1,7 @@
 import type { EvictablePod, EvictionResult } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
 import { ApiError } from "../../ports/apiErrors";
-import { errorLine } from "../../base/errorLine";
-import { LockLostError } from "../../base/lockErrors";
-import { RefusedError } from "../../base/refusedError";
+import { errorLine, LockLostError, RefusedError } from "../../base/errors";
 import { AFTER_SLEEP } from "../../base/until";
 
 /**

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { coalesced } from "../../base/coalesced";
-import { unlessLockLost } from "../../base/lockErrors";
+import { unlessLockLost } from "../../base/errors";
 import { untilOrLast } from "../../base/until";
 import { LONGEST_PAUSE, LONGEST_SIGTERM_DELAY, type PauseResult } from "../../ports/kubelets";
 import { type ReadyEndpoints, readyEndpoints } from "../../drain/objects/endpoints";

@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { ownerLabel } from "../../drain/objects/awaitedOwners";
 import type { HostScope } from "../hostScope";
 import type { MovingPod, SinglePod, SurgedPod } from "../../ports/rollouts";
-import { unlessLockLost } from "../../base/lockErrors";
+import { unlessLockLost } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
 import { awaitNonePending } from "../awaitNonePending";

@@ -1,6 +1,6 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
-import { BlockedError } from "../../base/blockedError";
+import { BlockedError } from "../../base/errors";
 import { DeadlineError } from "../../base/until";
 import { ownerLabel, ownerKey } from "../../drain/objects/awaitedOwners";
 import type { MovingPod, SurgedPod } from "../../ports/rollouts";

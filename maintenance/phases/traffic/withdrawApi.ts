@@ -1,6 +1,6 @@
 import type { HostScope, RollingContext } from "../hostScope";
 import { END_CONNECTIONS_DEADLINE } from "../../adapters/loadBalancers/haproxy/haproxy";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import { requireOtherApiServer } from "../lastChecks";
 import { apiBehindBalancers } from "./behindBalancers";

@@ -1,6 +1,6 @@
 import type { HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { AGE_LIMIT_ADVICE } from "../../adapters/loadBalancers/connectionAge";
 import { END_CONNECTIONS_DEADLINE } from "../../adapters/loadBalancers/haproxy/haproxy";
 import { DeadlineError } from "../../base/until";

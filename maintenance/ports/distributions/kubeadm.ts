@@ -9,7 +9,7 @@ import {
 } from "../../../model/inventory";
 import { KUBEADM_REMEDIES } from "../../../model/remedies";
 import { MANUAL_RESTORE, SHOW_API_VERSION, uninstalledCall } from "../../../steps/snapshot/uninstalledProgram";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import type { Distribution } from "./distribution";
 
 /**

@@ -11,7 +11,7 @@ import { ownerNames } from "../../drain/objects/podOwners";
 import { serves } from "../../drain/objects/podView";
 import { declaredHttpRoutes } from "../../adapters/proofs/httpRoutes";
 import { type DeclaredRoute, declaredIngressRoutes, matchingName } from "../../adapters/proofs/ingressRoutes";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { ownerLabel } from "../../drain/objects/awaitedOwners";
 import type { Application } from "../applications";
 import type { EntryPoints } from "./entryPoints";

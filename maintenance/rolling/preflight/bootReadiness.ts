@@ -1,4 +1,4 @@
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { withoutName } from "../../base/withoutName";
 import { type Finding, hostFindings, withSeverity } from "../../base/check";
 import { bootFindings } from "../../checks/packages";

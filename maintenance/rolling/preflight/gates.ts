@@ -3,7 +3,7 @@ import { Duration } from "../../../model/duration";
 import { gateKind } from "../../../model/gates";
 import type { ClusterInventory } from "../../../model/inventory";
 import { HEALTH_TIMEOUT } from "../../../model/resourceChecks";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import { shortList } from "../../base/shortList";
 import { blocker, type Finding, withSeverity } from "../../base/check";
 import type { Blocker } from "../../ports/health";

@@ -1,7 +1,6 @@
 import { ConfigError } from "../../../model/configError";
 import { StoredFormatError } from "../../../model/storedFormat";
-import { errorLine } from "../../base/errorLine";
-import { RefusedError } from "../../base/refusedError";
+import { errorLine, RefusedError } from "../../base/errors";
 import { blocker, type Finding, findingLines } from "../../base/check";
 import { automaticReboots } from "./automaticReboots";
 import { bootReadiness } from "./bootReadiness";

@@ -2,7 +2,7 @@ import pLimit from "p-limit";
 import { hasOwnCni } from "../../../model/cluster/network";
 import { Duration } from "../../../model/duration";
 import type { InventoryHost } from "../../../model/inventory";
-import { errorLine } from "../../base/errorLine";
+import { errorLine } from "../../base/errors";
 import type { Failures, Phase } from "../../base/phase";
 import { shortList } from "../../base/shortList";
 import { untilOrLast } from "../../base/until";

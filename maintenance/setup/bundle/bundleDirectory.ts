@@ -6,7 +6,7 @@ import { dirname, join, resolve } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { promisify } from "node:util";
 import type { Architecture } from "../../../steps/artifacts/downloads";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { readBytes } from "../../base/textFile";
 import { type BundleFile, bundleFiles, bundleImages, type BundleSpec } from "./bundleContents";
 

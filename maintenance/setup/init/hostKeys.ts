@@ -1,6 +1,6 @@
 import { fingerprint } from "../../../model/hostKey";
 import { sshAddressOf } from "../../../model/hosts";
-import { RefusedError } from "../../base/refusedError";
+import { RefusedError } from "../../base/errors";
 import { handshakeLimit } from "../../base/staggered";
 import type { NamedHost } from "./answers";
 import { knownHost } from "./knownHosts";

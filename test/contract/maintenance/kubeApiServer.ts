@@ -6,7 +6,7 @@ import { openApiCaller, type ApiCaller } from "../../../maintenance/adapters/kub
 import { readBody } from "../../../maintenance/adapters/kubernetes/client/apiRead";
 import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { systemClock } from "../../../maintenance/base/clock";
-import { errorLine } from "../../../maintenance/base/errorLine";
+import { errorLine } from "../../../maintenance/base/errors";
 import { until } from "../../../maintenance/base/until";
 import { Duration } from "../../../model/duration";
 import { testCa } from "../../fakes/testCertificates";

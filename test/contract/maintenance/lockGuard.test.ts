@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { openNodeControl } from "../../../maintenance/adapters/kubernetes/nodeControl";
 import { openRunLease } from "../../../maintenance/adapters/kubernetes/runRecords";
-import { LockLostError } from "../../../maintenance/base/lockErrors";
+import { LockLostError } from "../../../maintenance/base/errors";
 import { RunLock } from "../../../maintenance/engine/lock/runLock";
 import { fakeClock } from "../../fakes/fakeClock";
 import { list, refusal, startRebootApi, type FakeResponse, type ReceivedRequest, type RebootApi } from "./rebootApi";

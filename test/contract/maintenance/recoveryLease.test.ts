@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import os from "node:os";
 import path from "node:path";
 import { openRecoveryPorts } from "../../../maintenance/adapters/open/openRecoveryPorts";
-import { LockHeldError } from "../../../maintenance/base/lockErrors";
+import { LockHeldError } from "../../../maintenance/base/errors";
 import { machineName } from "../../../maintenance/base/machineName";
 import { StopRequest } from "../../../maintenance/base/stopRequest";
 import { ClusterLock } from "../../../maintenance/engine/lock/clusterLock";

@@ -13,7 +13,7 @@ import { openRunLease, openRunMirror } from "../../../maintenance/adapters/kuber
 import { parseOutputs } from "../../../maintenance/adapters/pulumi/stackOutputs";
 import { readClusterFile } from "../../../maintenance/adapters/readClusterFile";
 import { systemClock } from "../../../maintenance/base/clock";
-import { LockHeldError } from "../../../maintenance/base/lockErrors";
+import { LockHeldError } from "../../../maintenance/base/errors";
 import { isPlanning, parseHolder } from "../../../maintenance/ports/lockHolder";
 import { lockedCommand } from "../../../maintenance/ports/restore";
 import { isUpRun } from "../../../maintenance/ports/upRun";

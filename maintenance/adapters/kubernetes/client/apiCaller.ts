@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import { Duration } from "../../../../model/duration";
 import { verifyLock } from "../../../base/lockGuard";
-import { InterruptedError } from "../../../base/interruptedError";
+import { InterruptedError } from "../../../base/errors";
 import { verbatim } from "../../../base/verbatim";
 import { ApiConnections, type ApiRequest, type ApiResponse } from "./apiConnections";
 import type { ClusterAccess } from "./kubeconfig";

@@ -3,8 +3,7 @@ import { once } from "node:events";
 import { isatty } from "node:tty";
 import { z } from "zod";
 import { Duration } from "../../../../model/duration";
-import { errorLine } from "../../../base/errorLine";
-import { InterruptedError } from "../../../base/interruptedError";
+import { errorLine, InterruptedError } from "../../../base/errors";
 import type { ExecConfig } from "./kubeconfigContext";
 
 /** A user's secrets: the Authorization header, and a client certificate with its key in PEM. */

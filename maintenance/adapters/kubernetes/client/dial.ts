@@ -5,7 +5,7 @@ import { connect, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { urlToHttpOptions } from "node:url";
 import type { Duration } from "../../../../model/duration";
-import { errorLine } from "../../../base/errorLine";
+import { errorLine } from "../../../base/errors";
 
 /** Opens a TCP connection, or a stream that stands for one. The signal cancels only the attempt, which then rejects at once. */
 export type Dial = (host: string, port: number, signal: AbortSignal) => Promise<Duplex>;

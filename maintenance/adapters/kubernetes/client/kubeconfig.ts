@@ -1,4 +1,4 @@
-import { InterruptedError } from "../../../base/interruptedError";
+import { InterruptedError } from "../../../base/errors";
 import { type Dial, dialDirectly, proxyDial } from "./dial";
 import { type ClusterSettings, invalid, pemOf, selectContext } from "./kubeconfigContext";
 import { type KubeconfigUser, openUser } from "./kubeconfigUser";

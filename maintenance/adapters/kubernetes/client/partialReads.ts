@@ -1,4 +1,4 @@
-import { errorLine } from "../../../base/errorLine";
+import { errorLine } from "../../../base/errors";
 import type { ClusterReads, Resources, ListFilter } from "../../../ports/clusterReads";
 import { isForbidden } from "../../../ports/apiErrors";
 

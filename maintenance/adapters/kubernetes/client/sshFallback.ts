@@ -2,7 +2,7 @@ import { once } from "node:events";
 import type { Duplex } from "node:stream";
 import { urlToHttpOptions } from "node:url";
 import type { Duration } from "../../../../model/duration";
-import { errorLine } from "../../../base/errorLine";
+import { errorLine } from "../../../base/errors";
 import type { RemoteHost, Tunnels } from "../../ssh/remote";
 import { type Dial, dialDirectly } from "./dial";
 import type { ClusterAccess } from "./kubeconfig";

@@ -6,7 +6,7 @@ import {
     inventoryBalancers,
 } from "../../../../model/inventory";
 import { SHOW_NODE } from "../../../../steps/handWritten/handWrittenScripts";
-import { errorLine } from "../../../base/errorLine";
+import { errorLine } from "../../../base/errors";
 import type { AvailabilityGap } from "../../../ports/gaps";
 import { inventoryHost } from "../../ssh/inventoryHost";
 import type { Remote } from "../../ssh/remote";

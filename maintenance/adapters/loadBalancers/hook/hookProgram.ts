@@ -1,6 +1,6 @@
 import { Duration } from "../../../../model/duration";
 import type { InventoryBalancerHook } from "../../../../model/inventory";
-import { errorLine } from "../../../base/errorLine";
+import { errorLine } from "../../../base/errors";
 import { runProgram } from "../../../base/localProgram";
 import type { Server } from "./hookOutput";
 

@@ -1,6 +1,6 @@
 import type { ClusterInventory } from "../../../../model/inventory";
 import { whyNotRunnable } from "../../../base/localProgram";
-import { RefusedError } from "../../../base/refusedError";
+import { RefusedError } from "../../../base/errors";
 import { remediesFor } from "../../../ports/distributions/distribution";
 
 /**

@@ -1,7 +1,6 @@
 import { Duration } from "../../../../model/duration";
 import type { Report } from "../../../ports/report";
-import { errorLine } from "../../../base/errorLine";
-import { RefusedError } from "../../../base/refusedError";
+import { errorLine, RefusedError } from "../../../base/errors";
 import { DeadlineError, until } from "../../../base/until";
 import type { EndpointContext } from "../context";
 

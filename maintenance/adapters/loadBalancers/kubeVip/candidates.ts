@@ -1,6 +1,6 @@
 import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../../model/inventory";
 import { readyStatuses, readyzScript } from "../../../../steps/apiServer/apiServerScripts";
-import { errorLine } from "../../../base/errorLine";
+import { errorLine } from "../../../base/errors";
 import type { VipObstacle } from "../../../ports/address";
 import type { EndpointContext } from "../context";
 import { holderOf } from "./election";

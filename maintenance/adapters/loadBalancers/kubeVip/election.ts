@@ -4,7 +4,7 @@ import { restartKubeVipScript, stopKubeVipScript } from "../../../../steps/kubeV
 import { listPages } from "../../kubernetes/client/listPages";
 import { inventoryHost } from "../../ssh/inventoryHost";
 import { execOk } from "../../ssh/remote";
-import { errorLine } from "../../../base/errorLine";
+import { errorLine } from "../../../base/errors";
 import { until } from "../../../base/until";
 import type { Report } from "../../../ports/report";
 import type { EndpointContext } from "../context";

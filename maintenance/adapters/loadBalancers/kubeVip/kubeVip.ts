@@ -1,8 +1,7 @@
 import { Duration } from "../../../../model/duration";
 import { extendAddressScript } from "../../../../steps/kubeVip/kubeVipScripts";
 import { closeSocketsScript } from "../../../../steps/virtualAddress/addressScripts";
-import { errorLine } from "../../../base/errorLine";
-import { RefusedError } from "../../../base/refusedError";
+import { errorLine, RefusedError } from "../../../base/errors";
 import { DeadlineError, untilOrLast } from "../../../base/until";
 import type { Report } from "../../../ports/report";
 import { type EndpointContext, runOn } from "../context";

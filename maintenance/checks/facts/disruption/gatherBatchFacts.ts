@@ -1,4 +1,4 @@
-import { errorLine } from "../../../base/errorLine";
+import { errorLine } from "../../../base/errors";
 import { type BatchLimit, batchSize } from "../../../ports/batchLimit";
 import { type ClusterPorts, withCachedReads } from "../../../ports/clusterPorts";
 import type { BatchFacts, DisruptionFacts } from "../../../ports/disruptionFacts";

@@ -1,6 +1,6 @@
 import { Duration } from "../../../../model/duration";
 import { inventoryHosts, type ClusterInventory } from "../../../../model/inventory";
-import { errorLine } from "../../../base/errorLine";
+import { errorLine } from "../../../base/errors";
 import { untilOrLast } from "../../../base/until";
 import { distributionOf } from "../../../ports/distributions/distribution";
 import type { DisruptionFacts, PodFacts } from "../../../ports/disruptionFacts";

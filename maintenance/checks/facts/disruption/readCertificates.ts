@@ -1,5 +1,5 @@
 import pLimit from "p-limit";
-import { errorLine } from "../../../base/errorLine";
+import { errorLine } from "../../../base/errors";
 import type { CertificateReadings, HostCertificates } from "../../../ports/certificates";
 
 /** Hosts that are queried concurrently. */

@@ -1,6 +1,6 @@
 import pLimit from "p-limit";
 import type { ClusterInventory } from "../../../../model/inventory";
-import { errorLine } from "../../../base/errorLine";
+import { errorLine } from "../../../base/errors";
 import { kindToAwait, ownerLabel, ownerKey } from "../../../drain/objects/awaitedOwners";
 import { type ClusterPorts, withCachedReads } from "../../../ports/clusterPorts";
 import { ABANDONED_BY, drainOf } from "../../../ports/drains";

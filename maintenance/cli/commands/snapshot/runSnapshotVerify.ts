@@ -1,6 +1,6 @@
 import { ConfigError } from "../../../../model/configError";
 import { withSnapshotFile } from "../../../adapters/host/snapshotFile";
-import { errorLine } from "../../../base/errorLine";
+import { errorLine } from "../../../base/errors";
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
 import { findSnapshot, type SnapshotCluster, snapshotProblems } from "../../../ports/findSnapshot";

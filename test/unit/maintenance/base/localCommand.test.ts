@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { InterruptedError } from "../../../../maintenance/base/interruptedError";
+import { InterruptedError } from "../../../../maintenance/base/errors";
 import { runLocally } from "../../../../maintenance/base/localCommand";
 
 describe("an operator's hook command", () => {

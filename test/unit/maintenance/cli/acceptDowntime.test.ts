@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { REBOOT } from "../../../../maintenance/actions/reboot/reboot";
-import { LockHeldError, LockLostError } from "../../../../maintenance/base/lockErrors";
+import { LockHeldError, LockLostError } from "../../../../maintenance/base/errors";
 import { continueRun, workOnRun } from "../../../../maintenance/cli/commands/runResume";
 import { rebootCluster, renewCerts, upgradeCluster } from "../../../../maintenance/cli/session";
 import { holderText } from "../../../../maintenance/ports/lockHolder";

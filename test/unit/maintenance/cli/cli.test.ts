@@ -7,7 +7,7 @@ import { CommanderError } from "commander";
 import { run } from "../../../../maintenance/cli/main";
 import { exitCodeOf, messageOf } from "../../../../maintenance/base/exitCodes";
 import { RemoteError } from "../../../../maintenance/adapters/ssh/remote";
-import { RefusedError } from "../../../../maintenance/base/refusedError";
+import { RefusedError } from "../../../../maintenance/base/errors";
 import { ConfigError } from "../../../../model/configError";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { testKey } from "../../../fakes/sshServer";

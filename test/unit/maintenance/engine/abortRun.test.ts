@@ -4,7 +4,7 @@ import { HostRunFailed } from "../../../../maintenance/engine/hostRun";
 import type { RunPlan } from "../../../../maintenance/engine/plan";
 import type { JournalEntry } from "../../../../maintenance/engine/journal/journal";
 import { holderText } from "../../../../maintenance/ports/lockHolder";
-import { LockLostError } from "../../../../maintenance/base/lockErrors";
+import { LockLostError } from "../../../../maintenance/base/errors";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { assertAllBooted, assertNothingLeft } from "./simulation/invariants";
 import { random } from "./simulation/random";

@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
-import { LockLostError } from "../../../../maintenance/base/lockErrors";
-import { RefusedError } from "../../../../maintenance/base/refusedError";
-import { RollbackError } from "../../../../maintenance/base/rollbackError";
+import { LockLostError, RefusedError, RollbackError } from "../../../../maintenance/base/errors";
 import { combineReporters } from "../../../../maintenance/base/runReporter";
 import { StopRequest } from "../../../../maintenance/base/stopRequest";
 import { memoryJournal } from "../../../../maintenance/engine/journal/journalFile";

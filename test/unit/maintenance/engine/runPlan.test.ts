@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { REBOOT, REBOOT_SEQUENCES } from "../../../../maintenance/actions/reboot/reboot";
 import { ApiError } from "../../../../maintenance/ports/apiErrors";
-import { InterruptedError } from "../../../../maintenance/base/interruptedError";
-import { LockLostError } from "../../../../maintenance/base/lockErrors";
+import { InterruptedError, LockLostError } from "../../../../maintenance/base/errors";
 import type { RunEvent } from "../../../../maintenance/base/runReporter";
 import { StopRequest } from "../../../../maintenance/base/stopRequest";
 import { parseWindow } from "../../../../maintenance/base/window";

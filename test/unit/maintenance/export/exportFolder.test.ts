@@ -14,7 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { writeDirectoryAtomically } from "../../../../maintenance/export/exportFolder";
-import { RefusedError } from "../../../../maintenance/base/refusedError";
+import { RefusedError } from "../../../../maintenance/base/errors";
 
 describe("an export's directory", () => {
     let parent: string;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { openHostControl } from "../../../../maintenance/adapters/host/hostControl";
-import { RefusedError } from "../../../../maintenance/base/refusedError";
+import { RefusedError } from "../../../../maintenance/base/errors";
 import { stopApiServer } from "../../../../maintenance/phases/apiServer/stopApiServer";
 import { endpointWatch, watchedStopScript } from "../../../../steps/apiServer/watchedStopScript";
 import { DetachedHost } from "../../../fakes/detachedHost";

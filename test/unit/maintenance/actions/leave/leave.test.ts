@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { departureOf, type Remains } from "../../../../../maintenance/actions/leave/departure";
-import { RefusedError } from "../../../../../maintenance/base/refusedError";
+import { RefusedError } from "../../../../../maintenance/base/errors";
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
 import { planRemoval } from "../../../../fakes/leaving";
 

@@ -3,7 +3,7 @@ import { run } from "../../../../../maintenance/cli/main";
 import { EXIT, exitCodeOf } from "../../../../../maintenance/base/exitCodes";
 import { commandLine } from "../../../../../maintenance/cli/proberProcess";
 import type { RunOptions } from "../../../../../maintenance/cli/options/runOptions";
-import { LockHeldError, LockLostError } from "../../../../../maintenance/base/lockErrors";
+import { LockHeldError, LockLostError } from "../../../../../maintenance/base/errors";
 import { Duration } from "../../../../../model/duration";
 import { fakeIo } from "../../../../fakes/fakeIo";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { parse, stringify } from "yaml";
 import { kubeadmReleases } from "../../../../../maintenance/adapters/kubeadm/kubeadmReleases";
-import { LockLostError } from "../../../../../maintenance/base/lockErrors";
+import { LockLostError } from "../../../../../maintenance/base/errors";
 import { packagedRelease } from "../../../../../model/release";
 import { DetachedHost } from "../../../../fakes/detachedHost";
 import { kubeadmInventory } from "../../../../fakes/kubeadmCluster";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { systemClock } from "../../../../../maintenance/base/clock";
 import { machineName } from "../../../../../maintenance/base/machineName";
-import { RefusedError } from "../../../../../maintenance/base/refusedError";
+import { RefusedError } from "../../../../../maintenance/base/errors";
 import { sessionOf } from "../../../../../maintenance/cli/session";
 import { run } from "../../../../../maintenance/engine/run";
 import { fakeIo } from "../../../../fakes/fakeIo";

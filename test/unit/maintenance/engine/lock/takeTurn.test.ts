@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { LockHeldError } from "../../../../../maintenance/base/lockErrors";
+import { LockHeldError } from "../../../../../maintenance/base/errors";
 import { StopRequest } from "../../../../../maintenance/base/stopRequest";
 import { departureRun } from "../../../../../maintenance/ports/upRun";
 import { lockForPulumiStep } from "../../../../../maintenance/engine/lock/lease";

@@ -3,7 +3,7 @@ import type { RunPlan } from "../../../../../maintenance/engine/plan";
 import { HostRunFailed } from "../../../../../maintenance/engine/hostRun";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
 import { holderText } from "../../../../../maintenance/ports/lockHolder";
-import { LockLostError } from "../../../../../maintenance/base/lockErrors";
+import { LockLostError } from "../../../../../maintenance/base/errors";
 import { hostsIn } from "../../../../../maintenance/engine/journal/runState";
 import { DeadlineError } from "../../../../../maintenance/base/until";
 import { sampleInventory } from "../../../../fakes/sampleCluster";

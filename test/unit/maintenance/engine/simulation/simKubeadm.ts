@@ -1,5 +1,5 @@
 import { RemoteError } from "../../../../../maintenance/adapters/ssh/remote";
-import { RefusedError } from "../../../../../maintenance/base/refusedError";
+import { RefusedError } from "../../../../../maintenance/base/errors";
 import type { ClusterPorts } from "../../../../../maintenance/ports/clusterPorts";
 import type { NodePreview } from "../../../../../maintenance/ports/kubeadm";
 import type { Request } from "./simPorts";

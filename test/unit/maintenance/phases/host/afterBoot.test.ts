@@ -5,7 +5,7 @@ import { verifyNetwork } from "../../../../../maintenance/phases/node/verifyNetw
 import { awaitNode } from "../../../../../maintenance/phases/node/awaitNode";
 import { nodeReady } from "../../../../../maintenance/phases/node/nodeReady";
 import { uncordon } from "../../../../../maintenance/phases/node/uncordon";
-import { LockLostError } from "../../../../../maintenance/base/lockErrors";
+import { LockLostError } from "../../../../../maintenance/base/errors";
 import { RebootingHost } from "../rebootingHost";
 
 describe("a host that has booted", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { LockLostError } from "../../../../../maintenance/base/lockErrors";
+import { LockLostError } from "../../../../../maintenance/base/errors";
 import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
 import { evictStorage } from "../../../../../maintenance/phases/pods/evictStorage";
 import { surge } from "../../../../../maintenance/phases/pods/surge";

@@ -6,8 +6,7 @@ import { evictStorage } from "../../../../../maintenance/phases/pods/evictStorag
 import { withdrawIngress } from "../../../../../maintenance/phases/traffic/withdrawIngress";
 import { volumesDetached } from "../../../../../maintenance/phases/pods/volumesDetached";
 import { ApiError } from "../../../../../maintenance/ports/apiErrors";
-import { InterruptedError } from "../../../../../maintenance/base/interruptedError";
-import { LockLostError } from "../../../../../maintenance/base/lockErrors";
+import { InterruptedError, LockLostError } from "../../../../../maintenance/base/errors";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { RebootingHost } from "../rebootingHost";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { LockLostError } from "../../../../../maintenance/base/lockErrors";
+import { LockLostError } from "../../../../../maintenance/base/errors";
 import { primaryBudgets } from "../../../../../maintenance/drain/evictions/primaries";
 import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
 import { recordWorkloads } from "../../../../../maintenance/phases/workloadRecord";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { HostScope } from "../../../../../maintenance/phases/hostScope";
 import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
 import { surge } from "../../../../../maintenance/phases/pods/surge";
-import { LockLostError } from "../../../../../maintenance/base/lockErrors";
+import { LockLostError } from "../../../../../maintenance/base/errors";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { random } from "../../engine/simulation/random";
 import { simPorts } from "../../engine/simulation/simPorts";
