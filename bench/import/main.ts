@@ -10,7 +10,7 @@ import { projectDirectory } from "../../lab/cluster/pulumi";
 import { LabError } from "../../lab/errors";
 import { Progress } from "../../lab/progress";
 import { createBody } from "../../maintenance/adapters/kubernetes/client/apiRead";
-import { readEach } from "../../maintenance/base/readEach";
+import { readEach } from "../../maintenance/base/concurrently";
 import type { ApiObject } from "../../maintenance/export/apiObject";
 import { inStages } from "../../maintenance/export/importOrder";
 import { KubeApiServer } from "../../test/contract/maintenance/kubeApiServer";

@@ -5,7 +5,7 @@ import { planReboot } from "../../maintenance/actions/reboot/planReboot";
 import { type ClusterPorts, withCachedReads } from "../../maintenance/ports/clusterPorts";
 import { type HostScope, newBatchScope } from "../../maintenance/phases/hostScope";
 import { awaitNode } from "../../maintenance/phases/node/awaitNode";
-import { volumesDetached } from "../../maintenance/phases/pods/volumesDetached";
+import { volumesDetached } from "../../maintenance/phases/pods/drainPhases";
 import { Duration } from "../../model/duration";
 import type { ClusterInventory } from "../../model/inventory";
 import { LabError } from "../../lab/errors";

@@ -1,6 +1,5 @@
 import { inventoryHosts, type InventoryLoadBalancer } from "../../model/inventory";
-import { settableBalancers, type ServerView } from "../ports/balancers";
-import { isAmong, unusedServers } from "../ports/downServers";
+import { isAmong, type ServerView, settableBalancers, unusedServers } from "../ports/balancers";
 import { hasNoPod } from "../ports/services";
 import { distributionOf } from "../ports/distributions/distribution";
 import type { SharedFacts } from "./facts/sharedFacts";

@@ -1,8 +1,6 @@
 import { HOST_LOCK } from "../../steps/restore/restoreFiles";
-import { isPlanning, parseHolder } from "../ports/lockHolder";
+import { isPlanning, isUpRun, type LeaseRecord, parseHolder } from "../ports/runStore";
 import { lockedCommand } from "../ports/restore";
-import type { LeaseRecord } from "../ports/runStore";
-import { isUpRun } from "../ports/upRun";
 import { isShutdownLock, SHUTDOWN_LOCK_ADVICE } from "../ports/wholeCluster";
 import { hostLocksOf, type Observation } from "./facts/clusterFacts";
 import { joinWithAnd, problem, warning, type Check, type Finding } from "../base/check";

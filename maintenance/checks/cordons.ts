@@ -2,7 +2,7 @@ import { EXCLUSION, REMEDIATION_EXCLUSION } from "../ports/nodes";
 import { valueOf } from "./facts/queryResult";
 import type { Observation } from "./facts/clusterFacts";
 import type { SharedFacts } from "./facts/sharedFacts";
-import { isUpRun } from "../ports/upRun";
+import { isUpRun } from "../ports/runStore";
 import { SHUTDOWN_RUN, START_COMMAND } from "../ports/wholeCluster";
 import { mergeSubjects, staysUp, warning, type Check } from "../base/check";
 import { isLive } from "./clusterLock";

@@ -1,5 +1,5 @@
 import { drainedText } from "../ports/drains";
-import { isServing } from "../ports/downServers";
+import { isServing } from "../ports/balancers";
 import type { SharedFacts } from "./facts/sharedFacts";
 import { type Check, joinWithAnd, warning } from "../base/check";
 

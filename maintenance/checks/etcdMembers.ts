@@ -1,9 +1,10 @@
-import { drainOf } from "../ports/drains";
-import type { EtcdMemberView } from "../ports/etcd";
-import { remediesFor } from "../ports/distributions/distribution";
-import type { MemberFacts } from "./facts/sharedFacts";
-import { replaceMember, startMembers } from "./memberWords";
+import type { Remedies } from "../../model/remedies";
 import { problem, staysUp, type Check, type Finding, type PlannedDisruption } from "../base/check";
+import { remediesFor } from "../ports/distributions/distribution";
+import { drainOf } from "../ports/drains";
+import { type EtcdMemberView, type EtcdView, isOrphaned, UNIDENTIFIED_MEMBER } from "../ports/etcd";
+import type { MemberFacts } from "./facts/sharedFacts";
+import { corruptMemberAdvice, replaceMember, startMembers } from "./memberWords";
 
 /** The live member list matches the inventory, and every member is a started voting member (TRAPS 1, 4). */
 export const etcdMembers: Check<MemberFacts> = {
@@ -89,3 +90,36 @@ function nonVoterFindings({ inventory }: MemberFacts, member: EtcdMemberView): F
 export function describeHost({ host, id }: EtcdMemberView): string {
     return host || `unknown host of member ${id}`;
 }
+
+function nextStep(found: EtcdView["alarms"][number], etcd: EtcdView, remedies: Remedies): string {
+    if (found.host === UNIDENTIFIED_MEMBER)
+        return "no majority of the members has the same data; restore a snapshot with `quorate restore`";
+    if (isOrphaned(found, etcd))
+        return "run `quorate etcd repair`: the member has been removed, but etcd refuses writes until its alarm is cleared";
+    if (found.alarm === "NOSPACE")
+        return "run `quorate etcd repair`: until then etcd refuses writes; do not restart its members";
+    if (found.alarm === "CORRUPT")
+        return `${corruptMemberAdvice(found.host, etcd, remedies)}; do not restart the member with its current data`;
+    return "look the alarm up in the etcd documentation first";
+}
+
+/** No member has raised an alarm. The alarm of a member that is being removed does not count. */
+export const etcdAlarms: Check<MemberFacts> = {
+    name: "etcd-alarms",
+    title: "etcd has no alarm",
+
+    findings(view) {
+        const { etcd } = view;
+        if (typeof etcd === "string") return [];
+        return etcd.alarms
+            .filter(({ host }) => staysUp(view, host) || !view.forGood)
+            .map(({ host, alarm }) =>
+                problem({
+                    subject: host,
+                    found: `etcd alarm ${alarm}`,
+                    expected: "no alarm",
+                    next: nextStep({ host, alarm }, etcd, remediesFor(view.inventory)),
+                }),
+            );
+    },
+};

@@ -1,11 +1,13 @@
 import type { ClusterInventory } from "../../model/inventory";
+import { type Check, type Finding, problem, warning } from "../base/check";
 import { distributionOf } from "../ports/distributions/distribution";
+import type { LeaseFacts } from "../ports/leaders";
+import type { ClusterFacts, Observation } from "./facts/clusterFacts";
 import { holderHostname, type Hostnames, possibleHolders } from "./facts/hostnames";
 import { valueOf } from "./facts/queryResult";
-import type { Observation } from "./facts/clusterFacts";
-import type { LeaseFacts } from "../ports/leaders";
-import { problem, type Check, type Finding } from "../base/check";
-import { crashLoops } from "./crashLoops";
+
+/** An instance that has run for this long has recovered, or is a standby behind a leader that works. */
+const RECOVERED_MS = 90_000;
 
 /**
  * A renewal is stamped with the holder's clock and compared with the local one. Twice the duration allows for clock
@@ -66,4 +68,30 @@ function leaseFindings({ inventory, facts }: Observation, lease: LeaseFacts): Fi
     const found = `${host} holds its lease but has not renewed it for ${age} s`;
     const next = `check the ${lease.name} static pods on every control plane`;
     return [problem({ subject: lease.name, host, found, expected, next })];
+}
+
+/** Instances that crash repeatedly, or one after another. Each new leader renews the Lease, so that looks healthy. */
+function crashLoops({ componentCrashes, kubernetes, observedAt }: ClusterFacts): Finding[] {
+    if (!componentCrashes.answered) {
+        const found = `cannot check the controller manager and the scheduler for crashes (${componentCrashes.why})`;
+        const next = "check that the kubeconfig may list pods in kube-system, and read their logs";
+        return kubernetes.answered ? [warning({ subject: "Kubernetes", found, expected: "", next })] : [];
+    }
+    const recent = componentCrashes.value.filter(
+        ({ restartedAt = observedAt }) => observedAt.getTime() - restartedAt.getTime() < RECOVERED_MS,
+    );
+    return recent
+        .filter(
+            (crash) =>
+                crash.isBackedOff || recent.some((other) => other !== crash && other.component === crash.component),
+        )
+        .map(({ component, node, pod, exitCode }) =>
+            problem({
+                subject: component,
+                host: node,
+                found: `crash-looping on ${node}, last with exit code ${exitCode}`,
+                expected: "it to keep running",
+                next: `read \`kubectl -n kube-system logs --previous ${pod}\`, and correct its settings`,
+            }),
+        );
 }

@@ -1,6 +1,6 @@
 import { KUBECONFIG } from "../ports/certificates";
 import { lockedCommand } from "../ports/restore";
-import { possibleOwners } from "../adapters/loadBalancers/owners";
+import { possibleOwners } from "../adapters/loadBalancers/vip";
 import { expiredHosts } from "./facts/certificateExpiry";
 import { hostLocksOf, isApiUp, memberHosts, type Observation } from "./facts/clusterFacts";
 import type { SharedFacts } from "./facts/sharedFacts";

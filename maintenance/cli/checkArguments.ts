@@ -1,10 +1,13 @@
+import { isDeepStrictEqual } from "node:util";
 import type { Command, Option } from "commander";
-import { warnOfAmbiguity } from "./ambiguousArguments";
 
 const VERSION_FLAG = /^(-V|--version)(=|$)/;
 const HELP_FLAGS = ["-h", "--help"];
 const ABOUT_VERSION =
     "--version only prints the version of quorate; to select a Kubernetes version, set `versions.kubernetes` in the stack file";
+
+type Warn = (text: string) => void;
+
 /** Secrets that were passed as arguments by mistake, and that later errors would quote. */
 const SECRETS: readonly (readonly [pattern: RegExp, problem: string])[] = [
     [/AGE-SECRET-KEY-1|PRIVATE KEY-----/i, "a secret key; save it in a file, and pass that to --key or --identity"],
@@ -78,4 +81,58 @@ function flagOf(command: Command, word: string): string | undefined {
     if (findOption(command, flag) !== undefined || HELP_FLAGS.includes(flag) || VERSION_FLAG.test(flag)) return flag;
     const short = findOption(command, word.slice(0, 2));
     return short?.argChoices?.includes(word.slice(2)) ? short.short : undefined;
+}
+
+/**
+ * Warns about input that commander accepts, but may parse differently than it was meant. Call it before parsing.
+ * @param words the words after the command's name
+ */
+function warnOfAmbiguity(command: Command, words: readonly string[], warn: Warn): void {
+    for (const option of command.options.filter(({ required, optional }) => required || optional)) {
+        warnOfDroppedValues(command, option, warn);
+        if (mayTakeArguments(command, option)) warnOfTakenArguments(command, option, words, warn);
+    }
+}
+
+/**
+ * Warns if an option is repeated, but only its last value counts. An option accumulates if its result differs from that
+ * of the last value alone. Values may be secret, so they are not printed.
+ */
+function warnOfDroppedValues(command: Command, option: Option, warn: Warn): void {
+    const given: string[] = [];
+    command.on(`option:${option.name()}`, (text: string) => given.push(text));
+    command.hook("preAction", () => {
+        if (new Set(given).size < 2) return;
+        const last = given.at(-1) as string;
+        const value: unknown = command.getOptionValue(option.attributeName());
+        if (value === last || isDeepStrictEqual(value, option.parseArg?.(last, option.defaultValue)))
+            warn(`${option.long} is repeated, and only its last value is used`);
+    });
+}
+
+/**
+ * Whether a variadic option may swallow the command's arguments. An option with choices would reject them, and for one
+ * with the argument's name it makes no difference.
+ */
+function mayTakeArguments({ registeredArguments }: Command, option: Option): boolean {
+    const isOpenList = option.variadic && option.argChoices === undefined;
+    return isOpenList && registeredArguments.some((argument) => argument.name() !== option.name());
+}
+
+function warnOfTakenArguments(command: Command, { short, long }: Option, words: readonly string[], warn: Warn): void {
+    for (const [index, flag] of words.entries()) {
+        if (flag !== long && flag !== short) continue;
+        const end = words.findIndex((word, at) => at > index && word.startsWith("-"));
+        const values = words.slice(index + 1, end === -1 ? undefined : end);
+        if (values.length < 2) continue;
+        const rest = values.slice(1).join(" ");
+        warn(
+            `\`${flag} ${values.join(" ")}\` is read as \`${flag} ${values.join(",")}\`; ` +
+                `to select ${rest} instead, write \`${fullName(command)} ${rest} ${flag} ${values[0]}\``,
+        );
+    }
+}
+
+function fullName(command: Command): string {
+    return command.parent === null ? command.name() : `${fullName(command.parent)} ${command.name()}`;
 }

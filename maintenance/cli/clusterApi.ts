@@ -1,7 +1,6 @@
 import type { ClusterInventory } from "../../model/inventory";
-import { apiServers } from "../adapters/kubernetes/client/apiUrls";
+import { apiServers, type ClusterAccess } from "../adapters/kubernetes/client/kubeconfig";
 import { openApiCaller, type ApiCaller } from "../adapters/kubernetes/client/apiCaller";
-import type { ClusterAccess } from "../adapters/kubernetes/client/kubeconfig";
 import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
 import type { Remote, Tunnels } from "../adapters/ssh/remote";
 import { accessTo, kubectlAccess } from "./clusterAccess";

@@ -3,13 +3,13 @@ import { dirname } from "node:path";
 import { ConfigError } from "../../model/configError";
 import { privateKeyProblem } from "../../model/privateKey";
 import { KUBEADM_REMEDIES } from "../../model/remedies";
-import { combinedKubeconfig } from "../adapters/kubernetes/client/combinedKubeconfig";
 import {
+    combinedKubeconfig,
     entriesOf,
     KUBECONFIG_MAX_MIB,
     kubeconfigPaths,
-    parseKubeconfig,
     type KubeconfigSource,
+    parseKubeconfig,
 } from "../adapters/kubernetes/client/kubeconfigFile";
 import type { SshIdentity } from "../adapters/ssh/sshDial";
 import type { OutputsSource, StackOutputs } from "../adapters/pulumi/stackOutputs";

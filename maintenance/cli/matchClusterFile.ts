@@ -1,7 +1,7 @@
 import { Duration } from "../../model/duration";
 import { MEMBER_COMMANDS } from "../../model/installers";
 import { openApiCaller } from "../adapters/kubernetes/client/apiCaller";
-import { apiServers } from "../adapters/kubernetes/client/apiUrls";
+import { apiServers } from "../adapters/kubernetes/client/kubeconfig";
 import type { StackOutputs } from "../adapters/pulumi/stackOutputs";
 import type { Remote, Tunnels } from "../adapters/ssh/remote";
 import type { Io } from "../base/io";

@@ -12,7 +12,7 @@ import { errorLine } from "../base/errors";
 import type { Io } from "../base/io";
 import { streamedBytes } from "../base/textFile";
 import { trusting } from "../base/trust";
-import type { ProberResult, Prober } from "../engine/prober";
+import type { ProberResult, Prober } from "../engine/session";
 import { applicationsOf, valuesOf } from "../probe/applications";
 import { readCaFile } from "../probe/caFile";
 import { parseEndpoint } from "../probe/clusterTargets";

@@ -1,19 +1,28 @@
+import { fchmodSync, fstatSync, openSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
+import { Socket } from "node:net";
 import os from "node:os";
 import { createInterface } from "node:readline";
 import type { Writable } from "node:stream";
 import { text as readAll } from "node:stream/consumers";
-import { EXIT } from "../base/exitCodes";
-import type { Io } from "../base/io";
+import { ReadStream } from "node:tty";
 import { systemClock } from "../base/clock";
-import { askSecret } from "./askSecret";
+import { EXIT } from "../base/exitCodes";
+import type { Io, Output } from "../base/io";
 import { Interrupts } from "./interrupts";
 import { startedByPulumi, whenPulumiIsGone } from "./pulumiTool";
 import { safeOutput } from "./safeOutput";
-import { watchedOutput } from "./watchedOutput";
 
 /** Lets a program such as tee print earlier warnings above the question. Only the order on the screen depends on it. */
 const PIPE_DELAY_MS = 100;
+
+const TERMINAL = "/dev/tty";
+
+/** Standard output, and the first error that has lost some of it. */
+interface WatchedOutput {
+    readonly output: Output;
+    failure(): Error | undefined;
+}
 
 /**
  * Runs `work` with this process's streams and signals, and exits with the status that it returns. If output fails (`|
@@ -108,4 +117,46 @@ function raisePriority(): void {
     } catch {
         return;
     }
+}
+
+/** Reads a line from the controlling terminal without echo; "" after Ctrl-D, and undefined if there is no terminal. */
+export async function askSecret(question: string): Promise<string | undefined> {
+    let input: ReadStream;
+    try {
+        input = new ReadStream(openSync(TERMINAL, "r+"));
+    } catch {
+        return undefined;
+    }
+    const lines = createInterface({ input, terminal: true, historySize: 0 });
+    writeFileSync(TERMINAL, question);
+    try {
+        return await new Promise<string>((resolve) => {
+            lines.once("line", resolve).once("close", () => resolve(""));
+            // In raw mode, Ctrl-C is only a character.
+            lines.on("SIGINT", () => process.kill(process.pid, "SIGINT"));
+        });
+    } finally {
+        lines.close();
+        input.destroy();
+        writeFileSync(TERMINAL, "\n");
+    }
+}
+
+/** Watches a file or a device. A pipe or a terminal fails only when its reader has gone, as `head` does, which loses nothing. */
+export function watchedOutput(stream: typeof process.stdout): WatchedOutput {
+    let failure: Error | undefined;
+    // Node.js takes a short write to a file for a complete one.
+    const write = (text: string) => {
+        try {
+            writeFileSync(stream.fd, text);
+        } catch (error) {
+            failure ??= error as Error;
+        }
+    };
+    const makePrivate = () => {
+        const stats = fstatSync(stream.fd);
+        if (stats.isFile() && (stats.mode & 0o077) !== 0) fchmodSync(stream.fd, stats.mode & 0o700);
+    };
+    const isPipeOrTerminal: boolean = stream instanceof Socket;
+    return { output: isPipeOrTerminal ? stream : { write, makePrivate }, failure: () => failure };
 }

@@ -5,7 +5,7 @@ import type { Io } from "../base/io";
 import { shortList } from "../base/shortList";
 import { isOpen, parseWindow } from "../base/window";
 import type { ClusterPorts } from "../ports/clusterPorts";
-import { parseHolder } from "../ports/lockHolder";
+import { parseHolder } from "../ports/runStore";
 import { outagesOf } from "../ports/outages";
 import { activePause, faultAdvice, faultText, pauseText } from "../ports/unattended";
 import { readDrains, withoutDrained } from "../rolling/drained";

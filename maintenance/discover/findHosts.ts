@@ -6,9 +6,8 @@ import { RefusedError } from "../base/errors";
 import { staggered } from "../base/staggered";
 import { keepalivedAddresses } from "../adapters/loadBalancers/keepalived/keepalivedSetup";
 import { type ListedNode, ownClusterError } from "./clusterObjects";
-import { parseDestination } from "./destination";
+import { hostAt, type Login, parseDestination, reach, type Reached } from "./reachHosts";
 import { type HostDescription, observedLayout } from "./hostDescription";
-import { hostAt, type Login, reach, type Reached } from "./reachHosts";
 
 // Finds the machine behind each Node over SSH, for `quorate discover`.
 

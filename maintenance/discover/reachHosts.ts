@@ -1,13 +1,23 @@
 import { isIP, isIPv4 } from "node:net";
-import type { HostInput } from "../../model/clusterFile";
+import { destinationSchema, type HostInput } from "../../model/clusterFile";
 import type { Duration } from "../../model/duration";
+import { storedPort, storedText, storedUser } from "../../model/storedValues";
 import { resolveScript } from "../../steps/discover/discoverScripts";
 import { parseDescribed } from "../adapters/host/described";
 import { execOk, type Remote, type RemoteHost } from "../adapters/ssh/remote";
 import { errorLine } from "../base/errors";
 import { withoutName } from "../base/withoutName";
-import { parseDestination } from "./destination";
 import { describeHost, type HostDescription } from "./hostDescription";
+
+/** An SSH destination on the command line. */
+export const givenDestination = storedText("an SSH destination: [USER@]HOST or ssh://[USER@]HOST:PORT", (text) => {
+    const { destination, user, port } = parseDestination(text);
+    return [
+        destinationSchema.safeParse(destination),
+        storedUser.optional().safeParse(user),
+        storedPort.optional().safeParse(port),
+    ].every(({ success }) => success);
+});
 
 // Connects to hosts during discovery, when their SSH destinations are not known yet.
 
@@ -109,4 +119,15 @@ export async function resolveOn(login: Login, on: Reached, name: string): Promis
     const what = `resolving ${name}`;
     const output = await execOk(login.remote, hostAt(login, on), resolveScript([name], 20), { what });
     return parseDescribed(output).values(name).filter(isIPv4).sort();
+}
+
+/** The parts of `[USER@]HOST` or `ssh://[USER@]HOST[:PORT]`, as ssh takes them. */
+export function parseDestination(text: string): { destination: string; user?: string; port?: number } {
+    const [, target = text, port] = /^ssh:\/\/(.*?)(?::(\d+))?\/?$/.exec(text) ?? [];
+    const at = target.lastIndexOf("@");
+    return {
+        destination: target.slice(at + 1),
+        ...(at >= 0 && { user: target.slice(0, at) }),
+        ...(port !== undefined && { port: Number(port) }),
+    };
 }

@@ -1,3 +1,4 @@
+import type { V1Pod } from "@kubernetes/client-node";
 import { ConfigError } from "../../model/configError";
 import { isNode } from "../../model/hosts";
 import { inService } from "../../model/inventory";
@@ -5,13 +6,15 @@ import { suggestHost } from "../base/suggestHost";
 import { manifestCopies } from "../checks/manifestCopies";
 import { packageInstallation } from "../checks/packages";
 import { remediesFor } from "../ports/distributions/distribution";
+import { OUT_OF_SERVICE_TAINT } from "../ports/nodes";
 import type { ReportedFinding } from "../report/statusShape";
-import { type Diagnosis, isIgnored, subjectOf, withoutSecrets } from "./diagnosis";
+import { type Cause, type Diagnosis, isIgnored, subjectOf, withoutSecrets } from "./diagnosis";
 import type { Examination, Probes } from "./examination";
 import { hostCause, OUT_OF_SERVICE } from "./hostRules";
-import { nodeShutdownCause } from "./nodeShutdown";
 import { type PodCause, podCause, refusalCause } from "./podRules";
 import { dnsCause, dnsSubject, podsOf, serviceCause } from "./serviceRules";
+
+const TAINT = OUT_OF_SERVICE_TAINT.key;
 
 // Combines the rules for hosts, pods and Services into the findings of `quorate doctor`.
 
@@ -201,5 +204,30 @@ function apiDiagnosis({ apiError }: Examination): Diagnosis {
         evidence: [apiError],
         next,
         affects: [],
+    };
+}
+
+/**
+ * Diagnoses a terminating pod on an unresponsive host, whose name or volumes its replacement needs. The cause may also
+ * be a network partition, in which case the out-of-service taint would start a second writer. Pure.
+ */
+function nodeShutdownCause({ metadata, spec }: V1Pod, { inventory, nodes, hosts }: Examination): Cause | undefined {
+    const name = spec?.nodeName ?? "";
+    if (metadata?.deletionTimestamp === undefined || typeof hosts[name] === "object") return undefined;
+    const isStateful =
+        metadata.ownerReferences?.some(({ kind }) => kind === "StatefulSet") ||
+        spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim);
+    const node = nodes.find((each) => each.metadata?.name === name);
+    const ready = node?.status?.conditions?.find(({ type }) => type === "Ready");
+    if (!isStateful || ready?.status !== "Unknown" || node?.spec?.taints?.some(({ key }) => key === TAINT))
+        return undefined;
+    const host = inventory.hosts.find((each) => each.name === name);
+    return {
+        rule: "node-shutdown",
+        cause: `it stays Terminating and can block its replacement, because ${name} cannot confirm that it has stopped`,
+        evidence: [`${name} has Ready=Unknown, and no ${TAINT} taint`],
+        next: host?.power
+            ? `run \`quorate fence ${name}\`, which turns the host off and releases its pods, or \`quorate repair ${name}\`, which also returns it`
+            : `turn ${name} off, then run \`quorate fence ${name} --is-off\`; on a running host that can corrupt data`,
     };
 }

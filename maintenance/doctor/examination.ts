@@ -15,13 +15,12 @@ import { connectScript, examineScript, runtimeQueryScript, SHOW_CLOCK } from "..
 import { unitsOf } from "../../steps/host/hostUnits";
 import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
 import { readBody } from "../adapters/kubernetes/client/apiRead";
-import { listPages } from "../adapters/kubernetes/client/listPages";
+import { freshReads, listPages } from "../adapters/kubernetes/client/freshReads";
 import { inventoryHost } from "../adapters/ssh/inventoryHost";
 import { warningEvents } from "../drain/objects/warningEvents";
 import { execOk, type Remote } from "../adapters/ssh/remote";
 import { errorLine } from "../base/errors";
 import { type PodQuery, queryFromPods } from "./podNetwork";
-import { freshReads } from "../adapters/kubernetes/client/freshReads";
 
 /** What a host has printed, by the keys of steps/doctor/examine.sh. */
 export interface HostState {

@@ -4,7 +4,7 @@ import type { WorkloadFinding } from "../../policies/checkWorkloads";
 import type { RuleConfiguration } from "../../policies/rules/configuration";
 import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
 import { oneLine } from "../base/printable";
-import { ownerLabel } from "../drain/objects/awaitedOwners";
+import { ownerLabel } from "../drain/objects/podOwners";
 import type { Diagnosis } from "./diagnosis";
 import { gatherWorkloadFacts, type WorkloadScope } from "./workloadFacts";
 import { liveVerdict } from "./workloadReport";

@@ -1,28 +1,47 @@
 import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
-import { readBody, readJson } from "../adapters/kubernetes/client/apiRead";
-import { budgetRefusals } from "../drain/evictions/budgetRefusals";
-import type { Resources } from "../ports/clusterReads";
+import { listedIn, readBody, readJson } from "../adapters/kubernetes/client/apiRead";
 import { freshReads, METADATA_ONLY } from "../adapters/kubernetes/client/freshReads";
+import { partialReads } from "../adapters/kubernetes/client/partialReads";
+import { sharedReads } from "../adapters/kubernetes/client/sharedReads";
 import { readInventoryRecord } from "../adapters/kubernetes/inventoryRecord";
-import { listedIn } from "../adapters/kubernetes/client/listResponse";
 import { openNodeControl } from "../adapters/kubernetes/nodeControl";
 import { nodeManagerOf } from "../adapters/kubernetes/nodeManagers";
-import { isForbidden } from "../ports/apiErrors";
-import { partialReads } from "../adapters/kubernetes/client/partialReads";
 import { openPodControl } from "../adapters/kubernetes/podControl";
 import { openRolloutControl } from "../adapters/kubernetes/rolloutControl";
-import { sharedReads } from "../adapters/kubernetes/client/sharedReads";
-import { checkReferences, tryReplacements } from "../drain/replacements/tryReplacements";
 import { systemClock } from "../base/clock";
 import type { DrainFacts } from "../drain/checks/liveFacts";
-import { baselineOf } from "../ports/runBaseline";
-import { type LocalDataPorts, withLocalData } from "../drain/volumes/localVolumes";
-import { liveObjects } from "./liveObjects";
 import { evictable } from "../drain/evictablePods";
+import { budgetRefusals, readBudgets } from "../drain/evictions/budgets";
 import { podObstacles } from "../drain/podObstacles";
-import { readBudgets } from "../drain/evictions/budgets";
 import { podRisks } from "../drain/podRisks";
+import { checkReferences, tryReplacements } from "../drain/replacements/tryReplacements";
 import { servingPods } from "../drain/servingPods";
+import { type LocalDataPorts, withLocalData } from "../drain/volumes/localVolumes";
+import { isForbidden, orUndefined } from "../ports/apiErrors";
+import type { ClusterReads, Resources } from "../ports/clusterReads";
+import { baselineOf } from "../ports/runBaseline";
+
+/** The kind of each resource that the workload rules read. */
+export const RULE_INPUTS: ReadonlyMap<keyof Resources, string> = new Map([
+    ["v1/pods", "Pod"],
+    ["v1/replicationcontrollers", "ReplicationController"],
+    ["v1/services", "Service"],
+    ["apps/v1/daemonsets", "DaemonSet"],
+    ["apps/v1/deployments", "Deployment"],
+    ["apps/v1/statefulsets", "StatefulSet"],
+    ["autoscaling/v2/horizontalpodautoscalers", "HorizontalPodAutoscaler"],
+    ["batch/v1/cronjobs", "CronJob"],
+    ["batch/v1/jobs", "Job"],
+    ["networking.k8s.io/v1/ingresses", "Ingress"],
+    ["policy/v1/poddisruptionbudgets", "PodDisruptionBudget"],
+    ["autoscaling.k8s.io/v1/verticalpodautoscalers", "VerticalPodAutoscaler"],
+    ["gateway.networking.k8s.io/v1/grpcroutes", "GRPCRoute"],
+    ["gateway.networking.k8s.io/v1/httproutes", "HTTPRoute"],
+    ["keda.sh/v1alpha1/scaledobjects", "ScaledObject"],
+]);
+
+/** The API versions of custom resources, which a cluster may lack. */
+const OPTIONAL = ["autoscaling.k8s.io/v1", "gateway.networking.k8s.io/v1", "keda.sh/v1alpha1"];
 
 /** What the API reveals about a drain of each node. */
 export interface WorkloadFacts extends DrainFacts {
@@ -98,4 +117,25 @@ async function managerOf(api: ApiCaller, nodes: readonly Resources["v1/nodes"][]
     if (nodes.length > 0) return nodes.map(nodeManagerOf).find(Boolean)?.name;
     const version = await readJson<{ gitVersion: string }>(api, "/version").catch(() => undefined);
     return version && nodeManagerOf({ status: { nodeInfo: { kubeletVersion: version.gitVersion } } })?.name;
+}
+
+/** A cluster's objects as their manifests would have them: the items of a list lack `apiVersion` and `kind`. */
+async function liveObjects(api: ApiCaller, reads: ClusterReads): Promise<object[]> {
+    const lists = [...RULE_INPUTS].map(async ([resource, kind]) => {
+        const apiVersion = resource.slice(0, resource.lastIndexOf("/"));
+        if (OPTIONAL.includes(apiVersion) && (await isAbsent(api, apiVersion, kind))) return [];
+        return (await reads.list(resource)).map((object) => ({ ...object, apiVersion, kind }));
+    });
+    return (await Promise.all(lists)).flat();
+}
+
+/** By discovery, which every user may read. A list would fail for a missing permission, installed or not. */
+async function isAbsent(api: ApiCaller, apiVersion: string, kind: string): Promise<boolean> {
+    try {
+        const body = await orUndefined(readBody(api, { path: `/apis/${apiVersion}` }));
+        const { resources = [] } = JSON.parse(body?.toString() ?? "{}") as { resources?: readonly { kind: string }[] };
+        return !resources.some((resource) => resource.kind === kind);
+    } catch {
+        return false;
+    }
 }

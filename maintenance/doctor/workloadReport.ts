@@ -1,9 +1,8 @@
 import type { Resources } from "../ports/clusterReads";
 import { NO_PERMISSION } from "../adapters/kubernetes/client/partialReads";
 import { liveFactsOf } from "../drain/checks/liveFacts";
-import { ownerKey } from "../drain/objects/awaitedOwners";
-import { RULE_INPUTS } from "./liveObjects";
-import type { WorkloadFacts } from "./workloadFacts";
+import { ownerKey } from "../drain/objects/podOwners";
+import { RULE_INPUTS, type WorkloadFacts } from "./workloadFacts";
 import { type Exemptions, type NotChecked, type WorkloadVerdict, workloadVerdict } from "./workloadVerdict";
 
 /** The result of `quorate doctor` with only a kubeconfig, as `-o json` prints it. */

@@ -1,7 +1,7 @@
 import type { ObjectName, WorkloadFinding } from "../../policies/checkWorkloads";
 import { oneLine } from "../base/printable";
 import { verbatim } from "../base/verbatim";
-import { ownerLabel } from "../drain/objects/awaitedOwners";
+import { ownerLabel } from "../drain/objects/podOwners";
 import { plural } from "../report/availability/words";
 import type { Paint } from "../report/paint";
 import type { ManifestReport } from "./manifestReport";

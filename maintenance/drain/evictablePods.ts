@@ -3,17 +3,17 @@ import { isSidecarPolicy } from "../../model/containers";
 import { DRAIN_LABEL, STORAGE_FIRST } from "../../model/drainLabel";
 import type { ClusterReads } from "../ports/clusterReads";
 import type { EvictablePod, PodIdentity } from "../ports/pods";
-import { podsOnNodes } from "./objects/podsOnNodes";
 import {
     belongsToNode,
-    isFinished,
     claimsOf,
-    toleratesCordon,
     graceSeconds,
-    serves,
-    requestsOf,
-    isActive,
     identityOf,
+    isActive,
+    isFinished,
+    podsOnNodes,
+    requestsOf,
+    serves,
+    toleratesCordon,
 } from "./objects/podView";
 import { ownerNames } from "./objects/podOwners";
 import { localState } from "./volumes/localState";

@@ -1,13 +1,20 @@
 import type { V1Pod } from "@kubernetes/client-node";
-import { isServingOwner, kindToAwait, ownerLabel, ownerKey } from "./objects/awaitedOwners";
-import type { PodFault, Workload } from "../ports/pods";
-import { readEach } from "../base/readEach";
-import { unreadyPods, localPodKey } from "./nodeWork";
-import { controlledPods, ownerNames, readOwner, shortage } from "./objects/podOwners";
-import { podsOnNodes } from "./objects/podsOnNodes";
-import { belongsToNode, isFinished, isReady, serves } from "./objects/podView";
-import type { TimedReads } from "../ports/clusterReads";
 import type { Clock } from "../base/clock";
+import { readEach } from "../base/concurrently";
+import type { TimedReads } from "../ports/clusterReads";
+import type { PodFault, Workload } from "../ports/pods";
+import { unreadyPods, localPodKey } from "./nodeWork";
+import {
+    controlledPods,
+    isServingOwner,
+    kindToAwait,
+    ownerKey,
+    ownerLabel,
+    ownerNames,
+    readOwner,
+    shortage,
+} from "./objects/podOwners";
+import { belongsToNode, isFinished, isReady, podsOnNodes, serves } from "./objects/podView";
 
 /** A crash-looping pod without a readiness probe is ready for a moment after each restart. */
 const STABLE_MILLISECONDS = 10_000;
@@ -27,7 +34,7 @@ export async function podFaults(ports: TimedReads, nodes: readonly string[]): Pr
         owner: owners[index] ?? "",
     }));
     const ofWorkloads = await readEach([...Map.groupBy(owned, ownerKey).values()], (group) =>
-        workloadFaults(
+        ownerFaults(
             ports,
             group[0] as Workload,
             group.map(({ pod }) => pod),
@@ -46,7 +53,7 @@ function ownFault(pods: readonly V1Pod[], clock: Clock): PodFault[] {
 
 type WorkloadFault = Omit<PodFault, "node" | "key">;
 
-async function workloadFaults(ports: TimedReads, workload: Workload, pods: readonly V1Pod[]): Promise<PodFault[]> {
+async function ownerFaults(ports: TimedReads, workload: Workload, pods: readonly V1Pod[]): Promise<PodFault[]> {
     if (!isServingOwner(workload.owner)) return [];
     const fault = await (kindToAwait(workload.owner) === undefined
         ? customFault(ports, workload)
@@ -109,4 +116,29 @@ function sinceTransition({ status }: V1Pod, clock: Clock): number {
 
 function nodeOf({ spec }: V1Pod): string {
     return spec?.nodeName ?? "";
+}
+
+/** The faults of the pods on these nodes, and of the workloads whose pods are not scheduled, or not even created. */
+export async function workloadFaults(ports: TimedReads, nodes: readonly string[]): Promise<PodFault[]> {
+    const { reads } = ports;
+    const [onNodes, unscheduled, deployments, statefulSets] = await Promise.all([
+        podFaults(ports, nodes),
+        podsOnNodes(reads, [""]).then((pods) => pods.filter((pod) => !isFinished(pod))),
+        reads.list("apps/v1/deployments"),
+        reads.list("apps/v1/statefulsets"),
+    ]);
+    const fault = (key: string, ready: number, text: string) => ({ node: "", key, ready, text, isRecent: false });
+    const short = Object.entries({ Deployment: deployments, StatefulSet: statefulSets }).flatMap(([kind, owners]) =>
+        owners.flatMap((each) => {
+            const [namespace, owner] = [each.metadata?.namespace ?? "", `${kind}/${each.metadata?.name}`];
+            const ready = each.status?.availableReplicas ?? 0;
+            return shortage(each, { namespace, owner }).map((text) => fault(`${namespace}/${owner}`, ready, text));
+        }),
+    );
+    const ofOperators = (await ownerNames(reads, unscheduled)).flatMap((owner, index) => {
+        const { namespace, name } = unscheduled[index]?.metadata ?? {};
+        if (!isServingOwner(owner) || kindToAwait(owner) !== undefined || owner.startsWith("DaemonSet/")) return [];
+        return fault(`${namespace}/${owner}`, 0, `${namespace}/${name} is not scheduled`);
+    });
+    return [...short, ...onNodes.filter(({ ready, isDegraded }) => ready === undefined || isDegraded), ...ofOperators];
 }

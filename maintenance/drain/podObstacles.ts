@@ -1,14 +1,10 @@
 import type { V1Job, V1Namespace, V1PersistentVolume, V1ResourceQuota, V1Node, V1Pod } from "@kubernetes/client-node";
-import { isServingOwner, kindToAwait } from "./objects/awaitedOwners";
+import { isServingOwner, kindToAwait, ownerNames } from "./objects/podOwners";
 import type { PodObstacle } from "../ports/pods";
-import { readEach } from "../base/readEach";
+import { readEach } from "../base/concurrently";
 import { held, isHeld, mayBeHeld, overdue, type PartialObstacle } from "./endingPods";
 import { CORDONED_BY } from "../ports/nodes";
 import { isSchedulable, schedulingProblem } from "./scheduling/placement";
-import { ownerNames } from "./objects/podOwners";
-import { podsOnNodes } from "./objects/podsOnNodes";
-import { exceededBy } from "./scheduling/quotas";
-import { replicaLimitProblem, replicaLimits, replicasOf, type Replicas } from "./scheduling/replicaLimits";
 import {
     belongsToNode,
     claimsOf,
@@ -16,8 +12,11 @@ import {
     isFinished,
     isMirror,
     lastingClaimsOf,
+    podsOnNodes,
     toleratesCordon,
 } from "./objects/podView";
+import { exceededBy } from "./scheduling/quotas";
+import { replicaLimitProblem, replicaLimits, replicasOf, type Replicas } from "./scheduling/replicaLimits";
 import type { TimedReads } from "../ports/clusterReads";
 
 /**

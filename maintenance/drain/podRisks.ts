@@ -3,14 +3,17 @@ import { isSidecarPolicy } from "../../model/containers";
 import { objectResource } from "../../policies/graph/objects";
 import { containersWithPorts, servedOf } from "../../policies/graph/traffic";
 import { unprobedContainers } from "../../policies/rules/readinessProbe";
+import { readEach } from "../base/concurrently";
+import { orEmpty } from "../ports/apiErrors";
+import type { ClusterPorts } from "../ports/clusterPorts";
+import type { ClusterReads } from "../ports/clusterReads";
+import type { DisruptionFacts } from "../ports/disruptionFacts";
 import type { PodRisks } from "../ports/impact";
 import type { EvictablePod } from "../ports/pods";
-import type { ClusterReads } from "../ports/clusterReads";
-import { readEach } from "../base/readEach";
-import { orEmpty } from "../ports/apiErrors";
-import { eligibleNodes } from "./scheduling/placement";
 import { ownerNames } from "./objects/podOwners";
 import { serves, qualifiedName } from "./objects/podView";
+import { tryReplacements } from "./replacements/tryReplacements";
+import { eligibleNodes } from "./scheduling/placement";
 import { hasTightQuota } from "./scheduling/quotas";
 
 /** The labels by which a Service can select one pod of a StatefulSet. */
@@ -122,4 +125,16 @@ function templateLabels(labels: Readonly<Record<string, string>> = {}): Record<s
 function lacksProbe({ spec }: V1Pod = {}): boolean {
     const sidecars = (spec?.initContainers ?? []).filter(({ restartPolicy }) => isSidecarPolicy(restartPolicy));
     return [...sidecars, ...(spec?.containers ?? [])].some(({ readinessProbe }) => !readinessProbe);
+}
+
+/** What decides how a drain affects workloads. */
+export type ImpactFacts = Pick<DisruptionFacts, "pods" | "obstacles" | "singles" | "risks" | "replacements">;
+
+/** Reads the risks of evicting these pods, and tries their replacements. Changes nothing. */
+export async function gatherRisks(
+    pods: readonly EvictablePod[],
+    ports: ClusterPorts,
+): Promise<Pick<ImpactFacts, "risks" | "replacements">> {
+    if (pods.length === 0) return {};
+    return { risks: await podRisks(ports.reads, pods), replacements: await tryReplacements(ports, pods) };
 }

@@ -2,12 +2,11 @@ import type { V1Endpoint, V1EndpointSlice, V1Service } from "@kubernetes/client-
 import { isServingPort } from "../../model/containers";
 import type { ServingPod } from "../ports/pods";
 import type { ClusterReads } from "../ports/clusterReads";
-import { readEach } from "../base/readEach";
+import { readEach } from "../base/concurrently";
 import { endpointSlices } from "./objects/endpoints";
 import { localPodKey } from "./nodeWork";
 import { orEmpty } from "../ports/apiErrors";
-import { podsOnNodes } from "./objects/podsOnNodes";
-import { belongsToNode, qualifiedName, identityOf } from "./objects/podView";
+import { belongsToNode, identityOf, podsOnNodes, qualifiedName } from "./objects/podView";
 
 /** What one Service means for one of its endpoints. */
 interface Membership extends Pick<ServingPod, "isReplaceable" | "servesUdp" | "hasLocalNodePort"> {

@@ -3,12 +3,11 @@ import { stopsApi } from "../ports/outages";
 import type { Context } from "../phases/hostScope";
 import type { RequestCounts } from "../probe/requestCounts";
 import { type PlanRun, RESUME, type Stopped } from "./action";
+import { plannedHosts } from "./plan";
 import { plannedOutages } from "./plannedOutages";
 import type { JournalEntry } from "./journal/journal";
-import { plannedHosts } from "./plan";
 import { hostsLeft } from "./runPlan";
-import type { ProberResult, Prober } from "./prober";
-import type { Session } from "./session";
+import type { Prober, ProberResult, Session } from "./session";
 
 /** The suffix of the reason when the error budget stops a run. Journals store it, so it must not change. */
 const CONSEQUENCE = ", so no further host starts";

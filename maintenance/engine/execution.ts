@@ -5,11 +5,12 @@ import type { Window } from "../base/window";
 import type { NodeEvents } from "../ports/nodes";
 import { remediesFor } from "../ports/distributions/distribution";
 import type { Context, RollingContext } from "../phases/hostScope";
-import { lostIn } from "../phases/pods/lostState";
+import { lostIn } from "../phases/pods/losses";
 import { announcedOutages } from "../probe/announcedOutages";
 import type { RequestCounts } from "../probe/requestCounts";
 import { outageLines } from "../report/runVerdict";
 import { type Action, type Guard, type PlanRun, RESUME, type RunOutcome } from "./action";
+import { type Plan, plannedHosts, subjectOf } from "./plan";
 import { currentOutages } from "./plannedOutages";
 import { budgetAdvice, stopForBudget, whyOverBudget } from "./errorBudget";
 import { HostRunFailed } from "./hostRun";
@@ -17,11 +18,9 @@ import type { JournalFile } from "./journal/journalFile";
 import { hostsIn, runState } from "./journal/runState";
 import { nodeEventReporter } from "./nodeEvents";
 import type { Notice } from "./notify";
-import { type Plan, plannedHosts, subjectOf } from "./plan";
 import { type Display, openDisplay, recordedOutages } from "./runDisplay";
 import { abortRun, hostsLeft, cleanUpRun, runPlan } from "./runPlan";
-import type { Session } from "./session";
-import type { ProberResult, Prober } from "./prober";
+import type { Prober, ProberResult, Session } from "./session";
 import { failedChange } from "./unattended/failedChange";
 
 // Executes a run that holds the cluster lock: sets up its display, prober and notifications, and decides at the end

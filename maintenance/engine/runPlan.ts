@@ -3,11 +3,11 @@ import type { RunReporter } from "../base/runReporter";
 import { isOpen } from "../base/window";
 import { type Context, newBatchScope } from "../phases/hostScope";
 import { type PlanRun, type RunOutcome, sequenceFor, type Stopped } from "./action";
+import { lockstepKey, plannedHosts, type Step, subjectOf } from "./plan";
 import { isInApiOutage } from "./plannedOutages";
 import { HostRun, HostRunFailed, type HostRunResult } from "./hostRun";
 import type { Journal } from "./journal/journal";
 import { hostsIn } from "./journal/runState";
-import { lockstepKey, plannedHosts, type Step, subjectOf } from "./plan";
 
 // Runs the steps of a plan, one host or batch at a time, or rolls back the hosts in progress. The journal records each
 // host's stage: `away` (can be rolled back), `back` (past the point of no return), or a final one.

@@ -1,6 +1,7 @@
 import type { ClusterInventory } from "../../model/inventory";
 import type { Io } from "../base/io";
 import { StopRequest } from "../base/stopRequest";
+import type { Context } from "../phases/hostScope";
 import type { CertificateFacts } from "../ports/certificates";
 import type { ClusterPorts } from "../ports/clusterPorts";
 import type { FaultControl } from "../ports/faults";
@@ -8,13 +9,12 @@ import type { IngressRoute } from "../ports/hosts";
 import type { LaneSources } from "../ports/laneSources";
 import type { NodeEvents } from "../ports/nodes";
 import type { RecoveryPorts } from "../ports/recoveryPorts";
+import type { RequestCounts } from "../probe/requestCounts";
 import type { RouteRequest } from "../probe/routes/chooseRoutes";
 import type { RouteChoice } from "../probe/routes/routeChoice";
 import type { DataFormat } from "../report/dataText";
 import type { Notifier } from "./notifier";
-import type { Prober } from "./prober";
 import type { Supervisor } from "./unattended/supervisor";
-import type { Context } from "../phases/hostScope";
 
 /** The operator's options for a run. The commands in `cli/` create it. */
 export interface Session {
@@ -75,4 +75,29 @@ export interface MaintenanceCluster extends SshCluster {
     ownCertificates(): readonly CertificateFacts[];
     /** When the ServiceAccount token of the kubeconfig in use expires; undefined for other credentials. */
     tokenExpiry?(): Date | undefined;
+}
+
+/** `quorate probe`, running concurrently with a run. */
+export interface Prober {
+    /** Stops it and waits for its report. */
+    stop(): Promise<ProberResult>;
+    /** How the error budget is exceeded by now; empty if it is not. @throws Error if the prober does not respond */
+    exceededSoFar?(): Promise<string>;
+    /** Calls the listener once a second, and before each response to {@link exceededSoFar}. */
+    onCounts?(listener: (counts: RequestCounts) => void): void;
+}
+
+/** The prober's result. */
+export interface ProberResult {
+    /** Its exit status: 0 within the error budget, 1 over it, anything else is inconclusive. */
+    readonly code: number;
+    readonly summary: string;
+    /** How the error budget is exceeded, also in an inconclusive measurement. */
+    readonly exceeded?: string;
+    /** No application was measured. */
+    readonly isApiOnly?: boolean;
+    /** Why its samples or its report could not be saved. */
+    readonly unsaved?: string | undefined;
+    /** Path of the report page. */
+    readonly report: string;
 }

@@ -10,7 +10,7 @@ import {
     type UnreadableApi,
 } from "../adapters/kubernetes/client/apiResources";
 import { parseExact } from "../adapters/kubernetes/client/exactJson";
-import { listPages } from "../adapters/kubernetes/client/listPages";
+import { listPages } from "../adapters/kubernetes/client/freshReads";
 import { objectKey, objectLabel, type ApiObject } from "./apiObject";
 import { declared } from "./declared";
 import type { WriteObject } from "./exportFolder";

@@ -1,14 +1,19 @@
 import { Duration } from "../../model/duration";
-import { ApiError, NOT_FOUND, NoAnswerError } from "../ports/apiErrors";
 import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
-import { readApis, type ApiResource } from "../adapters/kubernetes/client/apiResources";
-import { readEach } from "../base/readEach";
+import { type ApiResource, collectionPath, readApis } from "../adapters/kubernetes/client/apiResources";
+import { listPages, METADATA_ONLY } from "../adapters/kubernetes/client/freshReads";
 import type { Clock } from "../base/clock";
+import { readEach } from "../base/concurrently";
 import { untilOrLast } from "../base/until";
+import { ApiError, NOT_FOUND, NoAnswerError } from "../ports/apiErrors";
+import type { MetadataOnly } from "../ports/clusterReads";
 import { DEFINITION, groupKind, objectLabel, type ApiObject, type Definition } from "./apiObject";
-import { applyObject, type Applied, type ApplyOptions, type Listed } from "./applyObject";
+import { type Applied, applyObject, type ApplyOptions, isUnchanged, type Listed } from "./applyObject";
+import { listObjects } from "./exportObjects";
 import { inStages } from "./importOrder";
-import { surveyObjects } from "./surveyObjects";
+
+/** From this many objects of a kind, one list costs less than a request for each. */
+const MANY = 100;
 
 /** An object, and the outcome of its import. */
 export type Imported = { readonly object: string } & (Applied | { readonly result: "failed"; readonly why: string });
@@ -133,4 +138,41 @@ function servedWith(api: ApiCaller, definitions: readonly ApiObject[], clock: Cl
         observe: async () => (await readApis(api)).resources,
         satisfied: (resources) => missing(resources).length === 0,
     });
+}
+
+/** Those of the objects that are absent or unchanged at present. Nothing is known of a kind that is rare, or cannot be listed. */
+async function surveyObjects(
+    api: ApiCaller,
+    resources: readonly ApiResource[],
+    objects: readonly ApiObject[],
+): Promise<ReadonlyMap<ApiObject, Listed>> {
+    const known = new Map<ApiObject, Listed>();
+    const kinds = Map.groupBy(objects, ({ apiVersion, kind }) => `${apiVersion} ${kind}`);
+    for (const resource of resources) {
+        const wanted = kinds.get(`${resource.apiVersion} ${resource.kind}`) ?? [];
+        if (wanted.length < MANY) continue;
+        try {
+            const listed = await listPages<MetadataOnly>(api, {
+                path: collectionPath(resource),
+                accept: METADATA_ONLY,
+            });
+            const present = new Set(listed.map(nameOf));
+            const absent = wanted.filter((object) => !present.has(nameOf(object)));
+            for (const object of absent) known.set(object, "absent");
+            // Whole objects are listed only if most of them are needed.
+            if (wanted.length - absent.length < Math.max(MANY, present.size / 2)) continue;
+            const stored = new Map((await listObjects(api, resource, {})).map((object) => [nameOf(object), object]));
+            for (const object of wanted) {
+                const found = stored.get(nameOf(object));
+                if (found !== undefined && isUnchanged(found, object)) known.set(object, "unchanged");
+            }
+        } catch (error) {
+            if (!(error instanceof ApiError || error instanceof NoAnswerError)) throw error;
+        }
+    }
+    return known;
+}
+
+function nameOf({ metadata }: MetadataOnly | ApiObject): string {
+    return `${metadata?.namespace ?? ""}/${metadata?.name}`;
 }

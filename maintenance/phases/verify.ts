@@ -2,7 +2,7 @@ import { Duration } from "../../model/duration";
 import type { Failures } from "../base/phase";
 import { DeadlineError } from "../base/until";
 import type { CheckResult } from "../ports/hosts";
-import { awaitNonePending, summary } from "./awaitNonePending";
+import { awaitNonePending, summary } from "./waits";
 import type { HostScope } from "./hostScope";
 
 // Waits for the verifications after a host's change. A failure that already existed before the run is only a warning.

@@ -1,4 +1,4 @@
-import { isServingOwner, kindToAwait, ownerLabel, ownerKey } from "../drain/objects/awaitedOwners";
+import { isServingOwner, kindToAwait, ownerLabel, ownerKey } from "../drain/objects/podOwners";
 import { boundTest, type EvictablePod, type PodIdentity, settledDisruptions, type Workload } from "../ports/pods";
 import { primaryBudgets } from "../drain/evictions/primaries";
 import { baselineOf, type RunBaseline } from "../ports/runBaseline";

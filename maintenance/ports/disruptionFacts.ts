@@ -1,14 +1,14 @@
-import type { VipObstacle } from "./address";
 import type { ClusterInventory } from "../../model/inventory";
+import type { VipObstacle } from "./address";
 import type { BalancerView } from "./balancers";
 import type { EtcdView } from "./etcd";
 import type { AvailabilityGap } from "./gaps";
+import type { HealthResult } from "./health";
+import type { PodRisks, ReplacementResult } from "./impact";
 import type { NodeView, Rebooter } from "./nodes";
 import type { BudgetView, EvictablePod, PodFault, PodObstacle, ServingPod, StorageLayout } from "./pods";
 import type { SinglePod } from "./rollouts";
-import type { HealthResult } from "./health";
 import type { RunBaseline } from "./runBaseline";
-import type { PodRisks, ReplacementResult } from "./impact";
 import type { MovableIngress } from "./services";
 
 /** A pod whose eviction the API server would refuse now. */
@@ -96,4 +96,31 @@ export interface GateFacts {
     readonly facts: DisruptionFacts;
     /** Describes another command that is changing the hosts. `pulumi up` may start while a run is stopped, and changes workers at any time. */
     readonly concurrent: string | undefined;
+}
+
+/** The facts from which each host's zone is determined. */
+export interface ZoneFacts {
+    readonly inventory: Pick<ClusterInventory, "hosts">;
+    readonly nodes: readonly Pick<NodeView, "name" | "zone">[];
+}
+
+/** By host, its `zone`, or else its node's label. A host with neither is missing. */
+export function hostZones({ inventory, nodes }: ZoneFacts): ReadonlyMap<string, string> {
+    return new Map([...nodes, ...inventory.hosts].flatMap(({ name, zone }) => (zone ? [[name, zone]] : [])));
+}
+
+/**
+ * Groups items by zone, and keeps their order within each. Zones are in the order of their last items, so what was put last, such as
+ * the etcd leader, stays last. Items without a zone form a group of their own.
+ */
+export function byZone<T>(items: readonly T[], zoneOf: (item: T) => string | undefined): T[][] {
+    return [...Map.groupBy(items.toReversed(), zoneOf).values()].map((group) => group.reverse()).reverse();
+}
+
+/** Compares hosts by the names of their zones; those without one come last. */
+export function zoneOrder(facts: ZoneFacts): (a: string, b: string) => number {
+    const zones = hostZones(facts);
+    const names = [...new Set(zones.values())].sort(new Intl.Collator("en", { numeric: true }).compare);
+    const rank = (host: string): number => (zones.has(host) ? names.indexOf(zones.get(host) ?? "") : names.length);
+    return (a, b) => rank(a) - rank(b);
 }

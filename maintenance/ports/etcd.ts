@@ -1,3 +1,4 @@
+import type { Report } from "./report";
 /** An etcd member and the result of querying it directly. */
 export interface EtcdMemberView {
     /** Its host in the inventory; empty if it runs on none of them. */
@@ -49,7 +50,7 @@ export interface EtcdReadings {
 }
 
 /** Changes etcd's leadership and membership. */
-export interface EtcdChanges {
+interface EtcdChanges {
     /**
      * Transfers leadership from this host's member to another healthy voting member. Does nothing if it is not the
      * leader.
@@ -114,4 +115,35 @@ export interface MemberDisk {
     readonly usualSeconds: number | undefined;
     /** The mean log write latency in the last few seconds; undefined if there was no write. */
     readonly nowSeconds: number | undefined;
+}
+
+/** etcd's leader and its possible successors, according to each member's own status. */
+export interface Leadership {
+    /** The leader's host; undefined if no member reports that it is the leader. */
+    readonly leader: string | undefined;
+    /** The hosts of the reachable voting members that follow the leader, the most up-to-date first. */
+    readonly successors: readonly string[];
+}
+
+/** What is read before a membership change. */
+export interface MembershipReadings {
+    /** Works even while the leader is too slow to commit a write. */
+    leadership(): Promise<Leadership>;
+}
+
+/**
+ * The etcd membership changes that an operator can request. Each goes through a remaining member, and is idempotent.
+ */
+export interface MembershipChanges {
+    /** Transfers leadership to this host's member, unless it is already the leader. */
+    moveLeaderTo(host: string): Promise<void>;
+    /** Removes a member, and verifies the removal with a linearizable read. */
+    remove(member: Pick<EtcdMemberView, "id" | "host">): Promise<void>;
+    /**
+     * Adds a learner for this host, unless it already has one. Returns all members in the format of
+     * `--initial-cluster`.
+     */
+    expect(host: string): Promise<string>;
+    /** Waits until this host's learner has caught up, and promotes it. Does nothing for a voting member. */
+    promote(host: string, report: Report): Promise<void>;
 }

@@ -1,4 +1,4 @@
-import type { ServerName } from "./downServers";
+import type { ServerName } from "./balancers";
 import type { Duration } from "../../model/duration";
 import type { MemberDisk } from "./etcd";
 import type { HostReleases } from "./releases";

@@ -1,6 +1,5 @@
 import { type ClusterInventory, hasApiServer, hasMember, inventoryHosts, inventoryNodes } from "../../model/inventory";
-import { settableBalancers } from "./balancers";
-import { isAmong, type ServerName } from "./downServers";
+import { isAmong, type ServerName, settableBalancers } from "./balancers";
 
 /** The parts of a host that maintenance can stop. */
 export const HOST_PARTS = ["api-server", "etcd", "load-balancer", "ingress", "pods"] as const;

@@ -5,12 +5,11 @@ import { errorLine } from "../base/errors";
 import type { BalancerControl } from "./balancers";
 import type { CertificateControl } from "./certificates";
 import type { DrainRecord } from "./drains";
-import type { DriftControl } from "./drift";
-import type { EtcdControl } from "./etcd";
+import type { EtcdControl, MembershipChanges, MembershipReadings } from "./etcd";
 import type { EtcdMaintenance } from "./etcdMaintenance";
-import type { MembershipChanges, MembershipReadings } from "./membership";
 import type { Recovery } from "./recovery";
 import type { Replacement } from "./replacement";
+import type { Report } from "./report";
 import type { RestoreChanges, RestoreLock, RestoreReadings, StoredRestoreState } from "./restore";
 import type { RunLease } from "./runStore";
 import type { Snapshots } from "./snapshots";
@@ -44,7 +43,7 @@ export interface RecoveryPorts {
 }
 
 /** An etcd member's own view of its state. */
-export interface MemberStatus {
+interface MemberStatus {
     readonly learner: boolean;
     readonly leaderId: string | undefined;
     /** It has the alarm CORRUPT. */
@@ -89,4 +88,83 @@ export async function servingHosts(
     const hosts = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
     const why = await Promise.all(hosts.map((host) => ports.unreadyApiServer(host).catch(errorLine)));
     return hosts.filter((_, index) => why[index] === "");
+}
+
+/** Higher than any cluster's average write rate. */
+const REVISIONS_PER_SECOND = 10_000;
+/** The revision bump if the clock is wrong. It exceeds the number of writes between a snapshot and its restore. */
+const MINIMUM_BUMP = 1_000_000_000;
+
+/** What is known about a cluster's past. */
+interface ClusterHistory {
+    /** The IDs of earlier restores. */
+    readonly ids: readonly string[];
+    /** The highest known revision. */
+    readonly revision: number;
+}
+
+/** The IDs of the restores and recoveries that have left data on a host. */
+export function restoreIdsOf({ made, kept }: Pick<StoredRestoreState, "made" | "kept">): string[] {
+    return [...made, ...kept];
+}
+
+/**
+ * A restore's ID: its start time in seconds, in hexadecimal, so later restores have higher IDs on every machine. If a
+ * clock is or was wrong, a later time is used, so that the revisions derived from the ID exceed all earlier ones.
+ */
+export function restoreId(now: Date, { ids, revision }: ClusterHistory = { ids: [], revision: 0 }): string {
+    const times = ids.filter((id) => /^[0-9a-f]+$/.test(id)).map((id) => Number.parseInt(id, 16));
+    const reached = Math.max(Math.ceil(revision / REVISIONS_PER_SECOND), ...times);
+    const least = reached + MINIMUM_BUMP / REVISIONS_PER_SECOND;
+    return Math.max(Math.floor(now.getTime() / 1000), least).toString(16);
+}
+
+/**
+ * How far etcd's revision is raised above the snapshot's. A client that has seen a higher revision than the cluster's
+ * would receive no watch events until the cluster catches up. So the new revision is derived from the restore's time,
+ * and exceeds that of every earlier restore, even from the same snapshot. It is the same on all members, whenever their
+ * data is built.
+ * @param revision the snapshot's revision
+ */
+export function revisionBump(id: string, revision: number): number {
+    return Math.max(MINIMUM_BUMP, Number.parseInt(id, 16) * REVISIONS_PER_SECOND - revision);
+}
+
+/** A revision that separates the objects of a restore's snapshot from all that are written after the restore. */
+export function revisionBefore(id: string): number {
+    return Number.parseInt(id, 16) * REVISIONS_PER_SECOND - MINIMUM_BUMP;
+}
+
+/** One difference between the stack and reality. */
+export interface Drift {
+    /** Where it is repaired; for an API object, the control plane that applies it. */
+    readonly host: string;
+    readonly kind: "file" | "manifest" | "unit" | "sysctl" | "module" | "package" | "object" | "taint" | "node";
+    /** A path, a unit, `Deployment kube-system/coredns`. */
+    readonly name: string;
+    readonly summary: string;
+    /** The lines that a repair removes (`-`) and adds (`+`); empty where they could hold a secret. */
+    readonly changes: readonly string[];
+    /** The step that repairs it (steps/drift/driftScripts.ts); null if `quorate reconcile` cannot. */
+    readonly step: string | null;
+}
+
+/** The steps whose objects belong to the whole cluster, although one control plane applies them. */
+export const CLUSTER_STEPS: readonly string[] = ["addons", "nodes"];
+
+/** The differences of one host, or of all hosts. */
+export interface Comparison {
+    readonly drift: readonly Drift[];
+    /** What could not be compared, and why. */
+    readonly unknown: readonly string[];
+}
+
+/** Compares hosts with the baseline that `pulumi up` has recorded on them, and repairs them. */
+export interface DriftControl {
+    /** Never throws: an unreachable host is unknown. */
+    compare(host: string): Promise<Comparison>;
+    /** Whether a control plane reaches a ready API server at the cluster's endpoint. Never throws. */
+    reachesApi(host: string): Promise<boolean>;
+    /** @returns the paths on the host at which it has saved the edits that it reverted */
+    repair(host: string, drift: readonly Drift[], report: Report): Promise<readonly string[]>;
 }

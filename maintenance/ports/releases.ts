@@ -11,7 +11,7 @@ import type { Report, Reporter } from "./report";
 export type ReportedKey = "kubernetes" | "etcd" | "containerd";
 
 /** A binary or a process that reports the version of a key. */
-export interface ReportedVersion {
+interface ReportedVersion {
     readonly component: string;
     readonly key: ReportedKey;
     readonly version: string;
@@ -50,7 +50,7 @@ export interface ClusterRelease {
 }
 
 /** The updates that a host's repositories offer. */
-export interface PackageUpdates {
+interface PackageUpdates {
     readonly names: readonly string[];
     /** The repositories that the scope needs and the host cannot use, each with its fix. No update is listed then. */
     readonly problems: readonly string[];
@@ -119,4 +119,32 @@ export interface AddonControl {
     endCanary(controlPlane: string): Promise<void>;
     /** The progress of an add-on's rollout; empty when it is complete. Replaces outdated pods if a node that is down stalls it. */
     rollout(controlPlane: string, addon: Addon): Promise<string>;
+}
+
+/** What a node's repository offers of a Kubernetes version. */
+export interface PackageOffer {
+    /** The installed packages among kubeadm, kubelet and kubectl, with exact revisions such as `1.36.3-1.1`. */
+    readonly packages: readonly { readonly name: string; readonly installed: string; readonly target: string }[];
+    /** The file that names the repository. */
+    readonly source: string;
+    /** The path of the new kubeadm on the host, which is unpacked and not installed. */
+    readonly kubeadm: string;
+    readonly warnings: readonly string[];
+}
+
+/**
+ * kubeadm, kubelet and kubectl, from apt or dnf repositories that are laid out like pkgs.k8s.io. Every method can be killed and
+ * repeated, and preserves holds, exclusions and version locks. `version` is like `v1.36.3`.
+ */
+export interface KubernetesPackages {
+    /** Writes only to quorate's cache directory. @throws RefusedError if the host cannot get this version with a verified signature */
+    resolve(host: string, version: string, report: Report): Promise<PackageOffer>;
+    /** Resolves, then caches the new and the installed packages, so that the other methods need no repository. @throws RefusedError */
+    download(host: string, version: string, report: Report): Promise<void>;
+    /** Switches the host's source to the new minor version, and installs. `kubelet` includes kubectl. The caller restarts kubelet. */
+    install(host: string, version: string, part: "kubeadm" | "kubelet", report: Report): Promise<void>;
+    /** Restores the packages and the source that {@link download} found. The caller restarts kubelet. */
+    rollBack(host: string, version: string, report: Report): Promise<void>;
+    /** Deletes what {@link resolve} has cached; with `all`, also the downloads, after which no rollback is possible. */
+    clean(host: string, scope: "resolved" | "all"): Promise<void>;
 }

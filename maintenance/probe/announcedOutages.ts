@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { ownerLabel } from "../drain/objects/awaitedOwners";
+import { ownerLabel } from "../drain/objects/podOwners";
 import type { Span } from "./impact";
 import type { OutageEvent } from "./maintenanceEvents";
 import type { Measurement } from "./measurement";

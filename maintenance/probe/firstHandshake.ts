@@ -2,7 +2,7 @@ import type { TLSSocket } from "node:tls";
 import { ConfigError } from "../../model/configError";
 import { errorLine } from "../base/errors";
 import { printable } from "../base/printable";
-import { awakeTimeout } from "./awakeTimeout";
+import { awakeTimeout } from "./stallTracker";
 import { ATTEMPTS } from "./precheckTarget";
 import { unwatched } from "./stallWatch";
 import type { HttpEndpoint } from "./target";

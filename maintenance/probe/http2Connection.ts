@@ -1,10 +1,9 @@
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from "node:http2";
 import type { TLSSocket } from "node:tls";
 import { errorLine } from "../base/errors";
-import { awakeTimeout } from "./awakeTimeout";
+import { awakeTimeout, type Moment } from "./stallTracker";
 import { failureClass, type FailureClass } from "./failureClass";
 import { type HttpRequest, type Exchange, withChunk } from "./httpExchange";
-import type { Moment } from "./stallTracker";
 import { hostHeader, type HttpEndpoint } from "./target";
 import { connectTls } from "./tlsConnection";
 

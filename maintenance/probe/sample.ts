@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { FAILURE_CLASSES } from "./failureClass";
+import { FAILURE_CLASSES, LOCAL_FAILURES } from "./failureClass";
 
 /** One line of samples.ndjson. Times are milliseconds since 1970, to a tenth, on a clock that never goes back. */
 export const sampleSchema = z.object({
@@ -44,4 +44,20 @@ export function latencyOf({ planned, end }: Pick<Sample, "planned" | "end">): nu
 /** Whether a request has failed, and not because of the prober. */
 export function isFailure({ ok, judged }: Pick<Sample, "ok" | "judged">): boolean {
     return judged && !ok;
+}
+
+/**
+ * Whether an outcome says something about the cluster, and not about the prober.
+ *
+ * Timeouts count only time in which the prober was running, so a timeout is always conclusive. A successful response
+ * that was read after `limit` milliseconds because of a stall may or may not have arrived in time. After stalls that
+ * add up to `limit`, the server may rightly have closed the connection.
+ */
+export function isConclusive(
+    { ok, error, start, end, stalled }: Pick<Sample, "ok" | "error" | "start" | "end" | "stalled">,
+    limit: number,
+): boolean {
+    if (error !== null && LOCAL_FAILURES.includes(error)) return false;
+    if (stalled >= limit) return false;
+    return !ok || stalled === 0 || end - start <= limit;
 }

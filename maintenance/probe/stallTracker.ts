@@ -9,7 +9,7 @@ export interface Moment {
 }
 
 /** Tracks stalls of the prober, so that they are not blamed on the cluster. */
-export interface StallTracker {
+interface StallTracker {
     /** The watched event loop must call this every `TICK` milliseconds. */
     tick(now: number): void;
     /** Includes a stall that has just finished, even before the next tick. */
@@ -43,4 +43,26 @@ export function stallTracker(start: number): StallTracker {
 /** How long the process was stalled between two moments, in milliseconds. */
 export function stalledBetween(from: Moment, to: Moment): number {
     return Math.max(0, Math.round((to.at - from.at - (to.awake - from.awake)) * 10) / 10);
+}
+
+/**
+ * A timeout that does not count time in which this process was stalled, since that delay is not the server's.
+ * @param timeout milliseconds after `start`
+ * @param expire called with the real elapsed milliseconds
+ * @returns a function that cancels the timeout
+ */
+export function awakeTimeout(
+    start: Moment,
+    timeout: number,
+    moment: () => Moment,
+    expire: (elapsed: number) => void,
+): () => void {
+    const check = (): void => {
+        const { at, awake } = moment();
+        const left = timeout - (awake - start.awake);
+        if (left > 0) timer = setTimeout(check, left);
+        else expire(Math.round(at - start.at));
+    };
+    let timer = setTimeout(check, timeout);
+    return () => clearTimeout(timer);
 }

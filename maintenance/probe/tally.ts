@@ -1,12 +1,67 @@
 import { RECOVERY } from "./announcedOutages";
 import { Histogram } from "./percentiles";
-import type { Sample } from "./sample";
+import type { ProbeReport, TimelineSeries } from "./reportShape";
+import { isFailure, latencyOf, type Sample } from "./sample";
 import type { Target } from "./target";
 import { TargetTally } from "./targetTally";
-import { Timeline } from "./timeline";
 
 /** A conclusive request can be sent late, wait out a stall and time out, each within one timeout. One more is a margin. */
 const TIMEOUTS_IN_FLIGHT = 4;
+
+const FIRST_WIDTH_MS = 250;
+const MOST_SPANS = 400;
+
+interface Bucket {
+    readonly latencies: Histogram;
+    failed: number;
+}
+
+const emptyBucket = (): Bucket => ({ latencies: new Histogram(2), failed: 0 });
+
+/** Counts and latencies over time, in at most 400 buckets, whose width doubles as the run gets longer. */
+class Timeline {
+    private width = FIRST_WIDTH_MS;
+    private readonly groups: Record<TimelineSeries["group"], (Bucket | undefined)[]> = { ingress: [], api: [] };
+
+    /** @param start milliseconds since 1970 */
+    constructor(private readonly start: number) {}
+
+    add(sample: Sample): void {
+        this.cover(sample.planned);
+        const buckets = this.groups[sample.kind === "ingress" ? "ingress" : "api"];
+        const bucket = (buckets[Math.max(0, Math.floor((sample.planned - this.start) / this.width))] ??= emptyBucket());
+        bucket.latencies.add(latencyOf(sample));
+        if (isFailure(sample)) bucket.failed += 1;
+    }
+
+    /** Samples after the end count in the last bucket. */
+    until(end: number): ProbeReport["timeline"] {
+        this.cover(end);
+        const spans = Math.ceil(Math.max(1, end - this.start) / this.width);
+        const groups = (["ingress", "api"] as const).filter((group) => this.groups[group].length > 0);
+        return {
+            width: this.width,
+            series: groups.map((group) => {
+                const buckets = regrouped(this.groups[group], (index) => Math.min(index, spans - 1));
+                const all = Array.from({ length: spans }, (_, index) => buckets[index] ?? emptyBucket());
+                const figures = all.map(({ latencies }) => latencies.percentiles());
+                return {
+                    group,
+                    sent: all.map(({ latencies }) => latencies.count),
+                    failed: all.map(({ failed }) => failed),
+                    median: figures.map(({ p50 }) => p50),
+                    worst: figures.map(({ max }) => max),
+                };
+            }),
+        };
+    }
+
+    private cover(time: number): void {
+        for (; time - this.start > MOST_SPANS * this.width; this.width *= 2)
+            for (const group of ["ingress", "api"] as const)
+                this.groups[group] = regrouped(this.groups[group], (index) => Math.floor(index / 2));
+    }
+}
 
 /** What the verdict and the report need of a measurement's samples, updated as they come. */
 export class Tally {
@@ -44,4 +99,15 @@ export class Tally {
         }
         return own;
     }
+}
+
+function regrouped(buckets: readonly (Bucket | undefined)[], newIndex: (index: number) => number): Bucket[] {
+    const result: Bucket[] = [];
+    for (const [index, bucket] of buckets.entries()) {
+        if (bucket === undefined) continue;
+        const sum = (result[newIndex(index)] ??= emptyBucket());
+        sum.latencies.merge(bucket.latencies);
+        sum.failed += bucket.failed;
+    }
+    return result;
 }

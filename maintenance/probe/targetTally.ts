@@ -1,11 +1,21 @@
-import { closedLoop, type ClosedLoop } from "./closedLoop";
-import { decisiveSamples } from "./decisiveSamples";
+import { RECOVERY } from "./announcedOutages";
 import { LOCAL_FAILURES } from "./failureClass";
 import { Histogram } from "./percentiles";
-import { latencyOf, type Sample } from "./sample";
+import { isFailure, latencyOf, type Sample } from "./sample";
 
 /** How often old samples are dropped, in milliseconds of planned time. */
 const PRUNE_EVERY_MS = 10_000;
+
+/** What a sequential probe, with one request at a time, would have reported. */
+interface ClosedLoop {
+    readonly requests: number;
+    readonly failed: number;
+    /** When it would send its next request. */
+    readonly next: number;
+}
+
+/** Milliseconds between a response and the next request. */
+const PAUSE = 1000;
 
 /** The running totals of one target. Memory grows with its failures, but not with its other requests. */
 export class TargetTally {
@@ -60,4 +70,42 @@ export class TargetTally {
 function answerOf({ error, status, fellBack }: Sample): string {
     const outcome = error === null || error === "status" ? String(status ?? "seen") : error;
     return fellBack ? `${outcome} over HTTP/1.1` : outcome;
+}
+
+/**
+ * Replays the samples of new connections as a closed loop: send, wait for the response, pause for a second, repeat.
+ * Availability is often measured that way, but it hides outages, because it sends less while requests hang. It is
+ * reported for comparison only.
+ * @param earlier the replay to continue; samples that it has seen are skipped
+ */
+export function closedLoop(samples: readonly Sample[], earlier?: ClosedLoop): ClosedLoop {
+    let { requests, failed, next } = earlier ?? { requests: 0, failed: 0, next: -Infinity };
+    for (const sample of samples.toSorted((left, right) => left.planned - right.planned)) {
+        if (sample.planned < next) continue;
+        requests += 1;
+        if (!sample.ok) failed += 1;
+        next = sample.end + PAUSE;
+    }
+    return { requests, failed, next };
+}
+
+/**
+ * Drops the samples before `cutoff` that cannot change a verdict, whatever events are learned later. What remains is
+ * each failure, the success that ended its outage on its connection, and the last success that is early enough to show
+ * that the application had recovered from an announced outage before it.
+ * @param samples of one target, by planned time
+ */
+function decisiveSamples(samples: readonly Sample[], cutoff: number): Sample[] {
+    const successes = samples.filter(({ ok }) => ok);
+    const needed = new Set<Sample | undefined>();
+    const failingChannels = new Set<number>();
+    let early = 0;
+    for (const sample of samples) {
+        if (isFailure(sample)) {
+            failingChannels.add(sample.channel);
+            while ((successes[early]?.planned ?? Infinity) + RECOVERY.afterSuccess <= sample.planned) early += 1;
+            needed.add(successes[early - 1]);
+        } else if (sample.judged && failingChannels.delete(sample.channel)) needed.add(sample);
+    }
+    return samples.filter((sample) => sample.planned >= cutoff || isFailure(sample) || needed.has(sample));
 }

@@ -1,10 +1,12 @@
-import { answeringPod } from "./answeringPod";
+import type { IncomingHttpHeaders } from "node:http";
 import type { Call } from "./caller";
-import { isConclusive } from "./conclusive";
-import type { Sample } from "./sample";
+import { isConclusive, type Sample } from "./sample";
 import { SUCCESS } from "./servedStatuses";
 import { stalledBetween } from "./stallTracker";
 import type { Target } from "./target";
+
+/** Bodies in which applications name their pod: `Hostname: web-7d9f` as whoami does, `pod=...`, or such a key in JSON. */
+const IN_BODY = /(?:^|[\s{,])"?(?:hostname|pod|podname|pod_name)"?\s*[:=]\s*"?([a-z0-9][a-z0-9.-]*)/i;
 
 /** A scheduled request: its keep-alive connection, the time at which it is due, and its timeout. */
 export interface Planned {
@@ -54,4 +56,10 @@ function firstLine(body: string): string {
     const line = message ?? body.trimStart().split("\n", 1)[0] ?? "";
     // An error page may repeat the request's URL, or link to a login.
     return line.replace(/(?<=\/\/)[^\s/"']*@|(?<=\S)[?#;][\w%.~-]+=[^\s"'<>]*/g, "").slice(0, 200);
+}
+
+/** The pod that responded, from the header `x-pod` or `x-pod-name` or from the body; null if neither names it. */
+export function answeringPod(headers: IncomingHttpHeaders, body: string): string | null {
+    const header = headers["x-pod"] ?? headers["x-pod-name"];
+    return (Array.isArray(header) ? header[0] : header) ?? IN_BODY.exec(body)?.[1] ?? null;
 }

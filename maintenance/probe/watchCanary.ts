@@ -1,8 +1,7 @@
-import { isConclusive } from "./conclusive";
+import { isConclusive, type Sample } from "./sample";
 import type { KeptWrite, State } from "./keptWrites";
 import type { Dispatch } from "./measurement";
 import type { Api, Recorder } from "./runLanes";
-import type { Sample } from "./sample";
 import { stalledBetween } from "./stallTracker";
 import type { Target } from "./target";
 import { openWatchStream, type WatchStream } from "./watchStream";

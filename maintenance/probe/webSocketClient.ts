@@ -1,9 +1,8 @@
 import type { IncomingMessage } from "node:http";
 import { errorLine } from "../base/errors";
-import { awakeTimeout } from "./awakeTimeout";
+import { awakeTimeout, type Moment } from "./stallTracker";
 import type { Call, Caller } from "./caller";
 import { failureClass } from "./failureClass";
-import type { Moment } from "./stallTracker";
 import { hostHeader, type HttpEndpoint } from "./target";
 import { tlsOptions } from "./tlsConnection";
 

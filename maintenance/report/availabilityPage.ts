@@ -5,7 +5,7 @@ import { markup, Markup } from "./availability/markup";
 import { SCRIPT } from "./availability/script";
 import { STYLE } from "./availability/style";
 import { failureTable, phaseTable, targetTable } from "./availability/tables";
-import { totals } from "./totals";
+import { totals } from "./runVerdict";
 
 /** The Content Security Policy. The page is self-contained, so it may load nothing. */
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'";

@@ -4,8 +4,7 @@ import { applicationLines, formatSessions } from "./applicationWords";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
 import { printable } from "../base/printable";
-import { formatVerdict, scopeLines } from "./runVerdict";
-import { totals } from "./totals";
+import { formatVerdict, scopeLines, totals } from "./runVerdict";
 
 /** How many failures are listed. The report's files have all. */
 const SHOWN = 10;

@@ -1,6 +1,6 @@
 import { cutTo } from "../base/cutTo";
 import { printable } from "../base/printable";
-import type { Drift } from "../ports/drift";
+import type { Drift } from "../ports/recoveryPorts";
 import type { Paint } from "./paint";
 import { verbatim } from "../base/verbatim";
 

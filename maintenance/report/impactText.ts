@@ -1,7 +1,7 @@
 import { PLAN_RULES } from "../../policies/rules/workloadRules";
 import { cutTo } from "../base/cutTo";
 import { printable } from "../base/printable";
-import { ownerLabel } from "../drain/objects/awaitedOwners";
+import { ownerLabel } from "../drain/objects/podOwners";
 import type { Impact } from "../ports/impact";
 
 /** Headings and workloads together. With the title and the last line, they fit a terminal of 24 lines. */

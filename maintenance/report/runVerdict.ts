@@ -1,10 +1,9 @@
-import { MAX_LISTED } from "../base/shortList";
 import { printable } from "../base/printable";
+import { MAX_LISTED } from "../base/shortList";
 import type { AnnouncedOutage } from "../probe/announcedOutages";
 import type { ProbeReport, TargetReport } from "../probe/reportShape";
 import { protocolFigures, formatRequests } from "./applicationWords";
 import { formatLength, plural } from "./availability/words";
-import { totals } from "./totals";
 
 /** The last lines of a run: the applications, the announced outages, the API and the error budget, without a final newline. */
 export function runVerdict(report: ProbeReport): string {
@@ -99,4 +98,18 @@ export function formatVerdict(report: ProbeReport): string {
 
 function excuse({ announcedOutages }: ProbeReport): string {
     return announcedOutages ? "the announced downtime" : "the accepted downtime";
+}
+
+/** Sums over the targets that count against the error budget. */
+interface Totals {
+    /** Conclusive requests. */
+    readonly judged: number;
+    readonly failed: number;
+    readonly notJudged: number;
+}
+
+export function totals({ targets }: Pick<ProbeReport, "targets">): Totals {
+    const counted = targets.filter((target) => target.counted);
+    const sum = (key: "ok" | "failed" | "notJudged") => counted.reduce((total, target) => total + target[key], 0);
+    return { judged: sum("ok") + sum("failed"), failed: sum("failed"), notJudged: sum("notJudged") };
 }

@@ -1,5 +1,4 @@
-import type { InventoryHost } from "../../model/inventory";
-import type { DrainedHost } from "../../model/inventory";
+import type { DrainedHost, InventoryHost } from "../../model/inventory";
 import type { DiagnosedFinding } from "../checks/rootCauses";
 import type { ReplicaCount } from "../ports/components";
 import type { HealthSummary } from "../ports/health";

@@ -1,11 +1,11 @@
 import { QUORATE_VERSION } from "../../model/quorateVersion";
 import { Version } from "../../model/version";
 import { MAX_LISTED, shortList } from "../base/shortList";
-import { withoutHealthyWorkers } from "./healthyWorkers";
+import { WARN_DAYS } from "../ports/certificates";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
-import type { ReportedFinding, StatusReport } from "./statusShape";
 import { SECTIONS } from "./statusSections";
+import type { ReportedFinding, StatusReport } from "./statusShape";
 
 /** The report as text: tables, findings and the verdict, without a final newline. */
 export function statusTable(report: StatusReport, paint: Paint): string {
@@ -86,4 +86,29 @@ function verdict({ cluster, healthy, findings, observedAt }: StatusReport, paint
 
 function count(number: number, noun: string): string {
     return `${number} ${noun}${number === 1 ? "" : "s"}`;
+}
+
+/** The report to print as tables. With many workers, each table keeps only those that have something to report. */
+function withoutHealthyWorkers(report: StatusReport): StatusReport {
+    const { hosts, nodes, certificates, balancerServers } = report;
+    const workers = new Set(hosts.filter(({ role }) => role === "worker").map(({ name }) => name));
+    if (workers.size <= MAX_LISTED) return report;
+    const isUp = (server: StatusReport["balancerServers"][number]) =>
+        server.operational === "up" && server.administrative === "ready";
+    const balancers = new Set(balancerServers.map(({ balancer }) => balancer));
+    const isUpEverywhere = (backend: string, name: string) =>
+        balancerServers.filter((one) => one.backend === backend && one.name === name && isUp(one)).length ===
+        balancers.size;
+    return {
+        ...report,
+        hosts: hosts.filter(
+            ({ name, reachable, units }) =>
+                !workers.has(name) || !reachable || Object.values(units).some((state) => state !== "active"),
+        ),
+        nodes: nodes.filter(({ name, ready, cordoned }) => !workers.has(name) || !ready || cordoned),
+        certificates: certificates.filter(({ host, daysLeft }) => !workers.has(host) || daysLeft < WARN_DAYS),
+        balancerServers: balancerServers.filter(
+            ({ backend, name }) => !workers.has(name) || !isUpEverywhere(backend, name),
+        ),
+    };
 }

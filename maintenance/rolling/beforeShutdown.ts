@@ -1,6 +1,5 @@
 import type { InventoryHost } from "../../model/inventory";
-import { handOverAddress, moveVip } from "../phases/address/handOverAddress";
-import { moveServiceAddresses } from "../phases/address/moveServiceAddresses";
+import { handOverAddress, moveServiceAddresses, moveVip } from "../phases/address/moveAddresses";
 import { stopApiServer } from "../phases/apiServer/stopApiServer";
 import { moveLeaderAway } from "../phases/etcd/moveLeaderAway";
 import { gate } from "../phases/gate/gate";

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { Duration } from "../../model/duration";
 import { errorLine, LockLostError } from "../base/errors";
 import { untilOrLast } from "../base/until";
-import { isServingOwner, kindToAwait, ownerKey } from "../drain/objects/awaitedOwners";
+import { isServingOwner, kindToAwait, ownerKey } from "../drain/objects/podOwners";
 import { markDrained } from "../ports/drains";
 import type { Disrupted, FaultRecord } from "../ports/faultRecord";
 import { distributionOf } from "../ports/distributions/distribution";

@@ -5,7 +5,7 @@ import { BOOT_ID_NOTE } from "../phases/host/rebootHost";
 import type { HostScope } from "../phases/hostScope";
 import { LOCAL_PODS_NOTE } from "../phases/node/localPodsNote";
 import { REACHABLE_NOTE } from "../phases/node/verifyNetwork";
-import { retryUntilAccepted } from "../phases/retryUntilAccepted";
+import { retryUntilAccepted } from "../phases/waits";
 import { FAILED_BEFORE_NOTE, notedKeys, TIMED_OUT_NOTE } from "../phases/verify";
 import { parseWorkloads, WORKLOADS_NOTE } from "../phases/workloadRecord";
 

@@ -1,12 +1,11 @@
 import { ConfigError } from "../../model/configError";
 import { StoredFormatError } from "../../model/storedFormat";
-import { isUpRun } from "../ports/upRun";
+import { isUpRun } from "../ports/runStore";
 import { allPhases } from "../engine/action";
 import { HOOKS } from "./hooks";
 import type { RollingAction } from "./rolling";
 import type { JournalEntry } from "../engine/journal/journal";
-import { isOver, readRun } from "../engine/journal/runEnded";
-import { journalPath, runIds } from "../engine/journal/runFolder";
+import { isOver, journalPath, readRun, runIds } from "../engine/journal/runFolder";
 import { type HostRecord, runState } from "../engine/journal/runState";
 
 type Begin = Extract<JournalEntry, { kind: "run" }>;

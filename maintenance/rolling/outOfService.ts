@@ -6,7 +6,7 @@ import { suggestHost } from "../base/suggestHost";
 import { deadHostAdvice } from "../checks/hostsReachable";
 import type { ClusterPorts } from "../ports/clusterPorts";
 import { drainedText, drainOf } from "../ports/drains";
-import { queryEach } from "../base/queryEach";
+import { queryEach } from "../base/concurrently";
 import type { MaintenanceCluster } from "../engine/session";
 
 /** The options for a cluster that is not entirely healthy. */

@@ -1,7 +1,7 @@
 import { ConfigError } from "../../model/configError";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
 import { drainOf } from "../ports/drains";
-import { zoneOrder } from "../ports/zones";
+import { type DisruptionFacts, zoneOrder } from "../ports/disruptionFacts";
 import { refuseMissingHook } from "../adapters/loadBalancers/hook/refuseMissingHook";
 import { systemClock } from "../base/clock";
 import type { Io } from "../base/io";
@@ -10,7 +10,6 @@ import { shortList } from "../base/shortList";
 import { windowOfRun } from "../base/window";
 import { unknownHostAdvice } from "../base/suggestHost";
 import { onlyOwner } from "../ports/address";
-import type { DisruptionFacts } from "../ports/disruptionFacts";
 import type { RollingContext } from "../phases/hostScope";
 import { laneQueries } from "../probe/observe/laneQueries";
 import { observeLanes } from "../probe/observe/observer";

@@ -4,7 +4,7 @@ import type { PlanRun, Scheduler, Stopped } from "../engine/action";
 import { hostsIn } from "../engine/journal/runState";
 import { plannedHosts, type Step, subjectOf } from "../engine/plan";
 import { reasonToStop } from "../engine/runPlan";
-import { summary } from "../phases/awaitNonePending";
+import { summary } from "../phases/waits";
 import type { RunSettings } from "../phases/runSettings";
 import { alertFindings, type GatedAction, undeferred } from "./preflight/gates";
 import { type Deferral, deferralAdvice, deferrals, isRefusal, timeoutOf } from "./deferrals";

@@ -1,7 +1,7 @@
 import { unlessLockLost } from "../base/errors";
 import type { Phase } from "../base/phase";
 import type { Sequence, Sequences } from "../engine/action";
-import { handOverAddress, mayHaveAddress, moveVip } from "../phases/address/handOverAddress";
+import { handOverAddress, mayHaveAddress, moveVip } from "../phases/address/moveAddresses";
 import type { HostScope } from "../phases/hostScope";
 import { surge } from "../phases/pods/surge";
 

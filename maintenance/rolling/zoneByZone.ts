@@ -1,4 +1,4 @@
-import { byZone, hostZones, type ZoneFacts } from "../ports/zones";
+import { byZone, hostZones, type ZoneFacts } from "../ports/disruptionFacts";
 import type { Step } from "../engine/plan";
 
 /** Gives the steps of one role their zones, and orders them so that a zone is finished before the next one starts. Pure. */

@@ -1,6 +1,5 @@
-import { holderText } from "../../maintenance/ports/lockHolder";
+import { holderText, type LeaseRecord } from "../../maintenance/ports/runStore";
 import { machineName } from "../../maintenance/base/machineName";
-import type { LeaseRecord } from "../../maintenance/ports/runStore";
 
 /** The cluster lock's Lease, just acquired by a process on this machine. */
 export function leaseHeldBy(holder: { readonly runId: string; readonly pid: number }): LeaseRecord {

@@ -6,7 +6,7 @@ import path from "node:path";
 import { inspectSnapshot, type SnapshotInspection } from "../../maintenance/actions/restore/inspectSnapshot";
 import { verifySnapshot } from "../../maintenance/cli/commands/snapshot/runSnapshotVerify";
 import type { SnapshotCluster } from "../../maintenance/ports/findSnapshot";
-import { restoreId } from "../../maintenance/ports/restoreRevision";
+import { restoreId } from "../../maintenance/ports/recoveryPorts";
 import { openRestoreControl } from "../../maintenance/adapters/host/restoreControl";
 import { openSnapshots } from "../../maintenance/adapters/host/snapshotProgram";
 import type { Remote } from "../../maintenance/adapters/ssh/remote";

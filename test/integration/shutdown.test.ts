@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readPodOrder } from "../../maintenance/actions/shutdown/podOrder";
 import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
-import { workloadFaults } from "../../maintenance/drain/clusterFaults";
+import { workloadFaults } from "../../maintenance/drain/podFaults";
 import { infrastructurePods } from "../../maintenance/adapters/kubernetes/clusterWorkloads";
 import { openNodeControl } from "../../maintenance/adapters/kubernetes/nodeControl";
 import { exemptFromWebhooks, restoreWebhooks } from "../../maintenance/adapters/kubernetes/webhookExemptions";

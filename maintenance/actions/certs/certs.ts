@@ -21,24 +21,23 @@ import { settleBefore } from "../../rolling/settle";
 import { withBatchFacts } from "../../checks/facts/disruption/gatherBatchFacts";
 import { gatherDisruptionFacts } from "../../checks/facts/disruption/gatherDisruptionFacts";
 import { readCertificates } from "../../checks/facts/disruption/readCertificates";
-import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
-import { moveServiceAddresses } from "../../phases/address/moveServiceAddresses";
-import { releaseAddress } from "../../phases/address/releaseAddress";
+import { handOverAddress, moveServiceAddresses, moveVip, releaseAddress } from "../../phases/address/moveAddresses";
 import { startApiServer, stopApiServer } from "../../phases/apiServer/stopApiServer";
-import { prepareCertificates } from "../../phases/certificates/prepareCertificates";
-import { verifyCertificates } from "../../phases/certificates/verifyCertificates";
-import { renewBalancer } from "../../phases/certificates/renewBalancer";
-import { renewCertificates } from "../../phases/certificates/renewCertificates";
-import { renewInPlace } from "../../phases/certificates/renewInPlace";
+import {
+    prepareCertificates,
+    renewBalancer,
+    renewCertificates,
+    renewInPlace,
+    verifyCertificates,
+} from "../../phases/certificates/renewal";
 import { awaitMember } from "../../phases/etcd/awaitMember";
 import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
 import { gate } from "../../phases/gate/gate";
 import type { RollingContext } from "../../phases/hostScope";
-import { cordon } from "../../phases/node/cordon";
+import { cordon, uncordon } from "../../phases/node/cordon";
 import { awaitNode } from "../../phases/node/awaitNode";
-import { uncordon } from "../../phases/node/uncordon";
 import { awaitBalancer } from "../../phases/traffic/awaitBalancer";
-import { restoreApi } from "../../phases/traffic/restoreApi";
+import { restoreApi } from "../../phases/traffic/restoreTraffic";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
 import { type CertsFacts, onlyControlPlane, planCerts } from "./planCerts";
 import { certifiedHosts } from "../../checks/facts/topology";

@@ -1,21 +1,30 @@
 import { Duration } from "../../../model/duration";
 import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../model/inventory";
+import type { Remedies } from "../../../model/remedies";
+import { profileOf } from "../../../steps/hostProfile";
 import { findingsOf, withSeverity } from "../../base/check";
-import { renewalGate } from "../../checks/expiredWorkers";
-import { evaluate, reasons } from "../../checks/evaluate";
-import { withReady } from "../../checks/nodesReady";
 import { workerSteps } from "../../checks/disruption/batches";
+import { evaluate, reasons } from "../../checks/evaluate";
+import { renewalGate } from "../../checks/expiredWorkers";
+import { certifiedHosts } from "../../checks/facts/topology";
+import { withReady } from "../../checks/nodesReady";
 import { knownFaults, waitsCanEnd } from "../../drain/checks/faults";
-import type { BatchLimit } from "../../ports/batchLimit";
-import { expiresBy, type HostCertificates } from "../../ports/certificates";
-import { remediesFor } from "../../ports/distributions/distribution";
 import { plannedHosts, type PlanStep, type RunPlan } from "../../engine/plan";
+import type { BatchLimit } from "../../ports/batchLimit";
+import {
+    API_SERVING_CERTIFICATE,
+    type CertificateFacts,
+    expiresBy,
+    type HostCertificates,
+    isAmong,
+    isRenewable,
+    renewerOf,
+} from "../../ports/certificates";
+import type { DisruptionFacts } from "../../ports/disruptionFacts";
+import { remediesFor } from "../../ports/distributions/distribution";
+import type { Planned } from "../../rolling/preflight/check";
 import { oneByOne } from "../../rolling/rolling";
 import { zoneByZone } from "../../rolling/zoneByZone";
-import type { DisruptionFacts } from "../../ports/disruptionFacts";
-import type { Planned } from "../../rolling/preflight/check";
-import { etcdWarnings, externalCaProblems, isAllUnmanaged } from "./unmanaged";
-import { certifiedHosts } from "../../checks/facts/topology";
 
 /** The facts that a renewal is planned from. */
 export interface CertsFacts extends DisruptionFacts {
@@ -127,4 +136,45 @@ function ordered(hosts: readonly InventoryHost[], facts: DisruptionFacts, option
     return (["etcd", "control-plane", "worker", "load-balancer"] as const).flatMap((role) =>
         zoneByZone(role === "worker" ? batched : oneByOne(hosts, role, facts), facts),
     );
+}
+
+/** The certificates that quorate does not renew on another installer's hosts, and how the operator renews them. */
+
+/** The names of the hosts that have such an unmanaged certificate, as a list; empty if there are none. */
+function hostsWithUnmanaged(
+    hosts: readonly InventoryHost[],
+    found: HostCertificates,
+    isMeant: (path: string) => boolean,
+): string {
+    const matches = ({ path, isUnmanaged }: CertificateFacts) => isUnmanaged === true && isMeant(path);
+    const has = (certificates: HostCertificates[string] = []) =>
+        Array.isArray(certificates) && certificates.some(matches);
+    return hosts.flatMap(({ name }) => (has(found[name]) ? name : [])).join(", ");
+}
+
+/** Why no renewal starts if a control plane lacks the key of a CA. */
+function externalCaProblems(hosts: readonly InventoryHost[], found: HostCertificates): string[] {
+    const controlPlanes = hosts.filter(({ role }) => role === "control-plane");
+    const names = hostsWithUnmanaged(controlPlanes, found, (path) => isAmong([API_SERVING_CERTIFICATE], path));
+    if (names === "") return [];
+    return [
+        `ca.key or front-proxy-ca.key is missing on ${names}, so an external CA must sign: create the requests with \`kubeadm certs generate-csr\`, install the signed certificates, then restart the servers with \`quorate reboot\``,
+    ];
+}
+
+/** Whether a renewal has nothing to do on this host, as on one of another installer's external etcd. */
+function isAllUnmanaged(host: InventoryHost, found: HostCertificates): boolean {
+    const certificates = found[host.name];
+    if (profileOf(host).hasManagedPki) return false;
+    return host.role === "etcd" || (typeof certificates === "object" && !certificates.some(isRenewable));
+}
+
+/** Warns about the hosts whose etcd certificates are not renewed. */
+function etcdWarnings(remedies: Remedies, hosts: readonly InventoryHost[], found: HostCertificates): string[] {
+    const names = hostsWithUnmanaged(
+        hosts,
+        found,
+        (path) => path.includes("etcd") && renewerOf(path) !== "not renewable",
+    );
+    return names === "" ? [] : [`etcd's certificates on ${names} are not renewed; ${remedies.renewEtcdCertificates}`];
 }

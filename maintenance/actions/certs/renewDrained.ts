@@ -3,9 +3,9 @@ import { RefusedError } from "../../base/errors";
 import type { HostSequence, Steps } from "../../engine/action";
 import type { RollingAction } from "../../rolling/rolling";
 import { startApiServer } from "../../phases/apiServer/stopApiServer";
-import { verifyCertificates } from "../../phases/certificates/verifyCertificates";
+import { verifyCertificates } from "../../phases/certificates/renewal";
 import type { HostScope } from "../../phases/hostScope";
-import { startMember } from "../../phases/etcd/startMember";
+import { startMember } from "../../phases/etcd/awaitMember";
 import { CERTS } from "./certs";
 
 /**

@@ -3,7 +3,7 @@ import { StoredFormatError } from "../../../model/storedFormat";
 import { ApiError } from "../../ports/apiErrors";
 import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine, LockLostError, RefusedError } from "../../base/errors";
-import { onAllHosts } from "../../base/onAllHosts";
+import { onAllHosts } from "../../base/concurrently";
 import { until } from "../../base/until";
 import { parseWindow } from "../../base/window";
 import { type HostCertificates, NEEDED_TO_SERVE, API_SERVING_CERTIFICATE } from "../../ports/certificates";

@@ -3,7 +3,7 @@ import { errorLine } from "../../base/errors";
 import { shortList } from "../../base/shortList";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import { isHealthyVoter } from "../../ports/etcd";
-import { queryEach } from "../../base/queryEach";
+import { queryEach } from "../../base/concurrently";
 import { hostsOf } from "./plan";
 import type { Trial } from "./verdict";
 

@@ -7,7 +7,7 @@ import { printable } from "../../base/printable";
 import { DeadlineError, until, untilOrLast } from "../../base/until";
 import { isRenewed } from "../../checks/leases";
 import { requireUpdates } from "../../ports/health";
-import { ownerKey } from "../../drain/objects/awaitedOwners";
+import { ownerKey } from "../../drain/objects/podOwners";
 import { baselineOf } from "../../ports/runBaseline";
 import type { LockstepSequence } from "../../engine/action";
 import { gatherDisruptionFacts } from "../../checks/facts/disruption/gatherDisruptionFacts";

@@ -6,7 +6,7 @@ import { refuseMissingHook } from "../../adapters/loadBalancers/hook/refuseMissi
 import { errorLine, RefusedError } from "../../base/errors";
 import { type EtcdMemberView, type EtcdView, isCorrupt, isHealthyVoter, UNIDENTIFIED_MEMBER } from "../../ports/etcd";
 import { lockedCommand } from "../../ports/restore";
-import { restoreId } from "../../ports/restoreRevision";
+import { restoreId } from "../../ports/recoveryPorts";
 import { remediesFor } from "../../ports/distributions/distribution";
 import { type Action, RESUME, type Sequence, singlePhase } from "../../engine/action";
 import type { Step } from "../../engine/plan";

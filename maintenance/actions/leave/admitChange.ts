@@ -1,19 +1,20 @@
-import type { ClusterInventory } from "../../../model/inventory";
+import { type ClusterInventory, inventoryBalancers } from "../../../model/inventory";
 import type { ChangeRequest, LeavingHost } from "../../../model/leaveRequest";
+import { HostKeyError, type RemoteHost, UnreachableError } from "../../adapters/ssh/remote";
 import type { Clock } from "../../base/clock";
-import type { Io } from "../../base/io";
 import { RefusedError } from "../../base/errors";
+import type { Io } from "../../base/io";
 import { StopRequest } from "../../base/stopRequest";
-import type { AddressChanges } from "../../ports/address";
-import { drainedText, type DrainRecord, type DrainStore } from "../../ports/drains";
-import type { NodeReadings } from "../../ports/nodes";
-import type { StoredRestoreState } from "../../ports/restore";
-import type { RunLease } from "../../ports/runStore";
-import { CHANGE_RUN } from "../../ports/upRun";
 import { ClusterLock } from "../../engine/lock/clusterLock";
 import { refuseHostLock } from "../../engine/lock/hostLock";
 import type { HostProgress } from "../../phases/hostScope";
-import { leavingBalancers } from "./leavingBalancers";
+import type { AddressChanges } from "../../ports/address";
+import { drainedText, type DrainRecord, type DrainStore } from "../../ports/drains";
+import { CHANGE_RUN, type RunLease } from "../../ports/runStore";
+import type { NodeReadings } from "../../ports/nodes";
+import type { StoredRestoreState } from "../../ports/restore";
+import type { ReadStoredState } from "./hostState";
+import { ownership } from "./ownership";
 import { type ServingReadings, awaitServing } from "./servingControlPlanes";
 
 /** Access to a cluster through its control planes. */
@@ -86,5 +87,42 @@ function refuseDrainedServers(
             [`${name} was ${drainedText(drain)}`],
             next,
         );
+    }
+}
+
+/**
+ * The names of the load balancers that still run but are no longer configured. Those that are unreachable or belong to
+ * someone else are left to their own removal.
+ * @param recorded the inventory of the last `pulumi up`
+ * @throws RefusedError if no current one would stay: a new one does not receive their advertisements, and would claim
+ * the VIP at once
+ */
+async function leavingBalancers(
+    recorded: ClusterInventory,
+    { cluster, loadBalancers }: Pick<ChangeRequest, "cluster" | "loadBalancers">,
+    storedState: ReadStoredState,
+): Promise<readonly string[]> {
+    const before = inventoryBalancers(recorded);
+    const removed = before.filter(({ name }) => !loadBalancers.includes(name));
+    const serve = await Promise.all(removed.map((host) => isOurs(host, cluster, storedState)));
+    const leaving = removed.filter((_, index) => serve[index]).map(({ name }) => name);
+    if (leaving.length === 0 || removed.length < before.length) return leaving;
+    throw new RefusedError(
+        "replacement of all load balancers at once",
+        [`${leaving.join(" and ")} would keep the VIP until the new ones are there, and these would take it, too`],
+        "keep one of them in `hosts`, and replace it with the next `pulumi up`",
+    );
+}
+
+async function isOurs(
+    host: RemoteHost,
+    cluster: ChangeRequest["cluster"],
+    storedState: ReadStoredState,
+): Promise<boolean> {
+    try {
+        return ownership(host, await storedState(host), cluster).kind === "ours";
+    } catch (error) {
+        if (error instanceof UnreachableError || error instanceof HostKeyError) return false;
+        throw error;
     }
 }

@@ -3,7 +3,7 @@ import type { Duration } from "../../../model/duration";
 import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
 import { EXIT } from "../../base/exitCodes";
 import { SIGTERM_DELAY } from "../../ports/kubelets";
-import { departureRun } from "../../ports/upRun";
+import { departureRun } from "../../ports/runStore";
 import { leaseRequest } from "../../engine/lock/clusterLock";
 import { type Job, type Proposal, run } from "../../engine/run";
 import type { Session } from "../../engine/session";

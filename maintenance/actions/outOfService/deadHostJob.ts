@@ -4,7 +4,7 @@ import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import type { Io } from "../../base/io";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import type { DrainRecord } from "../../ports/drains";
-import { parseHolder } from "../../ports/lockHolder";
+import { parseHolder } from "../../ports/runStore";
 import type { Report } from "../../ports/report";
 import { remediesFor } from "../../ports/distributions/distribution";
 import type { Guard, PlanRun } from "../../engine/action";

@@ -1,36 +1,94 @@
 import { isNode } from "../../../model/hosts";
-import type { Io } from "../../base/io";
-import { operatorAddress } from "../../base/operator";
-import { withoutName } from "../../base/withoutName";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { blocker, type Finding, findingsOf, problem, withSeverity } from "../../base/check";
+import { RollbackError } from "../../base/errors";
+import type { Io } from "../../base/io";
+import { operatorAddress } from "../../base/operator";
+import type { Phase } from "../../base/phase";
+import { DeadlineError } from "../../base/until";
+import { withoutName } from "../../base/withoutName";
 import { GATE } from "../../checks/checks";
-import { deadHostAdvice, timeoutAdvice } from "../../checks/hostsReachable";
 import { evaluate } from "../../checks/evaluate";
+import { gatherDisruptionFacts } from "../../checks/facts/disruption/gatherDisruptionFacts";
+import { deadHostAdvice, timeoutAdvice } from "../../checks/hostsReachable";
 import { surgingPods } from "../../drain/checks/singlePods";
+import type { HostSequence, Steps } from "../../engine/action";
+import { plannedHosts } from "../../engine/plan";
+import type { Job } from "../../engine/run";
+import type { MaintenanceCluster } from "../../engine/session";
+import { handOverAddress, moveVip } from "../../phases/address/moveAddresses";
+import { withdrawAgain } from "../../phases/host/rebootHost";
+import type { HostScope, RollingContext } from "../../phases/hostScope";
+import { writeSettings } from "../../phases/runSettings";
+import { retryUntilAccepted } from "../../phases/waits";
+import { withCachedReads } from "../../ports/clusterPorts";
+import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import { drainedText, type DrainRecord } from "../../ports/drains";
 import { outagesOf } from "../../ports/outages";
 import type { Report } from "../../ports/report";
-import { rollingDowntime } from "../../rolling/rollingDowntime";
+import { BEFORE_SHUTDOWN } from "../../rolling/beforeShutdown";
+import { readDrainSettings, recordDrain } from "../../rolling/drainRecord";
 import { DRAINING, type DrainRequest, drainSettings } from "../../rolling/draining";
-import { declaredGates } from "../../rolling/preflight/gates";
-import { plannedHosts } from "../../engine/plan";
-import { MOVE } from "../../rolling/planText";
 import { rollingJob } from "../../rolling/jobs";
 import { withoutDeclared } from "../../rolling/outOfService";
+import { MOVE } from "../../rolling/planText";
+import { declaredGates } from "../../rolling/preflight/gates";
 import { refuseUnknownHosts, rollingAction } from "../../rolling/rolling";
-import type { Job } from "../../engine/run";
-import type { MaintenanceCluster } from "../../engine/session";
-import { writeSettings } from "../../phases/runSettings";
+import { rollingDowntime } from "../../rolling/rollingDowntime";
 import { settleBefore } from "../../rolling/settle";
-import { BEFORE_SHUTDOWN } from "../../rolling/beforeShutdown";
-import { gatherDisruptionFacts } from "../../checks/facts/disruption/gatherDisruptionFacts";
-import type { DisruptionFacts } from "../../ports/disruptionFacts";
-import type { RollingContext } from "../../phases/hostScope";
-import { drainSequence } from "./drainPhases";
-import { readDrainSettings } from "../../rolling/drainRecord";
 import { UNDRAIN_SEQUENCES } from "./undrainPhases";
-import { withCachedReads } from "../../ports/clusterPorts";
+
+/** Whether an earlier run has drained the host. A rollback may have no API to query. */
+const WAS_DRAINED = "was-drained";
+/** The journal note that the drain is complete. From then on, the operator or a hook may have powered the host off. */
+const HELD_NOTE = "held";
+
+const readRecord: Phase<HostScope> = {
+    name: "read-drain",
+    purpose: "check",
+    title: ({ host }) => `check whether ${host.name} is already drained`,
+    async run(scope) {
+        const { host, ports, notes, settings } = scope;
+        let wasDrained = false;
+        await retryUntilAccepted(
+            scope,
+            { what: "the record of drained hosts", deadline: settings.deadlines.ready },
+            async () => {
+                wasDrained = Object.hasOwn(await ports.drains.read(), host.name);
+            },
+        );
+        await notes.write(WAS_DRAINED, String(wasDrained));
+    },
+};
+
+/**
+ * Records the host as drained, and then cancels the timers that would restart its services. In this order, a host
+ * without those timers always shows in `quorate status`.
+ */
+const hold: Phase<HostScope> = {
+    name: "hold",
+    purpose: "change",
+    title: ({ host }) => `record ${host.name} as drained, and cancel its safety timers`,
+    pending: ({ notes }) => Promise.resolve(notes.read(HELD_NOTE) === undefined),
+    async run(scope) {
+        const { host, ports, notes } = scope;
+        if (notes.read(HELD_NOTE) !== undefined) return;
+        await recordDrain(scope).catch(async (error: unknown) => {
+            // Roll back if admission control rejects the ConfigMap: `quorate resume` and `quorate abort` would fail on
+            // it too.
+            const isRejected = error instanceof DeadlineError && !Object.hasOwn(await ports.drains.read(), host.name);
+            throw isRejected ? new RollbackError(error.message) : error;
+        });
+        await scope.confirmOut();
+        // After a long drain, a safety timer may have started keepalived, which may have taken the VIP back.
+        if ([handOverAddress, moveVip].some((phase) => phase.shouldRun?.(scope))) {
+            if ((await ports.virtualAddress.owners()).includes(host.name)) await handOverAddress.run(scope);
+        }
+        await withdrawAgain(scope);
+        await ports.drains.hold(host.name);
+        await notes.write(HELD_NOTE, "true");
+    },
+};
 
 /** The options of `quorate drain` and `quorate undrain`. */
 export interface HostRequest extends DrainRequest {
@@ -136,4 +194,17 @@ function unreachable(facts: DisruptionFacts, name: string, earlier: DrainRecord[
         : deadHostAdvice(inventoryHost(facts.inventory, name));
     const next = `only a running host can be drained${timeoutAdvice(failure)}; ${otherwise}`;
     return [problem({ subject: name, found: withoutName(failure, name), expected: "", next })];
+}
+
+/** Runs these phases, and leaves the host out of service. The rollback of a repeated drain does not return it. */
+function drainSequence([gates = [], ...rest]: Steps): HostSequence {
+    const unlessDrained = ({ undo, ...phase }: Phase<HostScope>): Phase<HostScope> => ({
+        ...phase,
+        ...(undo && { undo: async (scope) => (scope.notes.read(WAS_DRAINED) === "true" ? undefined : undo(scope)) }),
+    });
+    return {
+        away: [gates, [readRecord], ...rest.map((group) => group.map(unlessDrained))],
+        change: hold,
+        back: [],
+    };
 }

@@ -5,7 +5,7 @@ import { shortList } from "../../base/shortList";
 import { blocker, type Finding, findingsOf } from "../../base/check";
 import { canReplace } from "../../checks/disruption/drainedPeers";
 import { drainedText } from "../../ports/drains";
-import { queryEach } from "../../base/queryEach";
+import { queryEach } from "../../base/concurrently";
 import { lackOfQuorumWithout } from "../../phases/etcd/preflight";
 import { isOtherApiServerReady } from "../../phases/lastChecks";
 import type { PreflightCheck } from "../../rolling/preflight/check";

@@ -1,6 +1,6 @@
 import { isNode } from "../../../model/hosts";
 import type { NodeView } from "../../ports/nodes";
-import { queryEach } from "../../base/queryEach";
+import { queryEach } from "../../base/concurrently";
 import type { HostContext } from "../../phases/hostScope";
 
 /** An unattended repair needs this many other hosts to confirm that they get no response either. */

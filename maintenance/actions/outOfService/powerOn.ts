@@ -4,7 +4,7 @@ import type { Clock } from "../../base/clock";
 import type { Fence } from "../../ports/drains";
 import { isVerified, PowerError } from "../../ports/power";
 import type { HostScope } from "../../phases/hostScope";
-import { retryUntilAccepted } from "../../phases/retryUntilAccepted";
+import { retryUntilAccepted } from "../../phases/waits";
 import { readFence, recordFence } from "../../rolling/drainRecord";
 
 /** A wait times out up to one poll before its deadline. */

@@ -11,7 +11,7 @@ import type { ClusterPorts } from "../../ports/clusterPorts";
 import type { Action, HostSequence } from "../../engine/action";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
-import { handOverAddress, moveVip } from "../../phases/address/handOverAddress";
+import { handOverAddress, moveVip } from "../../phases/address/moveAddresses";
 import { startApiServer, stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
 import { lackOfQuorumWithout } from "../../phases/etcd/preflight";

@@ -5,7 +5,7 @@ import type { ClusterPorts } from "../../ports/clusterPorts";
 import type { DrainRecord } from "../../ports/drains";
 import { SIGTERM_DELAY } from "../../ports/kubelets";
 import type { NodeView } from "../../ports/nodes";
-import { isUpRun } from "../../ports/upRun";
+import { isUpRun } from "../../ports/runStore";
 import { SHUTDOWN_RUN } from "../../ports/wholeCluster";
 import type { Action, PlanRun } from "../../engine/action";
 import type { HostScope } from "../../phases/hostScope";

@@ -7,12 +7,11 @@ import { workerSteps } from "../../checks/disruption/batches";
 import { surgingPods, withoutSurging } from "../../drain/checks/singlePods";
 import type { BatchLimit } from "../../ports/batchLimit";
 import { primariesLast } from "../../drain/evictions/primaries";
-import { zoneOrder } from "../../ports/zones";
+import { type DisruptionFacts, zoneOrder } from "../../ports/disruptionFacts";
 import { selectedHosts } from "../../rolling/draining";
 import type { PlanStep, RunPlan } from "../../engine/plan";
 import { oneByOne } from "../../rolling/rolling";
 import { zoneByZone } from "../../rolling/zoneByZone";
-import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import type { DrainPolicy } from "../../phases/hostScope";
 import type { Planned } from "../../rolling/preflight/check";
 

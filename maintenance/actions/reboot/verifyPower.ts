@@ -10,10 +10,10 @@ import type { HostSequence } from "../../engine/action";
 import { runState } from "../../engine/journal/runState";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster } from "../../engine/session";
-import { queryEach } from "../../base/queryEach";
+import { queryEach } from "../../base/concurrently";
 import { awaitNewBoot, rebootHost, requestRebootOnce } from "../../phases/host/rebootHost";
 import type { HostScope, RollingContext } from "../../phases/hostScope";
-import { retryUntilAccepted } from "../../phases/retryUntilAccepted";
+import { retryUntilAccepted } from "../../phases/waits";
 import { rollingAction } from "../../rolling/rolling";
 import { REBOOT, REBOOT_SEQUENCES, rebootJob, type RebootRequest } from "./reboot";
 

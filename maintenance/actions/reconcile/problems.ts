@@ -6,7 +6,7 @@ import { evaluate, findingText } from "../../checks/evaluate";
 import { virtualAddress } from "../../checks/virtualAddress";
 import type { ServerView } from "../../ports/balancers";
 import type { ClusterPorts } from "../../ports/clusterPorts";
-import type { Drift } from "../../ports/drift";
+import type { Drift } from "../../ports/recoveryPorts";
 import { gatherDisruptionFacts } from "../../checks/facts/disruption/gatherDisruptionFacts";
 
 /** A problem of the cluster, and the hosts whose drift could be its cause. */

@@ -9,7 +9,7 @@ import { refuseUnknownHosts } from "../../rolling/rolling";
 import type { Job } from "../../engine/run";
 import type { MaintenanceCluster, SshCluster } from "../../engine/session";
 import { gatherDrift } from "../../checks/facts/gatherDrift";
-import { queryEach } from "../../base/queryEach";
+import { queryEach } from "../../base/concurrently";
 import { driftText } from "../../report/driftText";
 import { noColours } from "../../report/paint";
 import { RECONCILE, type ReconcileContext } from "./phases";

@@ -2,7 +2,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import type { Clock } from "../../base/clock";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/errors";
-import type { Drift, DriftControl } from "../../ports/drift";
+import type { Drift, DriftControl } from "../../ports/recoveryPorts";
 import type { Step } from "../../engine/plan";
 import type { HostScope } from "../../phases/hostScope";
 

@@ -1,7 +1,7 @@
 import { type ClusterInventory, hasApiServer } from "../../../model/inventory";
 import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errors";
-import { onAllHosts } from "../../base/onAllHosts";
+import { onAllHosts } from "../../base/concurrently";
 import type { Phase } from "../../base/phase";
 import { settableBalancers } from "../../ports/balancers";
 import { distributionOf } from "../../ports/distributions/distribution";

@@ -7,10 +7,9 @@ import { HostKeyError, OtherMachineError, UnreachableError } from "../../adapter
 import { errorLine, RefusedError } from "../../base/errors";
 import { withoutName } from "../../base/withoutName";
 import { readMemberLog } from "../../checks/memberWords";
-import type { RecoveryPorts, Survey } from "../../ports/recoveryPorts";
+import { type RecoveryPorts, restoreId, restoreIdsOf, type Survey } from "../../ports/recoveryPorts";
 import type { Report } from "../../ports/report";
 import { lockedCommand } from "../../ports/restore";
-import { restoreId, restoreIdsOf } from "../../ports/restoreRevision";
 import { RESUME } from "../../engine/action";
 import { hostJob, type Job } from "../../engine/run";
 import type { SshCluster } from "../../engine/session";

@@ -1,12 +1,11 @@
 import { hasMember, inventoryNodes } from "../../../model/inventory";
 import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine, LockLostError, RefusedError } from "../../base/errors";
-import { onAllHosts } from "../../base/onAllHosts";
+import { onAllHosts } from "../../base/concurrently";
 import type { Phase } from "../../base/phase";
 import { shortList } from "../../base/shortList";
-import { servingHosts } from "../../ports/recoveryPorts";
+import { revisionBefore, servingHosts } from "../../ports/recoveryPorts";
 import type { RestoreSource } from "../../ports/restore";
-import { revisionBefore } from "../../ports/restoreRevision";
 import { type Action, RESUME } from "../../engine/action";
 import {
     reportFor,

@@ -1,12 +1,12 @@
 import { Duration } from "../../../model/duration";
 import { inventoryHosts } from "../../../model/inventory";
 import type { Stage } from "../../../steps/rotation/rotationScripts";
-import { onAllHosts } from "../../base/onAllHosts";
+import { onAllHosts } from "../../base/concurrently";
 import type { Phase } from "../../base/phase";
 import { shortList } from "../../base/shortList";
 import type { Milestone } from "../../ports/rotation";
 import type { LockstepSequence, Sequence, Sequences } from "../../engine/action";
-import { prepareCertificates } from "../../phases/certificates/prepareCertificates";
+import { prepareCertificates } from "../../phases/certificates/renewal";
 import { isRenewed } from "../../phases/certificates/renewedNotes";
 import type { HostScope, Scope as AnyScope } from "../../phases/hostScope";
 import { awaitNode } from "../../phases/node/awaitNode";

@@ -9,8 +9,7 @@ import { hasReached, type HostKeys, type RotationProgress } from "../../ports/ro
 import { remediesFor } from "../../ports/distributions/distribution";
 import { certifiedHosts } from "../../checks/facts/topology";
 import type { RollingContext } from "../../phases/hostScope";
-import type { NextStage, RotatedHost } from "./nextStage";
-import { rotatedHosts } from "./settings";
+import { type NextStage, type RotatedHost, rotatedHosts } from "./settings";
 
 // Why a rotation does not start, continue or finish. Each reason says what to do.
 

@@ -13,7 +13,7 @@ import type { RollingContext } from "../../phases/hostScope";
 import { type RunSettings, writeSettings } from "../../phases/runSettings";
 import { leaseJob, type RolePlanner } from "../../rolling/jobs";
 import { type RollingAction, rollingAction } from "../../rolling/rolling";
-import { nextStage, type RotatedHost } from "./nextStage";
+import { nextStage, type Pass, readRotationSettings, type RotatedHost, rotatedHosts } from "./settings";
 import { rotationSequences } from "./phases";
 import {
     absentProblems,
@@ -24,7 +24,6 @@ import {
     undeclaredProblems,
 } from "./problems";
 import { intermediateText, passSteps, passText, rotationWords } from "./rotationText";
-import { type Pass, readRotationSettings, rotatedHosts } from "./settings";
 
 /** Hosts that are inspected concurrently. */
 const PARALLEL = 20;

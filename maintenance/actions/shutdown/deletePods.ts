@@ -4,7 +4,7 @@ import { unlessLockLost } from "../../base/errors";
 import { type EvictablePod, podNames } from "../../ports/pods";
 import type { RunningCluster } from "../../ports/wholeCluster";
 import { acceptedBy, isAccepted } from "../../drain/checks/losses";
-import { noteLosses } from "../../phases/pods/lostState";
+import { noteLosses } from "../../phases/pods/losses";
 import { readPodOrder, type Wave } from "./podOrder";
 import { missingAfter, PARALLEL } from "./shared";
 import { preparation, RETRY, type ShutdownScope, type ShutdownSettings } from "./shutdownContext";

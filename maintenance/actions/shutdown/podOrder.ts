@@ -1,6 +1,6 @@
 import { type Consent, isAccepted, type LossFinding } from "../../drain/checks/losses";
 import { allLosses } from "../../drain/podVerdict";
-import { ownerKey } from "../../drain/objects/awaitedOwners";
+import { ownerKey } from "../../drain/objects/podOwners";
 import type { BudgetView, EvictablePod } from "../../ports/pods";
 import { primaryBudgets } from "../../drain/evictions/primaries";
 import type { InfrastructurePods, RunningCluster } from "../../ports/wholeCluster";

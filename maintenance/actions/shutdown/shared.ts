@@ -13,8 +13,8 @@ import {
     START_COMMAND,
     type WholeCluster,
 } from "../../ports/wholeCluster";
-import { queryEach } from "../../base/queryEach";
-import { summary } from "../../phases/awaitNonePending";
+import { queryEach } from "../../base/concurrently";
+import { summary } from "../../phases/waits";
 import type { HostProgress } from "../../phases/hostScope";
 
 // What `quorate shutdown` and `quorate start` share. Neither stops for a single host, so their waits return what is

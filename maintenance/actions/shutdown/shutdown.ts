@@ -3,16 +3,15 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { errorLine } from "../../base/errors";
 import { shortList } from "../../base/shortList";
 import { podNames } from "../../ports/pods";
-import { lockableHosts, type RecoveryPorts } from "../../ports/recoveryPorts";
+import { lockableHosts, type RecoveryPorts, restoreId } from "../../ports/recoveryPorts";
 import { lockedCommand } from "../../ports/restore";
-import { restoreId } from "../../ports/restoreRevision";
 import { isShutdownLock, type ShutdownRecord, type WholeCluster } from "../../ports/wholeCluster";
 import { findingLines } from "../../base/check";
 import { type Consent, isAccepted, type LossFinding, type OfferedLosses, offerOf } from "../../drain/checks/losses";
 import type { Action } from "../../engine/action";
 import { isUnfinished, type LockState } from "../../engine/lock/hostLock";
 import type { Job, Proposal } from "../../engine/run";
-import { summary } from "../../phases/awaitNonePending";
+import { summary } from "../../phases/waits";
 import {
     byHandWarning,
     canTakeSnapshot,

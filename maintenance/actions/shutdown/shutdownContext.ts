@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { InterruptedError, unlessLockLost } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import type { RunningCluster, ShutdownRecord } from "../../ports/wholeCluster";
-import { summary } from "../../phases/awaitNonePending";
+import { summary } from "../../phases/waits";
 import type { Scope } from "../../phases/hostScope";
 import type { Consent } from "../../drain/checks/losses";
 import type { PodOrder } from "./podOrder";

@@ -4,13 +4,12 @@ import { RefusedError } from "../../base/errors";
 import { shortList } from "../../base/shortList";
 import { untilOrLast } from "../../base/until";
 import { markDrained } from "../../ports/drains";
-import { lockableHosts } from "../../ports/recoveryPorts";
-import { restoreId } from "../../ports/restoreRevision";
+import { lockableHosts, restoreId } from "../../ports/recoveryPorts";
 import { SHUTDOWN_RUN, type ShutdownRecord, type WholeCluster } from "../../ports/wholeCluster";
 import type { Action } from "../../engine/action";
 import type { LockState, Operation } from "../../engine/lock/hostLock";
 import type { Job, Proposal } from "../../engine/run";
-import { summary } from "../../phases/awaitNonePending";
+import { summary } from "../../phases/waits";
 import { refuseUnknownHosts } from "../../rolling/rolling";
 import {
     hasAgent,

@@ -1,7 +1,7 @@
 import { inventoryHosts } from "../../../model/inventory";
 import { blocker, type Finding } from "../../base/check";
 import { FINISH_ROTATION } from "../../ports/rotation";
-import { queryEach } from "../../base/queryEach";
+import { queryEach } from "../../base/concurrently";
 import type { RollingContext } from "../../phases/hostScope";
 import type { UpgradeSettings } from "./settings";
 

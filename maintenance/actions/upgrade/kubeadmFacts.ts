@@ -13,7 +13,7 @@ import {
     tagVersion,
 } from "../../ports/kubeadm";
 import type { Report } from "../../ports/report";
-import { queryEach } from "../../base/queryEach";
+import { queryEach } from "../../base/concurrently";
 import {
     addonTarget,
     etcdTarget,

@@ -11,10 +11,9 @@ import { type Finding, findingsOf, hostFindings } from "../../base/check";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import type { PackageState } from "../../ports/hosts";
 import type { ManualEdit, NodePreview } from "../../ports/kubeadm";
-import type { PackageOffer } from "../../ports/kubernetesPackages";
-import type { ClusterRelease, HostReleases } from "../../ports/releases";
+import type { ClusterRelease, HostReleases, PackageOffer } from "../../ports/releases";
 import type { Report } from "../../ports/report";
-import { queryEach } from "../../base/queryEach";
+import { queryEach } from "../../base/concurrently";
 import type { KubeadmWork, RebootMode } from "./settings";
 
 /** How many hosts are queried concurrently. */

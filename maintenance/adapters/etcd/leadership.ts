@@ -1,7 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { inventoryHosts, inventoryMembers, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
-import type { EtcdStatus } from "../../ports/etcd";
-import type { Leadership } from "../../ports/membership";
+import type { EtcdStatus, Leadership } from "../../ports/etcd";
 import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errors";
 import { until } from "../../base/until";

@@ -1,13 +1,14 @@
+import { z } from "zod";
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { FILL_DEADLINE, showFillScript } from "../../../steps/etcd/etcdScripts";
+import { etcdctlScript } from "../../../steps/etcd/etcdctlCommand";
 import { DEFRAGMENT_DEADLINE, defragmentScript } from "../../../steps/members/defragmentScript";
-import type { EtcdMaintenance, MemberDatabase } from "../../ports/etcdMaintenance";
+import type { EtcdMaintenance, KindSize, MemberDatabase, MemberHash } from "../../ports/etcdMaintenance";
 import { runDetached } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, tail, type ExecResult, type Remote } from "../ssh/remote";
-import { parseFill, parseFirstValue, parseHash } from "./etcdMaintenanceOutput";
-import { etcdctlScript } from "../../../steps/etcd/etcdctlCommand";
+import { read } from "./etcdOutput";
 import { openEtcd } from "./etcdctl";
 import { leaseTime } from "./leaseTime";
 
@@ -25,6 +26,18 @@ const COMPACTED = /required revision has been compacted/;
 
 /** The controller manager renews this Lease every 2 s, so its history maps revisions to times. */
 const LEASE = "/registry/leases/kube-system/kube-controller-manager";
+
+const hashListSchema = z.tuple([z.object({ HashKV: z.object({ hash: z.number(), compact_revision: z.number() }) })]);
+const getSchema = z.object({
+    kvs: z.array(z.object({ mod_revision: z.number(), value: z.string().default("") })).default([]),
+});
+
+/** The value of an etcd key. */
+interface StoredValue {
+    readonly value: Buffer;
+    /** The revision at which it was last written. */
+    readonly revision: number;
+}
 
 /** etcd maintenance over SSH. Each member is queried on its own host. */
 export function openEtcdMaintenance(remote: Remote, inventory: ClusterInventory): EtcdMaintenance {
@@ -126,4 +139,33 @@ async function lastRenewal(
 function succeeded(host: string, command: string, { code, stdout, stderr }: ExecResult): string {
     if (code === 0) return stdout;
     throw new RemoteError(host, `etcdctl ${command} failed with exit status ${code}`, code, tail(stderr, 1));
+}
+
+/**
+ * Parses `etcdctl endpoint hashkv -w json` for one endpoint.
+ * @param revision the requested revision, which etcd 3.5 omits from its response
+ * @throws Error quoting unexpected output
+ */
+function parseHash(text: string, revision: number): MemberHash {
+    const [{ HashKV: response }] = read(hashListSchema, text, "endpoint hashkv");
+    return { hash: response.hash, revision, compactedTo: response.compact_revision };
+}
+
+/**
+ * The first value that `etcdctl get -w json` prints; undefined if there is none.
+ * @throws Error quoting unexpected output
+ */
+function parseFirstValue(text: string): StoredValue | undefined {
+    const [first] = read(getSchema, text, "get").kvs;
+    if (first === undefined) return undefined;
+    return { value: Buffer.from(first.value, "base64"), revision: first.mod_revision };
+}
+
+/** Reads lines `fill COUNT BYTES PREFIX`. */
+function parseFill(text: string): readonly KindSize[] {
+    return [...text.matchAll(/^fill (\d+) (\d+) (\S+)$/gm)].map(([, count, bytes, prefix = ""]) => ({
+        prefix,
+        count: Number(count),
+        bytes: Number(bytes),
+    }));
 }

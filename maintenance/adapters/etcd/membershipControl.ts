@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { SYNC_DEADLINE } from "../../../steps/members/memberScripts";
-import type { MembershipChanges, MembershipReadings } from "../../ports/membership";
+import type { MembershipChanges, MembershipReadings } from "../../ports/etcd";
 import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errors";
 import { until } from "../../base/until";

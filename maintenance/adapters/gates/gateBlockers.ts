@@ -6,7 +6,7 @@ import type { Blocker, HealthReadings, Labels } from "../../ports/health";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
 import { readBody } from "../kubernetes/client/apiRead";
 import { selectorText } from "../../drain/objects/labelSelector";
-import { listPages } from "../kubernetes/client/listPages";
+import { listPages } from "../kubernetes/client/freshReads";
 import { activeAlerts, querySeries, requireResentAlerts } from "./alerts";
 import { type Read, serverReaders } from "./alertServer";
 

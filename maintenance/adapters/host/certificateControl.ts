@@ -1,19 +1,14 @@
 import { Duration } from "../../../model/duration";
 import { layoutOf } from "../../../model/hostLayout";
-import type { ClusterInventory } from "../../../model/inventory";
-import { profileOf } from "../../../steps/hostProfile";
-import type { CertificateControl } from "../../ports/certificates";
-import type { Report } from "../../ports/report";
-import type { Clock } from "../../base/clock";
-import type { ApiCaller } from "../kubernetes/client/apiCaller";
-import { parseKubeadmSettings, readKubeadmSettings } from "../kubernetes/kubeadmSettings";
-import { signKubeletRequest } from "../kubernetes/kubeletSigning";
-import { runDetached, type DetachedStep } from "../ssh/detachedStep";
-import { inventoryHost } from "../ssh/inventoryHost";
-import { execOk, type Remote } from "../ssh/remote";
-import { prepareBalancer } from "./balancerCertificates";
-import { readCertificateFiles } from "./certificateFiles";
-import { BALANCER_DEADLINE, installBalancerScript } from "../../../steps/certificates/balancerScripts";
+import { type ClusterInventory, inventoryHosts } from "../../../model/inventory";
+import {
+    BALANCER_CERTIFICATES,
+    BALANCER_DEADLINE,
+    balancerRequestScript,
+    installBalancerScript,
+    keepForBalancerScript,
+    signForBalancerScript,
+} from "../../../steps/certificates/balancerScripts";
 import {
     IN_PLACE_DEADLINE,
     INSTALL_DEADLINE,
@@ -30,8 +25,21 @@ import {
     SHOW_RENEWAL_CONFIG,
     signKubeletScript,
 } from "../../../steps/certificates/certificateScripts";
+import { profileOf } from "../../../steps/hostProfile";
+import type { Clock } from "../../base/clock";
+import type { CertificateControl } from "../../ports/certificates";
+import type { Report } from "../../ports/report";
+import type { ApiCaller } from "../kubernetes/client/apiCaller";
+import { parseKubeadmSettings, readKubeadmSettings } from "../kubernetes/kubeadmSettings";
+import { signKubeletRequest } from "../kubernetes/kubeletSigning";
+import { runDetached, type DetachedStep } from "../ssh/detachedStep";
+import { inventoryHost } from "../ssh/inventoryHost";
+import { execOk, type Remote } from "../ssh/remote";
+import { readCertificateFiles } from "./certificateFiles";
 
 const SHORT = Duration.seconds(30);
+
+const BALANCER_TIMEOUT = Duration.seconds(15);
 
 const RENEWAL: Omit<DetachedStep, "script"> = {
     unit: "quorate-renew-certificates",
@@ -124,4 +132,23 @@ export function openCertificateControl(
             await change(name, step, report);
         },
     };
+}
+
+/**
+ * Stages new certificates next to a load balancer's current ones. Their keys never leave it; a control plane signs
+ * them.
+ */
+async function prepareBalancer(remote: Remote, inventory: ClusterInventory, name: string): Promise<void> {
+    const balancer = inventoryHost(inventory, name);
+    const [signer] = inventoryHosts(inventory, "control-plane");
+    if (signer === undefined) throw new Error(`no control plane in the inventory; expected one to sign for ${name}`);
+    for (const certificate of BALANCER_CERTIFICATES) {
+        const what = (work: string) => ({
+            timeout: BALANCER_TIMEOUT,
+            what: `${work} the certificate ${certificate.name}`,
+        });
+        const request = await execOk(remote, balancer, balancerRequestScript(certificate), what("requesting"));
+        const signed = await execOk(remote, signer, signForBalancerScript(certificate, request), what("signing"));
+        await execOk(remote, balancer, keepForBalancerScript(certificate, signed), what("keeping"));
+    }
 }

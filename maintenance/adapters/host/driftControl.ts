@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { COMPARE, reconcileScript } from "../../../steps/drift/driftScripts";
 import { errorLine } from "../../base/errors";
-import type { Comparison, Drift, DriftControl } from "../../ports/drift";
+import type { Comparison, Drift, DriftControl } from "../../ports/recoveryPorts";
 import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
 

@@ -12,7 +12,7 @@ import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
 import { UPLOAD_STORE } from "../../../steps/snapshot/snapshotScripts";
 import type { Report } from "../../ports/report";
 import type { RestoreSource } from "../../ports/restore";
-import { revisionBump } from "../../ports/restoreRevision";
+import { revisionBump } from "../../ports/recoveryPorts";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, type Remote } from "../ssh/remote";
 import type { HostScripts } from "./hostScripts";

@@ -37,16 +37,14 @@ import { HostKeyError, type Remote, RemoteError, UnreachableError, execOk } from
 import { parseAddresses } from "./addressOutput";
 import { unreadyApiServer } from "./apiServerOnHost";
 import { stopApiServer } from "./apiServerStop";
-import { parseAutomaticReboots } from "./automaticRebootOutput";
+import { linesOf, parseAutomaticReboots, parseReleases } from "./releaseOutput";
 import { openHostScripts } from "./hostScripts";
 import { openHostTeardown } from "./hostTeardown";
 import type { ClusterMark } from "./storedHostState";
 import { parsePackageState } from "./packageOutput";
-import { parseReleases } from "./releaseOutput";
 import { parseStoredState } from "./restoreOutput";
 import { readSnapshotStatus } from "./snapshotStatus";
 import { readServices } from "./systemd";
-import { linesOf } from "./releaseOutput";
 
 const SHORT = Duration.seconds(10);
 /** For scripts that query the package manager. */

@@ -6,11 +6,10 @@ import { DISCONNECT_KUBELET, RECONNECT_KUBELET } from "../../../steps/kubelet/di
 import { pauseKubeletScript, RESUME_KUBELET } from "../../../steps/kubelet/pauseScripts";
 import type { KubeletControl, PauseResult } from "../../ports/kubelets";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
-import { listPages } from "../kubernetes/client/listPages";
+import { freshReads, listPages } from "../kubernetes/client/freshReads";
 import { restartsAfterOneTimeout } from "../../drain/podRisks";
 import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
-import { freshReads } from "../kubernetes/client/freshReads";
 
 /** The default before Kubernetes 1.32; later versions have 50 s. */
 const DEFAULT_GRACE_PERIOD = "40s";

@@ -7,7 +7,7 @@ import {
     unpackedKubeadm,
 } from "../../../steps/packages/kubernetesScripts";
 import { RefusedError } from "../../base/errors";
-import type { KubernetesPackages, PackageOffer } from "../../ports/kubernetesPackages";
+import type { KubernetesPackages, PackageOffer } from "../../ports/releases";
 import type { Report } from "../../ports/report";
 import type { Remote } from "../ssh/remote";
 import { type HostScripts, openHostScripts } from "./hostScripts";

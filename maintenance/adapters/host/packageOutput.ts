@@ -1,6 +1,5 @@
 import type { PackageState } from "../../ports/hosts";
-import { parseAutomaticReboots } from "./automaticRebootOutput";
-import { linesOf } from "./releaseOutput";
+import { linesOf, parseAutomaticReboots } from "./releaseOutput";
 
 /** Reads showState.sh. */
 export function parsePackageState(output: string): PackageState {

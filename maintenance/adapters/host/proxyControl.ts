@@ -9,7 +9,7 @@ import type { LastSync, ProxyControl } from "../../ports/proxies";
 import { ApiError, CONFLICT, orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
 import { writeJson } from "../kubernetes/client/apiRead";
-import { listPages } from "../kubernetes/client/listPages";
+import { listPages } from "../kubernetes/client/freshReads";
 import { serves } from "../../drain/objects/podView";
 import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";

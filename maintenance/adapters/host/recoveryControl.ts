@@ -13,7 +13,7 @@ import {
 } from "../../../steps/recover/recoverScripts";
 import { forgetApiServersScript } from "../../../steps/restore/restoreScripts";
 import type { Recovery } from "../../ports/recovery";
-import { revisionBump } from "../../ports/restoreRevision";
+import { revisionBump } from "../../ports/recoveryPorts";
 import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
 

@@ -20,7 +20,7 @@ import {
     showRestoresScript,
     waitForLeadersScript,
 } from "../../../steps/restore/restoreScripts";
-import { revisionBump } from "../../ports/restoreRevision";
+import { revisionBump } from "../../ports/recoveryPorts";
 import type { RestoreChanges, RestoreReadings, RestoreSource } from "../../ports/restore";
 import type { Report } from "../../ports/report";
 import { errorLine } from "../../base/errors";

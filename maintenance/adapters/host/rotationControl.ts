@@ -1,27 +1,38 @@
 import { randomBytes, X509Certificate } from "node:crypto";
 import pLimit from "p-limit";
+import { z } from "zod";
 import { Duration } from "../../../model/duration";
 import { type ClusterInventory, inventoryHosts } from "../../../model/inventory";
+import { refuseNewerFormat, StoredFormatError } from "../../../model/storedFormat";
 import { KEY_PREFIX, ROTATION } from "../../../steps/keys/keyFunctions";
+import { STAGES } from "../../../steps/rotation/rotationScripts";
 import * as scripts from "../../../steps/rotation/rotationScripts";
 import { shellQuote } from "../../../steps/shellQuote";
 import { errorLine } from "../../base/errors";
-import { onAllHosts } from "../../base/onAllHosts";
+import { onAllHosts } from "../../base/concurrently";
 import { missingProviders } from "../../ports/encryptionConfiguration";
 import { encryptedResources, encryptionStages } from "../../ports/encryptionStages";
-import type { RotationControl } from "../../ports/rotation";
+import { type HostKeys, MILESTONES, type RotationControl, type RotationProgress } from "../../ports/rotation";
 import type { KubeconfigUser } from "../kubernetes/client/kubeconfigUser";
 import { signingKeyOf } from "../kubernetes/client/serviceAccountToken";
 import { execOk, type Remote } from "../ssh/remote";
 import { certificatesIn } from "./certificateFiles";
 import { openHostScripts } from "./hostScripts";
-import { parseHostKeys, parseProgress, valuesOf } from "./rotationOutput";
 
 const SHORT = Duration.seconds(90);
 /** Hosts that receive their files concurrently. */
 const PARALLEL = 20;
 /** Every provider accepts keys of this length. */
 const KEY_BYTES = 32;
+
+const progressSchema = z.object({
+    id: z.string().regex(/^[\w-]+$/),
+    scope: z.enum(["all", "encryption"]),
+    generation: z.coerce.number().int().optional(),
+    newCaHash: z.string().optional(),
+    applied: z.enum(STAGES).optional(),
+    done: z.enum(MILESTONES).optional(),
+});
 
 /** The keys of a cluster, over SSH. Private keys pass through this process's memory, and only on standard input and output. */
 export function openRotationControl(
@@ -127,4 +138,34 @@ async function isSignedBy(old: string, { clientCertificate, credentials }: Kubec
         return certificatesIn(old).some(({ publicKey }) => new X509Certificate(clientCertificate).verify(publicKey));
     const token = /Bearer (\S+)/.exec(Object.values((await credentials()).headers).join("\n"))?.[1] ?? "";
     return signingKeyOf(token) === old.trim().split("\n").at(-1);
+}
+
+/** The rest of each line that starts with this word. */
+function valuesOf(stdout: string, word: string): string[] {
+    return stdout.split("\n").flatMap((line) => (line.startsWith(`${word} `) ? [line.slice(word.length + 1)] : []));
+}
+
+/** Parses the output of `SHOW_PROGRESS`. @throws StoredFormatError if the files are newer or damaged */
+export function parseProgress(stdout: string, host: string): RotationProgress | undefined {
+    const [format, id, scope, generation, newCaHash, applied, done] = [
+        ...["format", "id", "scope", "generation", "new-ca", "applied", "done"],
+    ].map((word) => valuesOf(stdout, word)[0]);
+    if (format === undefined) return undefined;
+    const subject = `${ROTATION.rotation} on ${host}`;
+    refuseNewerFormat("rotation", { format }, subject);
+    const { data } = progressSchema.safeParse({ id, scope, generation, newCaHash, applied, done });
+    if (data !== undefined) return data;
+    throw new StoredFormatError(subject, "(whole)", "is damaged; delete it, and `quorate rotate` copies it again");
+}
+
+/** Parses the output of `inspectScript`. @throws StoredFormatError */
+export function parseHostKeys(stdout: string, host: string): HostKeys {
+    return {
+        progress: parseProgress(stdout, host),
+        caHash: valuesOf(stdout, "ca")[0],
+        identity: valuesOf(stdout, "identity")[0],
+        intermediates: valuesOf(stdout, "intermediate"),
+        problems: valuesOf(stdout, "problem"),
+        old: valuesOf(stdout, "old"),
+    };
 }

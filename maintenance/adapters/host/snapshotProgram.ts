@@ -1,5 +1,11 @@
-import { inventoryHosts } from "../../../model/inventory";
+import { layoutOf } from "../../../model/hostLayout";
+import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../model/inventory";
+import { shellQuote } from "../../../steps/shellQuote";
 import { keyFingerprintsScript } from "../../../steps/snapshot/snapshotScripts";
+import { EXTRACT_COMMAND } from "../../../steps/snapshot/uninstalledProgram";
+import { errorLine } from "../../base/errors";
+import { distributionOf } from "../../ports/distributions/distribution";
+import { missingProviders } from "../../ports/encryptionConfiguration";
 import {
     bundleOf,
     type PlaceContents,
@@ -7,10 +13,7 @@ import {
     type SnapshotPlace,
     type Snapshots,
 } from "../../ports/snapshots";
-import { errorLine } from "../../base/errors";
-import { distributionOf } from "../../ports/distributions/distribution";
-import { execOk, RemoteError, tail, type Remote, type RemoteHost } from "../ssh/remote";
-import { encryptionProblems } from "./encryptionFiles";
+import { execOk, type Remote, RemoteError, type RemoteHost, tail, UnreachableError } from "../ssh/remote";
 import { LONG, SnapshotCaller, type SnapshotCallerOptions } from "./snapshotCaller";
 import { withSnapshotOn } from "./snapshotFile";
 import { headerFor } from "./snapshotHeader";
@@ -118,4 +121,36 @@ export async function openingKey(
         },
     );
     return [recipient, String(ownLength), header.toString("base64")];
+}
+
+/**
+ * Why API servers of another installer could not read a snapshot's objects, and what to do. Their files are never changed, and are read
+ * only into memory. An unreachable host is skipped; a restore refuses it anyway.
+ * @param taken the snapshot's encryption file; empty if it has none
+ */
+async function encryptionProblems(remote: Remote, inventory: ClusterInventory, taken: string): Promise<string[]> {
+    const hosts = inventoryHosts(inventory, "control-plane");
+    const found = await Promise.all(
+        hosts.map(async (host) => ({ host, problem: await problemOn(remote, host, taken) })),
+    );
+    const failing = found.filter(({ problem }) => problem !== "");
+    return [...Map.groupBy(failing, ({ problem }) => problem)].map(
+        ([problem, same]) => `on ${same.map(({ host }) => host.name).join(", ")}, ${problem}`,
+    );
+}
+
+async function problemOn(remote: Remote, host: InventoryHost, taken: string): Promise<string> {
+    const file = layoutOf(host).encryptionFile;
+    try {
+        const options = { what: `reading ${file}`, isOutputSecret: true };
+        const current = file === undefined ? "" : await execOk(remote, host, `cat ${shellQuote(file)}`, options);
+        const missing = missingProviders(taken, current).join(", ");
+        if (missing === "") return "";
+        const source = `\`${EXTRACT_COMMAND}O quorate/encryption.yaml\` prints the snapshot's file after \`quorate snapshot pull\``;
+        if (file === undefined)
+            return `no encryption file is configured, and the snapshot needs ${missing}: set --encryption-provider-config and layout.encryptionFile (${source})`;
+        return `${file} lacks ${missing}, which the snapshot needs: add that after the current providers and keys${taken === "" ? "" : ` (${source})`}`;
+    } catch (error) {
+        return error instanceof UnreachableError ? "" : `the encryption keys cannot be compared: ${errorLine(error)}`;
+    }
 }

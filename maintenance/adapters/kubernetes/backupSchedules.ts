@@ -3,9 +3,8 @@ import { matchesWildcard } from "../../../model/matchesWildcard";
 import type { BackupSchedule, EndedBackup } from "../../ports/components";
 import { orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
-import { freshReads } from "./client/freshReads";
+import { freshReads, listPages } from "./client/freshReads";
 import { labelTest } from "../../drain/objects/labelSelector";
-import { listPages } from "./client/listPages";
 import { qualifiedName } from "../../drain/objects/podView";
 
 interface Metadata {

@@ -1,7 +1,7 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import type { InfrastructurePods } from "../../ports/wholeCluster";
 import type { ApiCaller } from "./client/apiCaller";
-import { readEach } from "../../base/readEach";
+import { readEach } from "../../base/concurrently";
 import { freshReads } from "./client/freshReads";
 import { failClosedWebhooks } from "./webhookBackends";
 

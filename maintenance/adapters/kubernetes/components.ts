@@ -3,10 +3,9 @@ import type { ReplicaCount, ComponentReadings } from "../../ports/components";
 import type { ApiCaller } from "./client/apiCaller";
 import { readJson } from "./client/apiRead";
 import { readBackupSchedules } from "./backupSchedules";
-import { readEach } from "../../base/readEach";
+import { readEach } from "../../base/concurrently";
 import { freshReads } from "./client/freshReads";
-import { componentCrashes } from "./componentCrashes";
-import { sandboxFailures } from "./sandboxFailures";
+import { componentCrashes, sandboxFailures } from "./componentCrashes";
 import { isReady } from "../../drain/objects/podView";
 
 /** Components over the Kubernetes API. */

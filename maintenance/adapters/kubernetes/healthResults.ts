@@ -6,9 +6,9 @@ import { orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
 import { collectionPath, orUnreadable, resourcesOf } from "./client/apiResources";
 import type { MetadataOnly } from "../../ports/clusterReads";
-import { readEach } from "../../base/readEach";
+import { readEach } from "../../base/concurrently";
 import { selectorText } from "../../drain/objects/labelSelector";
-import { listPages } from "./client/listPages";
+import { listPages } from "./client/freshReads";
 
 /** Evaluates the built-in and the declared health checks. @throws NoAnswerError when no API server responds */
 export async function healthResults(

@@ -6,8 +6,7 @@ import { errorLine } from "../../base/errors";
 import { until } from "../../base/until";
 import { ApiError, CONFLICT, NoAnswerError } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
-import { readJson, writeJson } from "./client/apiRead";
-import { retryOnConflict } from "./client/retryOnConflict";
+import { readJson, retryOnConflict, writeJson } from "./client/apiRead";
 
 /** The controller manager signs the request, and may first have to elect a new leader. */
 const DEADLINE = Duration.seconds(90);

@@ -10,13 +10,12 @@ import type {
 import { EXCLUSION } from "../../ports/nodes";
 import type { LoadBalancedService } from "../../ports/services";
 import type { ApiCaller } from "./client/apiCaller";
-import { readEach } from "../../base/readEach";
-import { freshReads } from "./client/freshReads";
+import { readEach } from "../../base/concurrently";
+import { freshReads, listPages } from "./client/freshReads";
 import { labelTest } from "../../drain/objects/labelSelector";
 import { endpointSlices } from "../../drain/objects/endpoints";
 import { controllerOf, isReady, serves } from "../../drain/objects/podView";
 import { orEmpty } from "../../ports/apiErrors";
-import { listPages } from "./client/listPages";
 
 const METALLB = "/apis/metallb.io/v1beta1";
 const POOL_ANNOTATION = "metallb.io/ip-allocated-from-pool";

@@ -4,7 +4,7 @@ import { settableBalancers } from "../../ports/balancers";
 import type { MovableIngress } from "../../ports/services";
 import type { ApiCaller } from "./client/apiCaller";
 import type { ClusterReads } from "../../ports/clusterReads";
-import { readEach } from "../../base/readEach";
+import { readEach } from "../../base/concurrently";
 import { freshReads } from "./client/freshReads";
 import { labelTest } from "../../drain/objects/labelSelector";
 import { belongsToNode, hostPorts, isReady, isActive } from "../../drain/objects/podView";

@@ -14,31 +14,29 @@ import {
 import { orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
 import { attachedVolumes } from "../../drain/volumes/attachedVolumes";
-import { retryOnConflict } from "./client/retryOnConflict";
-import { patchBody, readJson, writeJson } from "./client/apiRead";
+import { patchBody, readJson, retryOnConflict, writeJson } from "./client/apiRead";
 import type { ClusterReads, MetadataOnly } from "../../ports/clusterReads";
-import { freshReads, METADATA_ONLY } from "./client/freshReads";
-import { listPages } from "./client/listPages";
+import { freshReads, listPages, METADATA_ONLY } from "./client/freshReads";
 import { missingLocalPods, nodeLocalPods, unreadyLocalPods, localPodKey } from "../../drain/nodeWork";
 import { nodeFacts, lacksFlannel } from "./node";
-import { podsOnNodes } from "../../drain/objects/podsOnNodes";
-import { deletePod } from "./podDeletion";
 import {
-    CORDON_TAINT,
-    NOTHING,
     belongsToNode,
+    CORDON_TAINT,
+    identityOf,
     isEndedByShutdown,
     isFinished,
     isMirror,
+    NOTHING,
+    podsOnNodes,
+    qualifiedName,
     readResources,
     requestsOf,
     sum,
-    identityOf,
-    qualifiedName,
 } from "../../drain/objects/podView";
+import { deletePod } from "./podDeletion";
 import { readRebooters } from "./rebooters";
 import { readRemediators } from "./remediation";
-import { strandedPods } from "../../drain/strandedPods";
+import { strandedPods } from "../../drain/endingPods";
 
 /** Taints nodes that are still to be rebooted, so that the scheduler prefers the others. */
 export const AVOIDED_TAINT = "quorate.dev/reboot-pending";

@@ -2,9 +2,8 @@ import type { V1Container, V1DaemonSet } from "@kubernetes/client-node";
 import type { Rebooter } from "../../ports/nodes";
 import { ApiError, NOT_FOUND, orUndefined, FORBIDDEN } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
-import { readJson } from "./client/apiRead";
+import { listedIn, readJson } from "./client/apiRead";
 import type { ClusterReads } from "../../ports/clusterReads";
-import { listedIn } from "./client/listResponse";
 
 const UPGRADE_API = "/apis/upgrade.cattle.io/v1";
 const PLANS = `${UPGRADE_API}/plans`;

@@ -5,7 +5,7 @@ import type { ApiCaller } from "./client/apiCaller";
 import { readJson } from "./client/apiRead";
 import type { ClusterReads } from "../../ports/clusterReads";
 import { labelTest } from "../../drain/objects/labelSelector";
-import { listPages } from "./client/listPages";
+import { listPages } from "./client/freshReads";
 
 const MEDIK8S = "/apis/remediation.medik8s.io/v1alpha1";
 /** Cluster API sets these on the Node of each Machine. */

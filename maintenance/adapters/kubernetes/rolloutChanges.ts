@@ -1,14 +1,12 @@
 import type { V1Deployment } from "@kubernetes/client-node";
 import { createHash } from "node:crypto";
-import { ownerKey } from "../../drain/objects/awaitedOwners";
+import { ownerKey } from "../../drain/objects/podOwners";
 import type { RolloutChanges } from "../../ports/rollouts";
 import { ApiError, CONFLICT, NoAnswerError, orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
-import { patchBody } from "./client/apiRead";
-import { freshReads } from "./client/freshReads";
+import { patchBody, retryOnConflict } from "./client/apiRead";
+import { freshReads, listPages } from "./client/freshReads";
 import { RESTARTED_AT, restartedAt } from "./deployment";
-import { listPages } from "./client/listPages";
-import { retryOnConflict } from "./client/retryOnConflict";
 import { deploymentOf, isStaying, lacking } from "./rolloutStatus";
 
 /**

@@ -3,9 +3,8 @@ import { Version } from "../../../model/version";
 import { orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
 import { readJson } from "./client/apiRead";
-import { readEach } from "../../base/readEach";
-import { METADATA_ONLY } from "./client/freshReads";
-import { listPages } from "./client/listPages";
+import { readEach } from "../../base/concurrently";
+import { listPages, METADATA_ONLY } from "./client/freshReads";
 
 /** A resource in an API version that Kubernetes stops serving. */
 export interface RemovedApi {

@@ -1,10 +1,9 @@
 import type { V1CustomResourceDefinition, V1ValidatingWebhookConfiguration } from "@kubernetes/client-node";
 import type { ApiCaller } from "./client/apiCaller";
-import { readEach } from "../../base/readEach";
+import { readEach } from "../../base/concurrently";
 import { parseLean } from "./client/leanJson";
-import { listPages } from "./client/listPages";
-import { listedIn } from "./client/listResponse";
-import { freshReads } from "./client/freshReads";
+import { freshReads, listPages } from "./client/freshReads";
+import { listedIn } from "./client/apiRead";
 import type { ClusterReads } from "../../ports/clusterReads";
 import { slicesOf } from "../../drain/objects/endpoints";
 

@@ -1,9 +1,8 @@
 import type { V1ValidatingWebhook, V1ValidatingWebhookConfiguration } from "@kubernetes/client-node";
 import { errorLine } from "../../base/errors";
-import { createBody, patchBody } from "./client/apiRead";
+import { createBody, patchBody, retryOnConflict } from "./client/apiRead";
 import type { ApiCaller } from "./client/apiCaller";
-import { listPages } from "./client/listPages";
-import { retryOnConflict } from "./client/retryOnConflict";
+import { listPages } from "./client/freshReads";
 
 // A webhook that fails closed on Nodes blocks the uncordon, and kubelet's registration, that its own pods need to start.
 // One that also matches Leases keeps the scheduler from running. No webhook is called for a webhook configuration.

@@ -1,3 +1,6 @@
+import { Duration } from "../../../model/duration";
+import type { ClusterInventory } from "../../../model/inventory";
+import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errors";
 import type {
     BalancerControl,
@@ -6,6 +9,9 @@ import type {
     ServerAdminState,
     ServerView,
 } from "../../ports/balancers";
+import type { ApiCaller } from "../kubernetes/client/apiCaller";
+import { inventoryHost } from "../ssh/inventoryHost";
+import { execOk, type Remote } from "../ssh/remote";
 import { serverViews } from "./serverViews";
 
 /** The servers of one host in the backends of one purpose. */
@@ -58,4 +64,20 @@ export function controlAll(balancers: readonly Balancer[]): Omit<BalancerControl
             (await onAll((each) => each.endApiConnections(host))).reduce((sum, count) => sum + count, 0),
         endIngressConnections: async (host) => void (await onAll(async (each) => each.endIngressConnections?.(host))),
     };
+}
+
+/** The dependencies of the load balancer and VIP adapters. */
+export interface EndpointContext {
+    readonly remote: Remote;
+    readonly inventory: ClusterInventory;
+    readonly clock: Clock;
+    /** Missing where a command must work without the API. */
+    readonly api?: ApiCaller;
+    /** Receives conditions that are not errors, but may make requests fail. */
+    readonly warn?: (line: string) => void;
+}
+
+/** Runs a short script on a host. */
+export function runOn({ remote, inventory }: EndpointContext, host: string, script: string, what: string) {
+    return execOk(remote, inventoryHost(inventory, host), script, { timeout: Duration.seconds(10), what });
 }

@@ -17,9 +17,8 @@ import { inventoryHost } from "../ssh/inventoryHost";
 import { unlessUnreachable } from "../ssh/remote";
 import type { Report } from "../../ports/report";
 import { AGE_LIMIT_ADVICE } from "./connectionAge";
-import { type EndpointContext, runOn } from "./context";
-import { addressesOf, possibleOwners, vipOwners } from "./owners";
-import type { Vip } from "./vip";
+import { type EndpointContext, runOn } from "./balancer";
+import { addressesOf, possibleOwners, type Vip, vipOwners } from "./vip";
 
 /**
  * The timeout for the VIP to move. keepalived moves it after three missed advertisements, which by default are at most

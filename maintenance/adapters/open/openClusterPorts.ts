@@ -1,35 +1,42 @@
 import type { Duration } from "../../../model/duration";
+import { orUndefined } from "../../ports/apiErrors";
 import type { ClusterPorts, ClusterPortsOptions } from "../../ports/clusterPorts";
+import { distributionOf } from "../../ports/distributions/distribution";
 import { openClusterEtcd } from "../etcd/emptyCluster";
-import { openDrainedServices } from "../host/drainedServices";
-import { openApiCaller, openServerCaller } from "../kubernetes/client/apiCaller";
-import { openCertificateControl } from "../host/certificateControl";
 import { openEtcdControl } from "../etcd/etcdControl";
 import { gateBlockers } from "../gates/gateBlockers";
+import { openCertificateControl } from "../host/certificateControl";
+import { openDrainedServices } from "../host/drainedServices";
 import { openHostControl } from "../host/hostControl";
 import { openKubeletControl } from "../host/kubeletControl";
+import { openKubernetesPackages } from "../host/kubernetesPackages";
 import { openPackageControl } from "../host/packageControl";
 import { openProxyControl } from "../host/proxyControl";
-import { openSigner } from "../host/signer";
+import { openAddonControl, openReleaseControl } from "../host/releaseControl";
 import { openRotationControl } from "../host/rotationControl";
-import { openUpgradePorts } from "./openUpgradePorts";
+import { openSigner } from "../host/signer";
+import type { SnapshotCallerOptions } from "../host/snapshotCaller";
+import type { ReadObject } from "../kubeadm/clusterObjects";
+import { openKubeadmControl } from "../kubeadm/kubeadmControl";
+import { kubeadmAddons, kubeadmReleases } from "../kubeadm/kubeadmReleases";
 import { readReadiness } from "../kubernetes/apiServer";
+import { type ApiCaller, openApiCaller, openServerCaller } from "../kubernetes/client/apiCaller";
+import { readJson } from "../kubernetes/client/apiRead";
 import { freshReads } from "../kubernetes/client/freshReads";
+import { apiServers, type ClusterAccess } from "../kubernetes/client/kubeconfig";
+import { sharedReads } from "../kubernetes/client/sharedReads";
 import { openComponents } from "../kubernetes/components";
 import { healthResults } from "../kubernetes/healthResults";
-import { apiServers } from "../kubernetes/client/apiUrls";
-import type { ClusterAccess } from "../kubernetes/client/kubeconfig";
 import { openLeaders } from "../kubernetes/leaderLeases";
 import { openNodeControl } from "../kubernetes/nodeControl";
 import { openPodControl } from "../kubernetes/podControl";
-import { openPowerControl } from "../power/powerControl";
-import type { Remote } from "../ssh/remote";
 import { openRolloutControl } from "../kubernetes/rolloutControl";
 import { openDrainStore, openFaultStore, openPowerStore, openRunLease, openRunMirror } from "../kubernetes/runRecords";
-import { openUnattendedStore } from "../kubernetes/unattendedStore";
 import { openServiceReadings } from "../kubernetes/serviceReadings";
-import { sharedReads } from "../kubernetes/client/sharedReads";
+import { openUnattendedStore } from "../kubernetes/unattendedStore";
 import { endpointPorts } from "../loadBalancers/endpoint";
+import { openPowerControl } from "../power/powerControl";
+import type { Remote } from "../ssh/remote";
 
 /** The settings of the real ports. */
 export interface OpenClusterPortsOptions extends ClusterPortsOptions {
@@ -84,5 +91,24 @@ export function openClusterPorts(
             const reads = sharedReads(freshReads(api), clock);
             return { reads, nodes: openNodeControl(api, reads), rollouts: openRolloutControl(api, reads) };
         },
+    };
+}
+
+/** The ports that change a cluster's version: to the release that its stack declares, or else to one from packages. */
+function openUpgradePorts(
+    remote: Remote,
+    context: SnapshotCallerOptions,
+    api: ApiCaller,
+): Pick<ClusterPorts, "releases" | "addons" | "kubeadm" | "kubernetesPackages"> {
+    const { inventory } = context;
+    const read: ReadObject = (path) => orUndefined(readJson(api, path));
+    const access = { remote, inventory, read, packages: openKubernetesPackages(remote, inventory) };
+    const [releases, addons] = [openReleaseControl(remote, context, api), openAddonControl(remote, inventory)];
+    return {
+        kubeadm: openKubeadmControl(remote, inventory, read),
+        kubernetesPackages: access.packages,
+        ...(distributionOf(inventory).declaresVersions
+            ? { releases, addons }
+            : { releases: kubeadmReleases(releases, access), addons: kubeadmAddons(addons, access) }),
     };
 }

@@ -2,20 +2,23 @@ import type { V1Ingress } from "@kubernetes/client-node";
 import type { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { ACTIVE_FAULT, CLEAR_FAULT, faultScript, injectScript } from "../../../steps/drill/faultScripts";
+import { systemClock } from "../../base/clock";
+import { slicesOf } from "../../drain/objects/endpoints";
+import { onlyOwner } from "../../ports/address";
 import type { Application, FaultControl } from "../../ports/faults";
+import type { LaneSources } from "../../ports/laneSources";
+import { openEtcdLeader } from "../etcd/etcdLeader";
 import { openEtcd } from "../etcd/etcdctl";
 import { memberStatuses } from "../etcd/leadership";
 import { openHostScripts } from "../host/hostScripts";
 import { type ApiCaller, openApiCaller, openServerCaller } from "../kubernetes/client/apiCaller";
-import type { ClusterAccess } from "../kubernetes/client/kubeconfig";
-import { listPages } from "../kubernetes/client/listPages";
+import { freshReads, listPages } from "../kubernetes/client/freshReads";
+import { apiServers, type ClusterAccess } from "../kubernetes/client/kubeconfig";
+import { nodeStates } from "../kubernetes/nodeStates";
 import { startOverload } from "../kubernetes/overload";
-import { apiServers } from "../kubernetes/client/apiUrls";
-import { openLaneSources } from "./openLaneSources";
+import { endpointPorts } from "../loadBalancers/endpoint";
 import { inventoryHost } from "../ssh/inventoryHost";
 import type { Remote } from "../ssh/remote";
-import { slicesOf } from "../../drain/objects/endpoints";
-import { freshReads } from "../kubernetes/client/freshReads";
 
 /** Injects faults over SSH. @param timeout the timeout of each request */
 export function openFaultControl(
@@ -71,4 +74,24 @@ async function applicationAt(api: ApiCaller, host: string, path: string): Promis
     const slices = await slicesOf(freshReads(api), route.namespace, route.name);
     const ready = slices.flatMap(({ endpoints }) => endpoints ?? []).filter(({ conditions }) => conditions?.ready);
     return { service: `${route.namespace}/${route.name}`, nodes: ready.map(({ nodeName = "" }) => nodeName) };
+}
+
+/**
+ * Opens the sources of the availability report's lanes, over the run's connections.
+ * @param timeout for each Kubernetes API request
+ */
+export function openLaneSources(
+    remote: Remote,
+    access: ClusterAccess,
+    inventory: ClusterInventory,
+    timeout: Duration,
+): LaneSources {
+    const { balancers, virtualAddress } = endpointPorts({ remote, inventory, clock: systemClock });
+    const api = openApiCaller(access, apiServers(access, inventory), timeout);
+    return {
+        balancers: () => balancers.observe(),
+        addressOwner: async () => onlyOwner(await virtualAddress.owners()),
+        etcdLeader: openEtcdLeader(openEtcd(remote), inventory),
+        nodeStates: () => nodeStates(api),
+    };
 }

@@ -4,8 +4,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import type { NodeEvents } from "../../ports/nodes";
 import { openApiCaller } from "../kubernetes/client/apiCaller";
 import { writeJson } from "../kubernetes/client/apiRead";
-import type { ClusterAccess } from "../kubernetes/client/kubeconfig";
-import { apiServers } from "../kubernetes/client/apiUrls";
+import { apiServers, type ClusterAccess } from "../kubernetes/client/kubeconfig";
 
 /** Short, because a run waits for its last Event before it exits. */
 const TIMEOUT = Duration.seconds(2);

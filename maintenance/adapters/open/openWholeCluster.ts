@@ -3,8 +3,8 @@ import { type ClusterInventory, inventoryHosts } from "../../../model/inventory"
 import { openMachines } from "../power/machineControl";
 import { readAdminAccess } from "../kubernetes/client/accessOverSsh";
 import { openApiCaller } from "../kubernetes/client/apiCaller";
-import { apiServers } from "../kubernetes/client/apiUrls";
-import { workloadFaults } from "../../drain/clusterFaults";
+import { apiServers } from "../kubernetes/client/kubeconfig";
+import { workloadFaults } from "../../drain/podFaults";
 import { infrastructurePods } from "../kubernetes/clusterWorkloads";
 import { withSshFallback } from "../kubernetes/client/sshFallback";
 import { exemptFromWebhooks, restoreWebhooks } from "../kubernetes/webhookExemptions";

@@ -8,21 +8,35 @@ import type { DialAttempt } from "../ssh/dialBackoff";
 import { type Bastion, type Connection, type PoolOptions, pooledRemote } from "../ssh/pooledRemote";
 import {
     BrokenConnectionError,
-    RemoteError,
-    UnreachableError,
+    dialAddress,
+    dialTarget,
+    HostKeyError,
+    loginText,
     type Remote,
+    RemoteError,
     type RemoteHost,
-    type Tunnels,
     SessionRefusedError,
+    type Tunnels,
+    UnreachableError,
 } from "../ssh/remote";
 import { Output, type Session } from "../ssh/runCommand";
-import { loginFailure } from "./loginFailure";
 import { clientArguments, Master, type OpenSshSettings } from "./master";
 
 const RETRY_PAUSE_MILLISECONDS = 250;
 const BASTION_ANSWER_MILLISECONDS = 5000;
 /** ssh's own failures; a command may have this status, too. */
 const SSH_FAILED = 255;
+
+const WRONG_KEY = /Host key verification failed|no matching host key type/;
+const REFUSED = /Permission denied \(|Too many authentication failures/;
+/** ssh's error if the jump host works, but cannot reach the target. */
+const NOT_FORWARDED = /open failed: connect failed|Stdio forwarding request failed/;
+/** How ssh names a peer behind a ProxyCommand. Older versions print only the jump's error, and then their own. */
+const PROXIED = /UNKNOWN port 65535|^ssh: [^]*_exchange_identification/m;
+const NO_CONNECTION = /^ssh: (connect to host|Could not resolve)|timed out|Connection (closed|reset)|Broken pipe/m;
+/** Lines that only follow from an earlier error line, which has the cause. */
+const CONSEQUENCE = /UNKNOWN port 65535|_exchange_identification|^stdio forwarding failed/;
+
 const SESSION_REFUSED = "Session open refused by peer";
 /** The only sign that a forwarding is open, printed with -v. */
 const FORWARDING_OPEN = "master session id";
@@ -184,4 +198,30 @@ function streamOf(child: Client): Duplex {
     child.stdout.on("data", (chunk: Buffer) => void (stream.push(chunk) || child.stdout.pause()));
     child.stdout.on("close", () => stream.push(null));
     return stream;
+}
+
+/** The error for what `ssh` printed when it did not log in. Pure. */
+function loginFailure(host: RemoteHost, errors: string): RemoteError {
+    const lines = errors.split(/[\r\n]+/).filter((line) => line.trim() !== "");
+    const cause = lines.findLast((line) => !CONSEQUENCE.test(line)) ?? lines.at(-1) ?? "ssh exited without a message";
+    const failed = `cannot connect to SSH at ${dialTarget(host)}: ${cause}`;
+    if (WRONG_KEY.test(errors)) return new HostKeyError(host.name, keyProblem(host, errors));
+    if (REFUSED.test(errors)) {
+        const next = "ssh cannot prompt here, so load the key into the SSH agent, or renew an expired certificate";
+        return new RemoteError(host.name, `login ${loginText(host)} refused: ${cause.replace(/\.$/, "")}; ${next}`);
+    }
+    if (NOT_FORWARDED.test(errors)) return new UnreachableError(host.name, failed);
+    if (PROXIED.test(errors))
+        return new BrokenConnectionError(host.name, `${failed}; the jump host or proxy may be at fault`);
+    if (NO_CONNECTION.test(errors)) return new UnreachableError(host.name, failed);
+    return new RemoteError(host.name, failed);
+}
+
+function keyProblem(host: RemoteHost, errors: string): string {
+    if (host.ssh.hostKey !== undefined) {
+        const found = /SHA256:[\w+/]+/.exec(errors)?.[0] ?? "a host without a key of that type";
+        return `host key mismatch at ${dialTarget(host)}: found ${found}; if the host was reinstalled, pin its new key in the configuration`;
+    }
+    const problem = /HAS CHANGED|REVOKED/.test(errors) ? "has changed or is revoked" : "is not known";
+    return `the host key of ${dialTarget(host)} or of its jump host ${problem}; run \`ssh ${dialAddress(host)} true\` and verify the key`;
 }

@@ -5,9 +5,7 @@ import { Duration } from "../../../model/duration";
 import { errorLine } from "../../base/errors";
 import { type ProgramRequest, type ProgramResult, runProgram } from "../../base/localProgram";
 import { PowerError, type PowerState } from "../../ports/power";
-import { agentFailure } from "./agentFailure";
-import { commentHint, directEnvironment, type Options, optionsOf } from "./agentOptions";
-import { withoutFalseFlags } from "./falseFlags";
+import { commentHint, directEnvironment, normalName, type Options, optionsOf, valueOf, without } from "./agentOptions";
 import { hideSecrets } from "./secretArguments";
 
 /** Longer than the agents' own default timeouts, whose errors say more. */
@@ -18,6 +16,28 @@ const STATUS_CODES: Readonly<Record<PowerState, number>> = { on: 0, off: 2 };
 
 /** An agent that ignores an option uses its default, which may select another machine. The warning quotes the value. */
 const IGNORED = /Ignoring (?:unknown )?option '([\w-]*)/g;
+
+/** As Python, curl and GnuTLS report it. */
+const UNTRUSTED = /certificate verif\w+ failed|SSL certificate problem|certificate is NOT trusted/i;
+/** The agents' message for every failure to log in, including a certificate that is not trusted. */
+const NO_LOGIN = "Unable to connect/login";
+/** The system's error inside Python's nested exceptions. */
+const SYSTEM_ERROR = /^.*\[Errno -?\d+\] ([\w ]+).*/;
+
+const TRUST =
+    "install a certificate for that address which this machine trusts, or, on a management network that you trust, " +
+    "add ssl_insecure=1 to the options file";
+
+// Fence agents test most flags only for presence, so `ssl_insecure=false` would turn certificate verification off.
+const FALSE = /^(0|no|off|false)$/i;
+const TRUE = /^(1|yes|on|true)$/i;
+
+/** In an agent's metadata: a flag's name, its long option, which its aliases share, and its default. */
+const FLAG =
+    /<parameter name="([^"]+)"[^>]*>\s*<getopt mixed="[^"]*?(--[^"\s]+)[^>]*>\s*<content type="boolean"(?: default="([^"]*)")?/g;
+
+/** Each of these also selects TLS, by its presence alone. */
+const TLS_FLAGS = ["ssl_insecure", "ssl_secure"];
 
 /** One host's power. Every method throws PowerError. */
 export interface FenceAgent {
@@ -99,4 +119,55 @@ function unknownOptions(power: HostPower, options: Options, names: readonly stri
 function stateOf({ code, stdout }: ProgramResult): PowerState | undefined {
     const state = /^Status: (ON|OFF)\s*$/m.exec(stdout)?.[1]?.toLowerCase() as PowerState | undefined;
     return state && STATUS_CODES[state] === code ? state : undefined;
+}
+
+/**
+ * Why an agent has failed, from its standard error, and without credentials.
+ * @returns the cause in parentheses, and what to do; either may be empty
+ */
+function agentFailure(stderr: string, options: Options): { readonly cause: string; readonly next: string } {
+    // Debug lines can contain a password that a script has supplied.
+    const lines = stderr.split("\n").filter((line) => !/ (DEBUG|INFO): |^\s*$|Please use '-h'/.test(line));
+    if (lines.some((each) => UNTRUSTED.test(each)))
+        return {
+            cause: " (the device's TLS certificate is not trusted, as is usual for a factory certificate)",
+            next: TRUST,
+        };
+    const line = lines.findLast((each) => each.includes("ERROR")) ?? lines.at(-1);
+    if (line === undefined) return { cause: "", next: "" };
+    const text = withoutSecrets(line, options).replace(/^.*ERROR:(root:)?\s*/, "");
+    const isVerifying =
+        options.some(([name]) => /^ssl([-_]secure)?$/.test(name)) && !options.some(([name]) => /insecure$/.test(name));
+    const certificate = isVerifying ? `; if the device has its factory certificate, ${TRUST}` : "";
+    return {
+        cause: ` (${text.replace(SYSTEM_ERROR, "$1").slice(0, 300)})`,
+        next: text.includes(NO_LOGIN) ? `check the address and the credentials${certificate}` : "",
+    };
+}
+
+function withoutSecrets(line: string, options: Options): string {
+    return options
+        .filter(([name]) => isSecretOption(name))
+        .map(([, value]) => value.replace(/^"|"$/g, ""))
+        .filter((secret) => secret !== "")
+        .sort((left, right) => right.length - left.length)
+        .reduce((text, secret) => text.replaceAll(secret, "[secret]"), line);
+}
+
+/**
+ * Leaves out the flags that are set to false. A flag that is on by default stays, because only its value turns it off.
+ * @param metadata returns the agent's XML description; called only if an option may be such a flag
+ */
+async function withoutFalseFlags(options: Options, metadata: () => Promise<string>): Promise<Options> {
+    const isFalse = (names: readonly string[]) => FALSE.test(valueOf(options, names) ?? "");
+    if (!options.some(([name]) => isFalse([normalName(name)]))) return options;
+    const flags = [...(await metadata()).matchAll(FLAG)].filter(([, , , byDefault = ""]) => !TRUE.test(byDefault));
+    const aliases = [...Map.groupBy(flags, ([, , long]) => long).values()].map((same) =>
+        same.map(([, name = ""]) => normalName(name)),
+    );
+    // Certificate verification must not depend on the metadata.
+    const dropped = [...aliases, ["ssl_insecure"]].filter(isFalse).flat();
+    // Without `ssl`, some agents would send the password over plain HTTP.
+    const needsTls = TLS_FLAGS.some((name) => dropped.includes(name)) && valueOf(options, ["ssl"]) === undefined;
+    return [...without(options, dropped), ...(needsTls ? [["ssl", "1"] as const] : [])];
 }

@@ -1,7 +1,7 @@
 import type { IngressRoute } from "../../ports/hosts";
 import { orEmpty } from "../../ports/apiErrors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
-import { listPages } from "../kubernetes/client/listPages";
+import { listPages } from "../kubernetes/client/freshReads";
 import { type DeclaredRoute, selectRoutes } from "./ingressRoutes";
 
 interface Metadata {

@@ -1,7 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { inventoryHosts, type ClusterInventory, type InventoryHost } from "../../../model/inventory";
-import { settableBalancers } from "../../ports/balancers";
-import { isAmong, type ServerName } from "../../ports/downServers";
+import { isAmong, type ServerName, settableBalancers } from "../../ports/balancers";
 import type { IngressRoute, CheckResult } from "../../ports/hosts";
 import { hasNoReadyPod, type MovableIngress } from "../../ports/services";
 import { errorLine } from "../../base/errors";

@@ -3,8 +3,7 @@ import { settableBalancers } from "../../ports/balancers";
 import type { IngressPod } from "../../../steps/apiServer/apiServerScripts";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
 import { freshReads } from "../kubernetes/client/freshReads";
-import { podsOnNodes } from "../../drain/objects/podsOnNodes";
-import { graceSeconds, hostPorts } from "../../drain/objects/podView";
+import { graceSeconds, hostPorts, podsOnNodes } from "../../drain/objects/podView";
 
 /** The pods on a host that listen on its ports in the load balancers' ingress backends. */
 export async function ingressPods(api: ApiCaller, inventory: ClusterInventory, host: string): Promise<IngressPod[]> {

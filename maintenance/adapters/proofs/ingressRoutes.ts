@@ -1,7 +1,7 @@
 import type { V1Ingress } from "@kubernetes/client-node";
 import type { IngressRoute } from "../../ports/hosts";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
-import { listPages } from "../kubernetes/client/listPages";
+import { listPages } from "../kubernetes/client/freshReads";
 
 /** A route of an Ingress or HTTPRoute, with what its object says about reaching it. */
 export interface DeclaredRoute extends IngressRoute {

@@ -1,18 +1,18 @@
 import type { V1Pod, V1Service } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
 import { type ClusterInventory, dnsServiceName } from "../../../model/inventory";
-import type { CheckResult, Reachable } from "../../ports/hosts";
+import { familyOf } from "../../../model/ipFamily";
+import { networkScript, type NetworkTarget, ROUNDS } from "../../../steps/proofs/networkScript";
+import { isFinished, isReady, isProbePod } from "../../drain/objects/podView";
 import { orUndefined } from "../../ports/apiErrors";
+import type { CheckResult, Reachable } from "../../ports/hosts";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
-import { networkScript, ROUNDS } from "../../../steps/proofs/networkScript";
 import { readJson } from "../kubernetes/client/apiRead";
-import { readPage } from "../kubernetes/client/listPages";
+import { readPage } from "../kubernetes/client/freshReads";
 import { podPath } from "../kubernetes/podDeletion";
 import { inventoryHost } from "../ssh/inventoryHost";
-import { isFinished, isReady, isProbePod } from "../../drain/objects/podView";
 import { execOk, type Remote } from "../ssh/remote";
-import { addressesOf, type PodTarget, probesByFamily } from "./familyProbes";
-import { isolatedNamespaces, probeFromPod } from "./probeFromPod";
+import { type HostProbes, isolatedNamespaces, probeFromPod } from "./probeFromPod";
 
 /** Pods to probe, each on another node: enough to test routes and tunnels, and few enough for hundreds of nodes. */
 const MAX_TARGETS = 8;
@@ -21,6 +21,18 @@ const PAGE = { limit: "100" };
 const TIMEOUT = Duration.seconds(30);
 /** For a pod that declares no port. It refuses the connection, which also shows that it is reachable. */
 const ANY_PORT = 1;
+
+/** A pod to probe. `address` is IPv4 if it has one. */
+interface PodTarget extends NetworkTarget {
+    /** The other address of a dual-stack pod. */
+    readonly ipv6?: string;
+}
+
+/** The probes of one address family. */
+interface FamilyProbes extends HostProbes {
+    /** Prefixes the keys of its failures, which journals store; empty for IPv4. */
+    readonly key: string;
+}
 
 type Target = PodTarget & { readonly node: string };
 
@@ -176,4 +188,23 @@ export function networkTargets(pods: readonly V1Pod[], host: string): Target[] {
         });
     }
     return [...byNode.values()].slice(0, MAX_TARGETS);
+}
+
+/** A pod's addresses, whichever family is its primary one. */
+function addressesOf({ status }: V1Pod): Partial<Record<"address" | "ipv6", string | undefined>> {
+    const all = status?.podIPs?.map(({ ip }) => ip) ?? [];
+    const address = all.find((ip) => familyOf(ip) === "IPv4") ?? status?.podIP;
+    return { address, ipv6: all.find((ip) => ip !== address) };
+}
+
+/** The probes of each family in which there is a target. @param resolvers the addresses of the DNS Service */
+function probesByFamily(pods: readonly PodTarget[], resolvers: readonly string[], domain: string): FamilyProbes[] {
+    const all = pods.flatMap((pod) => (pod.ipv6 === undefined ? [pod] : [pod, { ...pod, address: pod.ipv6 }]));
+    return ["IPv4", "IPv6"].flatMap((family) => {
+        const own = all.filter(({ address }) => familyOf(address) === family);
+        const resolver = resolvers.find((address) => familyOf(address) === family);
+        const targets = [...own.map(({ pod }) => `pod ${pod} at `), ...(resolver === undefined ? [] : ["DNS at "])];
+        const key = family === "IPv4" ? "" : family;
+        return targets.length === 0 ? [] : [{ key, script: networkScript(own, resolver, domain), targets }];
+    });
 }

@@ -7,13 +7,12 @@ import type { CheckResult } from "../../ports/hosts";
 import { orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
 import type { MetadataOnly } from "../../ports/clusterReads";
-import { listPages } from "../kubernetes/client/listPages";
+import { freshReads, listPages } from "../kubernetes/client/freshReads";
 import { controllerOf, isReady, isProbePod } from "../../drain/objects/podView";
 import { canProbeFrom } from "../kubernetes/probePod";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk } from "../ssh/remote";
 import { type ProbeContext, removeProbePods, startProbePod } from "./probePods";
-import { freshReads } from "../kubernetes/client/freshReads";
 
 // The second half of the pod network check. The first half probes other pods and DNS from the host; this repeats the
 // probes from inside a pod on that host.

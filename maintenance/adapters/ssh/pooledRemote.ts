@@ -1,21 +1,31 @@
 import type { Duplex } from "node:stream";
+import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
+import { systemClock } from "../../base/clock";
 import { verifyLock } from "../../base/lockGuard";
 import { handshakeLimit, type Limit } from "../../base/staggered";
 import { type DialAttempt, dialBackoff } from "./dialBackoff";
 import {
     BrokenConnectionError,
     dialTarget,
-    UnreachableError,
     type ExecOptions,
     type ExecResult,
     type Remote,
     type RemoteHost,
+    SessionRefusedError,
     type Tunnels,
+    UnreachableError,
 } from "./remote";
 import { runCommand, type Sessions } from "./runCommand";
-import { type SessionLimit, sessionLimit } from "./sessionLimit";
 import type { SudoPassword } from "./sudoPassword";
+
+/** Runs a command when its connection has a free session. @throws SessionRefusedError if sshd still has none after `timeout` */
+type SessionLimit = <T>(command: () => Promise<T>, timeout: Duration) => Promise<T>;
+
+/** sshd's default MaxSessions is 10; two are left for people. */
+const MAX_SESSIONS = 8;
+/** sshd may free a session some time after its command has exited. */
+const RETRY_MS = 500;
 
 /** A bastion through which every host is reached; its key is pinned as well. */
 export interface SshProxy {
@@ -165,4 +175,34 @@ class PooledRemote<C extends Connection> implements Remote, Tunnels {
  */
 function keyOf(host: RemoteHost): string {
     return `${host.ssh.user}@${dialTarget(host)} ${host.ssh.hostKey}`;
+}
+
+/** For one connection. sshd does not announce a lower MaxSessions, so a refused command is retried when another has finished. */
+function sessionLimit(): SessionLimit {
+    const limit = pLimit(MAX_SESSIONS);
+    const waiting = new Set<() => void>();
+    const sessionFreed = () =>
+        new Promise<void>((resolve) => {
+            const wake = (): void => {
+                waiting.delete(wake);
+                clearTimeout(timer);
+                resolve();
+            };
+            const timer = setTimeout(wake, RETRY_MS);
+            waiting.add(wake);
+        });
+    return (command, timeout) =>
+        limit(async () => {
+            const end = systemClock.monotonic() + timeout.milliseconds;
+            for (;;) {
+                try {
+                    const result = await command();
+                    [...waiting][0]?.();
+                    return result;
+                } catch (error) {
+                    if (!(error instanceof SessionRefusedError) || systemClock.monotonic() >= end) throw error;
+                }
+                await sessionFreed();
+            }
+        });
 }

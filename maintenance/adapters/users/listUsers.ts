@@ -1,7 +1,7 @@
 import { ApiError } from "../../ports/apiErrors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
 import { readBody } from "../kubernetes/client/apiRead";
-import { listPages } from "../kubernetes/client/listPages";
+import { listPages } from "../kubernetes/client/freshReads";
 import {
     ACCOUNTS_PATH,
     type Binding,

@@ -1,8 +1,7 @@
 import { type BatchLimit, batchSize } from "../../ports/batchLimit";
 import { outagesOf } from "../../ports/outages";
 import { primariesLast } from "../../drain/evictions/primaries";
-import { byZone, hostZones } from "../../ports/zones";
-import type { DisruptionFacts } from "../../ports/disruptionFacts";
+import { byZone, type DisruptionFacts, hostZones } from "../../ports/disruptionFacts";
 import { BATCH_CHECKS } from "../checks";
 import { capacity } from "../../drain/checks/capacity";
 import { fitTogether } from "../../drain/checks/fitTogether";

@@ -1,7 +1,7 @@
 import pLimit from "p-limit";
 import { type ClusterInventory, inventoryNodes } from "../../../model/inventory";
 import { errorLine } from "../../base/errors";
-import { CLUSTER_STEPS, type Comparison, type Drift, type DriftControl } from "../../ports/drift";
+import { CLUSTER_STEPS, type Comparison, type Drift, type DriftControl } from "../../ports/recoveryPorts";
 import type { NodeReadings } from "../../ports/nodes";
 
 const PARALLEL = 20;

@@ -12,7 +12,7 @@ import type { ClusterPorts } from "../../ports/clusterPorts";
 import type { EtcdReadings } from "../../ports/etcd";
 import type { Clock } from "../../base/clock";
 import { distributionOf } from "../../ports/distributions/distribution";
-import { querySucceeded, tryQuery, valueOf, type QueryResult } from "./queryResult";
+import { hostQueries, type QueryResult, querySucceeded, tryQuery, valueOf } from "./queryResult";
 import {
     whyUnready,
     type ApiServerFacts,
@@ -24,10 +24,9 @@ import {
     knownMembers,
     memberHosts,
 } from "./clusterFacts";
-import { hostQueries } from "./hostQueries";
 import { apiFrontendPort, apiServerPort, directBalancers, certifiedHosts } from "./topology";
 import { settableBalancers } from "../../ports/balancers";
-import { possibleOwners } from "../../adapters/loadBalancers/owners";
+import { possibleOwners } from "../../adapters/loadBalancers/vip";
 
 export interface GatherOptions {
     /** The timeout of one query. */

@@ -1,8 +1,7 @@
 import type { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import type { HostReadings } from "../../ports/hosts";
-import { valueOf } from "./queryResult";
-import { hostQueries } from "./hostQueries";
+import { hostQueries, valueOf } from "./queryResult";
 
 /** Whether each host requires a reboot. A host that does not respond within the timeout is left out. */
 export async function requiredReboots(

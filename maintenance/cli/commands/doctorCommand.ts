@@ -3,7 +3,7 @@ import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
 import { examples } from "../options/examples";
 import { oneOf } from "../options/optionValues";
-import type { DoctorOptions } from "./runManifestDoctor";
+import type { DoctorOptions } from "./runWorkloadDoctor";
 
 const KINDS = ["pod", "node", "service"];
 const SHORT_NAMES = new Map([
@@ -79,7 +79,7 @@ export function doctorCommand(io: Io): Command {
         if (!hasHosts && namespace !== undefined && !/^[a-z0-9-]+$/.test(namespace))
             command.error("error: option '-n, --namespace <name>' expects the name of a namespace");
         if (filename !== undefined) {
-            const { runManifestDoctor } = require("./runManifestDoctor") as typeof import("./runManifestDoctor");
+            const { runManifestDoctor } = require("./runWorkloadDoctor") as typeof import("./runWorkloadDoctor");
             return io.exit(await runManifestDoctor(filename, options, io));
         }
         if (!hasHosts) {

@@ -13,10 +13,9 @@ import { availabilityGaps } from "../../adapters/loadBalancers/gaps/availability
 import { announcingWaits } from "../../adapters/ssh/announcingWaits";
 import type { Tunnels } from "../../adapters/ssh/remote";
 import type { Io } from "../../base/io";
-import { givenDestination } from "../../discover/destination";
+import { givenDestination, type Login, relayHosts } from "../../discover/reachHosts";
 import { discover, type Discovery } from "../../discover/discover";
 import type { PreviousFile } from "../../discover/previousFile";
-import { type Login, relayHosts } from "../../discover/reachHosts";
 import { openSavedFile } from "../../discover/savedFile";
 import { discoverWithoutApi } from "../../discover/withoutApi";
 import { distributionOf } from "../../ports/distributions/distribution";

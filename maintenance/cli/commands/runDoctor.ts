@@ -3,7 +3,7 @@ import { ConfigError } from "../../../model/configError";
 import type { Duration } from "../../../model/duration";
 import { inventoryMembers } from "../../../model/inventory";
 import { openApiCaller } from "../../adapters/kubernetes/client/apiCaller";
-import { apiServers } from "../../adapters/kubernetes/client/apiUrls";
+import { apiServers } from "../../adapters/kubernetes/client/kubeconfig";
 import { availabilityGaps } from "../../adapters/loadBalancers/gaps/availabilityGaps";
 import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";
 import type { Remote } from "../../adapters/ssh/remote";
@@ -29,7 +29,7 @@ import { paintFor } from "../../report/paint";
 import { outputsSource } from "../clusterSource";
 import { dataFormat } from "../options/commonOptions";
 import { readPolicyConfig } from "../policyConfig";
-import type { DoctorOptions } from "./runManifestDoctor";
+import type { DoctorOptions } from "./runWorkloadDoctor";
 import { withStatus } from "./runStatus";
 
 /** Prints the findings, and returns the exit status. @throws ConfigError */

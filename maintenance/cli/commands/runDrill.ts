@@ -1,16 +1,22 @@
 import { randomInt } from "node:crypto";
+import { createReadStream, existsSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { createInterface } from "node:readline";
 import { Duration } from "../../../model/duration";
 import { drillJob, drillsNamed } from "../../actions/drill/drill";
 import type { Scenario } from "../../actions/drill/drills";
+import { evaluateTrial, type Trial } from "../../actions/drill/verdict";
+import { RefusedError } from "../../base/errors";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
-import { RefusedError } from "../../base/errors";
 import { refuseUnwritable, replaceFile } from "../../base/replaceFile";
-import type { ProberResult } from "../../engine/prober";
+import type { ProberResult, Session } from "../../engine/session";
 import { run } from "../../engine/run";
-import type { Session } from "../../engine/session";
+import { parseProbeReport } from "../../probe/reportShape";
+import type { Sample } from "../../probe/sample";
+import { availabilityPage } from "../../report/availabilityPage";
 import { dataText } from "../../report/dataText";
-import { drillJunit, type DrillReport, drillTable } from "../../report/drillReport";
+import { drillHeader, drillJunit, type DrillReport, drillSummary, drillTable } from "../../report/drillReport";
 import { paintFor } from "../../report/paint";
 import { plainTable } from "../../report/plainTable";
 import { knownDrains, withoutDrained } from "../../rolling/drained";
@@ -18,7 +24,6 @@ import { dataFormat } from "../options/commonOptions";
 import type { SessionOptions } from "../options/runOptions";
 import { startProber } from "../proberProcess";
 import { RELAYED, sessionOf, withCluster } from "../session";
-import { concludeDrills } from "./concludeDrills";
 
 /** Options of `quorate drill`. */
 export interface DrillOptions extends SessionOptions {
@@ -96,4 +101,33 @@ function list(drills: readonly Scenario[], options: DrillOptions, io: Io): numbe
     const table = () => plainTable(heads, rows, paintFor(io.stdout, io.environment), ["DRILL", "FAULT"]);
     io.stdout.write(format ? dataText(listed, format) : `${table()}\n`);
     return EXIT.ok;
+}
+
+/** Evaluates the trials, shows the results, and then adds them to the prober's directory and page, which may fail. */
+export async function concludeDrills(
+    head: Omit<DrillReport, "passed" | "drills">,
+    trials: readonly Trial[],
+    { report: page, unsaved }: ProberResult,
+    show: (report: DrillReport) => void,
+): Promise<DrillReport> {
+    const file = (name: string) => join(dirname(page), name);
+    // Samples that stop in the middle of an outage would make it look short.
+    const measured =
+        unsaved === undefined && existsSync(file("report.json"))
+            ? parseProbeReport(readFileSync(file("report.json"), "utf8"), file("report.json"))
+            : undefined;
+    const counted = new Set(measured?.targets.filter((target) => target.counted).map(({ name }) => name));
+    const samples: Sample[] = [];
+    for await (const line of measured ? createInterface(createReadStream(file("samples.ndjson"))) : []) {
+        const sample = JSON.parse(line) as Sample;
+        if (counted.has(sample.target)) samples.push(sample);
+    }
+    const nextFault = (index: number) => trials.slice(index + 1).find((next) => next.injectedAt)?.injectedAt;
+    const drills = trials.map((trial, index) => evaluateTrial(trial, samples, nextFault(index)));
+    const report = { ...head, passed: drills.every(({ verdict }) => ["passed", "skipped"].includes(verdict)), drills };
+    show(report);
+    if (measured === undefined) return report;
+    replaceFile(file("drills.json"), dataText(report, "json"));
+    replaceFile(page, availabilityPage(measured, { title: drillSummary(report), header: drillHeader(report) }));
+    return report;
 }

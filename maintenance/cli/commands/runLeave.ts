@@ -1,12 +1,11 @@
 import type { Duration } from "../../../model/duration";
 import { type HostLeaveRequest, type LeaveRequest, parseLeaveRequest } from "../../../model/leaveRequest";
 import { admitChange } from "../../actions/leave/admitChange";
-import { ChangingCluster } from "../../actions/leave/changingCluster";
+import { ChangingCluster, LeavingCluster } from "../../actions/leave/affectedCluster";
 import { destroy } from "../../actions/leave/destroy";
 import { drainApiServer } from "../../actions/leave/drainApiServer";
 import { endRemovals, type RemovalEnds } from "../../actions/leave/endRemovals";
 import { leaveHost, type RemovalContext, rollBackRemoval } from "../../actions/leave/leaveHost";
-import { LeavingCluster } from "../../actions/leave/leavingCluster";
 import { replaceHosts } from "../../actions/leave/replaceHosts";
 import { storedInventory } from "../../actions/leave/storedInventory";
 import { openHostTeardown } from "../../adapters/host/hostTeardown";

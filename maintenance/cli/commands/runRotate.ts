@@ -1,10 +1,9 @@
 import { encryptionFileOf } from "../../../steps/rotation/rotationScripts";
 import { defragJob, renewalForRotation } from "../../actions/actions";
 import type { CertsRequest } from "../../actions/certs/certs";
-import { nextStage } from "../../actions/rotate/nextStage";
+import { nextStage, type Pass } from "../../actions/rotate/settings";
 import { currentRotation, inspectHosts, rotateJob, type RotateRequest } from "../../actions/rotate/rotate";
 import { finishedText, switchedText } from "../../actions/rotate/rotationText";
-import type { Pass } from "../../actions/rotate/settings";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { run } from "../../engine/run";

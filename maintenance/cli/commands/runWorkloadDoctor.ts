@@ -1,19 +1,25 @@
 import { ConfigError } from "../../../model/configError";
-import { orUndefined, isForbidden } from "../../ports/apiErrors";
 import { type ApiCaller, openApiCaller } from "../../adapters/kubernetes/client/apiCaller";
 import { readBody } from "../../adapters/kubernetes/client/apiRead";
+import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
+import { manifestReport } from "../../doctor/manifestReport";
 import { gatherWorkloadFacts, mayListAllPods } from "../../doctor/workloadFacts";
 import { workloadReport } from "../../doctor/workloadReport";
-import { workloadText } from "../../doctor/workloadText";
+import { manifestText, workloadText } from "../../doctor/workloadText";
 import { passes } from "../../doctor/workloadVerdict";
+import type { ApiObject } from "../../export/apiObject";
+import { readObjects } from "../../export/readObjects";
+import { selectObjects } from "../../export/selectObjects";
+import { orUndefined, isForbidden } from "../../ports/apiErrors";
 import { dataText } from "../../report/dataText";
 import { paintFor } from "../../report/paint";
 import { kubectlAccess } from "../clusterAccess";
-import { dataFormat } from "../options/commonOptions";
+import { outputsSource } from "../clusterSource";
+import { type ClusterOptions, dataFormat } from "../options/commonOptions";
 import { readPolicyConfig } from "../policyConfig";
-import type { DoctorOptions } from "./runManifestDoctor";
+import { warner } from "../warner";
 
 /** `quorate doctor` with only a kubeconfig: prints the report, and returns the exit status. @throws ConfigError, ApiError, NoAnswerError */
 export async function runWorkloadDoctor(options: DoctorOptions, io: Io): Promise<number> {
@@ -40,4 +46,62 @@ async function requireNamespace(api: ApiCaller, namespace: string): Promise<void
     });
     const message = `${JSON.stringify(namespace)} does not exist; see \`kubectl get namespaces\``;
     if (found === undefined) throw new ConfigError("command line", [{ path: "--namespace", message }]);
+}
+
+/** Options of `quorate doctor`. */
+export interface DoctorOptions extends ClusterOptions {
+    readonly namespace?: string;
+    readonly bundle?: string;
+    readonly filename?: readonly string[];
+    readonly policyConfig?: string;
+    readonly all: boolean;
+}
+
+/** `quorate doctor -f`: prints the report, and returns the exit status. Contacts no cluster. @throws ConfigError */
+export async function runManifestDoctor(files: readonly string[], options: DoctorOptions, io: Io): Promise<number> {
+    const configuration = readPolicyConfig(options.policyConfig);
+    const objects = await readManifests(files, options.namespace, warner(io));
+    const report = manifestReport(files, objects, { configuration, disposable: await disposableOf(options) });
+    const format = dataFormat(options);
+    const style = { paint: paintFor(io.stdout, io.environment), all: options.all };
+    io.stdout.write(format ? dataText(report, format) : `${manifestText(report, style)}\n`);
+    return passes(report) ? EXIT.ok : EXIT.unhealthy;
+}
+
+/** Each object once, and in its namespace. Unlike `import`, it keeps the objects of other namespaces. */
+async function readManifests(
+    files: readonly string[],
+    namespace: string | undefined,
+    warn: (message: string) => void,
+): Promise<readonly ApiObject[]> {
+    const found = [];
+    for (const path of files) {
+        found.push(await readObjects(path, warn, { generatedNames: true }));
+        // A `helm template` that fails leaves the pipe empty, which must not pass.
+        const message = "no objects found; expected YAML or JSON manifests";
+        if (found.at(-1)?.length === 0) throw new ConfigError("command line", [{ path: `-f ${path}`, message }]);
+    }
+    const given = found.flat();
+    const defaultNamespace = namespace ?? "default";
+    if (namespace === undefined && isMixed(given))
+        warn("objects without a namespace are taken to be in default, and others are not; see --namespace");
+    const placed = given.map((object) => ({
+        ...object,
+        metadata: { namespace: defaultNamespace, ...object.metadata },
+    }));
+    return selectObjects(placed, [], { namespaces: [], defaultNamespace, likeKubectl: true }, warn);
+}
+
+/** `helm template --namespace` writes the namespace only where the chart asks for it, so a PDB can miss its pods. */
+function isMixed(objects: readonly ApiObject[]): boolean {
+    const related = objects.filter(({ kind }) => /^(Deployment|StatefulSet|Service|PodDisruptionBudget)$/.test(kind));
+    const namespaces = new Set(related.map(({ metadata }) => metadata.namespace));
+    return namespaces.has(undefined) && !namespaces.has("default") && namespaces.size > 1;
+}
+
+async function disposableOf(options: DoctorOptions): Promise<readonly string[] | undefined> {
+    if ((options.cluster ?? options.outputs ?? options.stack) === undefined) return undefined;
+    const source = outputsSource(options);
+    const outputs = await readStackOutputs(source.kind === "stack" ? { ...source, showSecrets: false } : source);
+    return outputs.inventory.disposable;
 }

@@ -1,4 +1,4 @@
-import { kindToAwait } from "../objects/awaitedOwners";
+import { kindToAwait } from "../objects/podOwners";
 import type { NodeView, Resources } from "../../ports/nodes";
 import type { EvictablePod, PodObstacle } from "../../ports/pods";
 import type { PodFacts, DisruptionFacts } from "../../ports/disruptionFacts";

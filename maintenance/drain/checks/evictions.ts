@@ -1,5 +1,5 @@
 import { shortList } from "../../base/shortList";
-import { kindToAwait, ownerKey } from "../objects/awaitedOwners";
+import { kindToAwait, ownerKey } from "../objects/podOwners";
 import { type EvictablePod, type PodObstacle, settledDisruptions } from "../../ports/pods";
 import type { BlockedPod, PodFacts, DisruptionFacts } from "../../ports/disruptionFacts";
 import { blocker, joinWithAnd, staysUp, type Check, type Finding, type PlannedDisruption } from "../../base/check";

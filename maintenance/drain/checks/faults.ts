@@ -1,5 +1,5 @@
 import { shortList } from "../../base/shortList";
-import { ownerKey } from "../objects/awaitedOwners";
+import { ownerKey } from "../objects/podOwners";
 import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import { blocker, type Check, staysUp } from "../../base/check";
 

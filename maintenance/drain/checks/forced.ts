@@ -1,7 +1,7 @@
 import { isDisposable } from "../../../model/disposable";
 import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import type { Workload } from "../../ports/pods";
-import { ownerKey } from "../objects/awaitedOwners";
+import { ownerKey } from "../objects/podOwners";
 import { type Consent, entriesFor } from "./losses";
 
 // A workload with the entry `force:namespace/name` may be down. A drain evicts its pods although no new one could start,

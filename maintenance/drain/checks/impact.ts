@@ -1,8 +1,8 @@
 import { checkPlannedDrain } from "../../../policies/checkWorkloads";
 import { shortList } from "../../base/shortList";
-import { ownerLabel, ownerKey } from "../objects/awaitedOwners";
+import { ownerLabel, ownerKey } from "../objects/podOwners";
 import type { Impact } from "../../ports/impact";
-import type { ImpactFacts } from "../gatherImpactFacts";
+import type { ImpactFacts } from "../podRisks";
 import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import { blocker, type Check, staysUp } from "../../base/check";
 import { liveWorkloads } from "./liveWorkloads";

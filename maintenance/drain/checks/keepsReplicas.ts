@@ -1,4 +1,4 @@
-import { isServingOwner, ownerLabel, ownerKey } from "../objects/awaitedOwners";
+import { isServingOwner, ownerLabel, ownerKey } from "../objects/podOwners";
 import type { BudgetView, EvictablePod, ServingPod } from "../../ports/pods";
 import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import { blocker, type Check, joinWithAnd, type PlannedDisruption } from "../../base/check";

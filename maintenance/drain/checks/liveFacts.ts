@@ -1,7 +1,7 @@
 import type { Cause, LiveFacts, LiveWorkload } from "../../../policies/graph/live";
 import type { ServingPod } from "../../ports/pods";
 import type { PodFacts } from "../../ports/disruptionFacts";
-import type { ImpactFacts } from "../gatherImpactFacts";
+import type { ImpactFacts } from "../podRisks";
 import { capacity } from "./capacity";
 import { budgetRemedy, decisiveObstacles, mayBeOperated } from "./evictions";
 import { fitTogether } from "./fitTogether";

@@ -1,7 +1,7 @@
 import type { LivePod, LiveWorkload } from "../../../policies/graph/live";
-import { isServingOwner, ownerKey } from "../objects/awaitedOwners";
+import { isServingOwner, ownerKey } from "../objects/podOwners";
 import type { EvictablePod } from "../../ports/pods";
-import type { ImpactFacts } from "../gatherImpactFacts";
+import type { ImpactFacts } from "../podRisks";
 import { type PodVerdict, podVerdicts } from "../podVerdict";
 import { volumeText } from "./losses";
 

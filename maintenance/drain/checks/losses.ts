@@ -1,7 +1,7 @@
 import { disposableLines, isDisposable } from "../../../model/disposable";
 import type { ClusterInventory } from "../../../model/inventory";
 import { oneLine } from "../../base/printable";
-import { ownerLabel } from "../objects/awaitedOwners";
+import { ownerLabel } from "../objects/podOwners";
 import type { PodVolume } from "../../ports/impact";
 import type { EvictablePod, PodIdentity, PodObstacle } from "../../ports/pods";
 import { remediesFor } from "../../ports/distributions/distribution";

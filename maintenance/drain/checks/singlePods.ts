@@ -1,4 +1,4 @@
-import { ownerLabel } from "../objects/awaitedOwners";
+import { ownerLabel } from "../objects/podOwners";
 import type { SinglePod } from "../../ports/rollouts";
 import type { DisruptionFacts } from "../../ports/disruptionFacts";
 

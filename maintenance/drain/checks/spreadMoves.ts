@@ -1,4 +1,4 @@
-import { kindToAwait } from "../objects/awaitedOwners";
+import { kindToAwait } from "../objects/podOwners";
 import type { NodeView } from "../../ports/nodes";
 import type { EvictablePod } from "../../ports/pods";
 import type { Spread, SpreadWorkload } from "../../ports/spread";

@@ -1,7 +1,6 @@
-import { kindToAwait, ownerKey } from "../objects/awaitedOwners";
+import { kindToAwait, ownerKey } from "../objects/podOwners";
 import type { BudgetView, EvictablePod, PodObstacle } from "../../ports/pods";
-import { hostZones } from "../../ports/zones";
-import type { BlockedPod, DisruptionFacts } from "../../ports/disruptionFacts";
+import { type BlockedPod, type DisruptionFacts, hostZones } from "../../ports/disruptionFacts";
 import { blocker, type Check, type PlannedDisruption, joinWithAnd, staysUp } from "../../base/check";
 import { groupedOnce } from "../../base/groupedOnce";
 import { isStateless } from "./evictions";

@@ -1,10 +1,9 @@
+import type { V1PodDisruptionBudget } from "@kubernetes/client-node";
 import type { ClusterReads } from "../../ports/clusterReads";
-
-import type { BudgetView, EvictablePod } from "../../ports/pods";
-
+import type { BlockedPod } from "../../ports/disruptionFacts";
+import { type BudgetView, type EvictablePod, settledDisruptions } from "../../ports/pods";
 import { labelSearch } from "../objects/labelSelector";
-
-import { serves, isActive, isReady } from "../objects/podView";
+import { isActive, isReady, qualifiedName, serves } from "../objects/podView";
 
 /** The PDBs of the whole cluster, or of one namespace. */
 export async function readBudgets(reads: ClusterReads, within?: string): Promise<BudgetView[]> {
@@ -50,4 +49,36 @@ export async function blockingBudgets(
     const exhausted = selecting.filter(({ disruptionsAllowed }) => disruptionsAllowed === 0);
     const overlapping = selecting.length > 1 ? selecting : exhausted;
     return (known.length > 0 ? known : overlapping).map(({ name }) => `${namespace}/${name}`).join(" and ");
+}
+
+/**
+ * Predicts from the PDBs' status which evictions the API server would refuse, for credentials that may not ask it in a dry run
+ * (kubernetes.io/docs/concepts/scheduling-eviction/api-eviction).
+ */
+export async function budgetRefusals(
+    reads: ClusterReads,
+    pods: readonly EvictablePod[],
+    budgets: readonly BudgetView[],
+): Promise<BlockedPod[]> {
+    const [objects, all] = await Promise.all([reads.list("policy/v1/poddisruptionbudgets"), reads.list("v1/pods")]);
+    const lenient = new Set(objects.filter(evictsUnready).map(qualifiedName));
+    const pending = new Set(all.filter(({ status }) => status?.phase === "Pending").map((pod) => pod.metadata?.uid));
+    const selections = budgets.flatMap((budget) => budget.pods.map((uid) => ({ uid, budget })));
+    const selectionsOf = Map.groupBy(selections, ({ uid }) => uid);
+    return pods.flatMap((pod) => {
+        const selecting = (selectionsOf.get(pod.uid) ?? []).map(({ budget }) => budget);
+        const [first, second] = selecting;
+        if (first === undefined || pod.ending || pending.has(pod.uid)) return [];
+        const budget = selecting.map(({ namespace, name }) => `${namespace}/${name}`).join(" and ");
+        if (second !== undefined) return { pod, budget, reason: `PDBs ${budget} select the same pod` };
+        if (settledDisruptions(first) > 0 || (!pod.serves && lenient.has(budget))) return [];
+        return { pod, budget, reason: `PDB ${budget} allows no disruption` };
+    });
+}
+
+function evictsUnready({ spec, status }: V1PodDisruptionBudget): boolean {
+    const { currentHealthy = 0, desiredHealthy = 0 } = status ?? {};
+    return (
+        spec?.unhealthyPodEvictionPolicy === "AlwaysAllow" || (desiredHealthy > 0 && currentHealthy >= desiredHealthy)
+    );
 }

@@ -1,6 +1,6 @@
 import pLimit, { type LimitFunction } from "p-limit";
 import type { EvictablePod, Workload } from "../../ports/pods";
-import { ownerKey } from "../objects/awaitedOwners";
+import { ownerKey } from "../objects/podOwners";
 
 /**
  * A queue of evictions for each pod owner. Hosts that drain in parallel share it, so that a workload's limit holds for

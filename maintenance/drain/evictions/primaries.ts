@@ -1,4 +1,4 @@
-import { ownerKey } from "../objects/awaitedOwners";
+import { ownerKey } from "../objects/podOwners";
 import { type BudgetView, type EvictablePod, settledDisruptions } from "../../ports/pods";
 
 interface PodsAndBudgets {

@@ -1,13 +1,16 @@
+import type { V1RuleWithOperations } from "@kubernetes/client-node";
 import pLimit from "p-limit";
-import { alikePods } from "./alikePods";
-import { ownerKey } from "../objects/awaitedOwners";
-import type { DisruptionFacts } from "../../ports/disruptionFacts";
+import { orUndefined } from "../../ports/apiErrors";
 import type { ClusterPorts } from "../../ports/clusterPorts";
+import type { ClusterReads } from "../../ports/clusterReads";
+import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import type { BudgetView, EvictablePod, EvictionResult } from "../../ports/pods";
-import { evictionsAreWatched } from "./evictionWatchers";
+import { ownerKey } from "../objects/podOwners";
 
 /** Concurrent dry runs. */
 const PARALLEL = 4;
+
+const GROUP = "admissionregistration.k8s.io/v1";
 
 interface Attempt {
     readonly pod: EvictablePod;
@@ -73,4 +76,46 @@ function alikeForBudgets(pods: readonly EvictablePod[], budgets: readonly Budget
         }
     }
     return [...Map.groupBy(pods, ({ uid, namespace }) => (mayBeBlocked.has(uid) ? uid : namespace)).values()];
+}
+
+/**
+ * Groups pods whose evictions the API server would decide the same way, so that one dry run covers a group. The pods of
+ * a Deployment form a group, unless their PDB allows no disruption. Every other pod is alone in its group: a pod with
+ * an exhausted PDB may still be evictable if it is not ready (`unhealthyPodEvictionPolicy`), and a StatefulSet's pod
+ * may be a leader.
+ */
+export function alikePods(pods: readonly EvictablePod[], budgets: readonly BudgetView[]): readonly EvictablePod[][] {
+    const exhausted = new Set(budgets.flatMap((budget) => (budget.disruptionsAllowed > 0 ? [] : budget.pods)));
+    const isLikeOthers = ({ uid, owner }: EvictablePod) => owner.startsWith("Deployment/") && !exhausted.has(uid);
+    const groups = Map.groupBy(pods, (pod) => (isLikeOthers(pod) ? `${pod.namespace}/${pod.owner}` : pod.uid));
+    return [...groups.values()];
+}
+
+/**
+ * Whether an admission webhook or policy matches evictions. Only then can an eviction be rejected for a reason that the
+ * API objects do not show.
+ */
+export async function evictionsAreWatched(reads: ClusterReads): Promise<boolean> {
+    const [validating, mutating, policies] = await Promise.all([
+        reads.list(`${GROUP}/validatingwebhookconfigurations`),
+        reads.list(`${GROUP}/mutatingwebhookconfigurations`),
+        // Since Kubernetes 1.30.
+        orUndefined(reads.list(`${GROUP}/validatingadmissionpolicies`)),
+    ]);
+    const hooks = [...validating, ...mutating].flatMap(({ webhooks = [] }) => webhooks);
+    const rules = [
+        ...hooks.flatMap((hook) => hook.rules ?? []),
+        ...(policies ?? []).flatMap(({ spec }) => spec?.matchConstraints?.resourceRules ?? []),
+    ];
+    return rules.some(matchesEvictions);
+}
+
+/** An eviction is a subresource of a pod, and `*` alone matches no subresource (admissionregistration/v1, Rule). */
+function matchesEvictions({ apiGroups = [], operations = [], resources = [] }: V1RuleWithOperations): boolean {
+    const hasOne = (given: readonly string[], wanted: readonly string[]) => wanted.some((one) => given.includes(one));
+    return (
+        hasOne(apiGroups, ["*", ""]) &&
+        hasOne(operations, ["*", "CREATE"]) &&
+        hasOne(resources, ["*/*", "pods/*", "*/eviction", "pods/eviction"])
+    );
 }

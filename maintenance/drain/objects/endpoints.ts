@@ -2,7 +2,7 @@ import type { ClusterReads } from "../../ports/clusterReads";
 
 import type { V1EndpointSlice } from "@kubernetes/client-node";
 
-import { readEach } from "../../base/readEach";
+import { readEach } from "../../base/concurrently";
 
 import type { EvictedPod } from "../../ports/pods";
 

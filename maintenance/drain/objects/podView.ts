@@ -7,9 +7,9 @@ import type {
     V1Toleration,
     V1Taint,
 } from "@kubernetes/client-node";
-import type { Resources } from "../../ports/nodes";
-import type { MetadataOnly } from "../../ports/clusterReads";
 import { parseQuantity } from "../../../model/quantity";
+import type { ClusterReads, MetadataOnly } from "../../ports/clusterReads";
+import type { Resources } from "../../ports/nodes";
 import type { PodIdentity } from "../../ports/pods";
 
 /** Marks a mirror pod: the API's copy of a static pod. */
@@ -201,4 +201,13 @@ export const PROBE_LABEL = "quorate.dev/network-probe";
 /** Whether the network check has created the pod. It is not a workload. */
 export function isProbePod({ metadata }: V1Pod): boolean {
     return metadata?.labels?.[PROBE_LABEL] !== undefined;
+}
+
+/** All pods on these nodes except probe pods, by one request. */
+export async function podsOnNodes(reads: ClusterReads, nodes: readonly string[]): Promise<readonly V1Pod[]> {
+    const [only, ...others] = nodes;
+    if (only === undefined) return [];
+    if (others.length === 0) return (await reads.list("v1/pods", { node: only })).filter((pod) => !isProbePod(pod));
+    const wanted = new Set(nodes);
+    return (await reads.list("v1/pods")).filter((pod) => wanted.has(pod.spec?.nodeName ?? "") && !isProbePod(pod));
 }

@@ -1,9 +1,8 @@
-import { ownerLabel, ownerKey } from "../objects/awaitedOwners";
+import { controlledPods, ownerKey, ownerLabel, readOwner, requiredPods, shortage } from "../objects/podOwners";
 import type { Workload, EvictedPod } from "../../ports/pods";
-import { readOwner, requiredPods, shortage, controlledPods } from "../objects/podOwners";
 import { serves } from "../objects/podView";
 import type { ClusterReads } from "../../ports/clusterReads";
-import { readEach } from "../../base/readEach";
+import { readEach } from "../../base/concurrently";
 import { endpointsNaming } from "../objects/endpoints";
 
 /**

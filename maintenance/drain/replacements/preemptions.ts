@@ -1,7 +1,6 @@
 import type { V1ObjectReference, V1Pod } from "@kubernetes/client-node";
-import { isServingOwner } from "../objects/awaitedOwners";
-import { readEach } from "../../base/readEach";
-import { ownerNames } from "../objects/podOwners";
+import { isServingOwner, ownerNames } from "../objects/podOwners";
+import { readEach } from "../../base/concurrently";
 import type { ClusterReads } from "../../ports/clusterReads";
 import type { Workload } from "../../ports/pods";
 

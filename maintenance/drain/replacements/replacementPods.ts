@@ -1,9 +1,8 @@
 import type { V1Pod, CoreV1Event } from "@kubernetes/client-node";
-import { kindToAwait } from "../objects/awaitedOwners";
+import { kindToAwait, ownerNames, readOwner, type Replicated } from "../objects/podOwners";
 import type { Workload, PodIdentity } from "../../ports/pods";
 import type { ClusterReads, TimedReads } from "../../ports/clusterReads";
-import { readEach } from "../../base/readEach";
-import { ownerNames, readOwner, type Replicated } from "../objects/podOwners";
+import { readEach } from "../../base/concurrently";
 import { controllerOf, isFinished, identityOf } from "../objects/podView";
 import { warningEvents } from "../objects/warningEvents";
 import type { Clock } from "../../base/clock";

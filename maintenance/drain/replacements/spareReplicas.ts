@@ -1,9 +1,8 @@
 import { rolloutLimit, usesRecreate } from "../../../policies/graph/rollouts";
 import type { Value } from "../../../policies/graph/value";
-import { kindToAwait } from "../objects/awaitedOwners";
+import { kindToAwait, readOwner } from "../objects/podOwners";
 import type { EvictablePod } from "../../ports/pods";
 import { labelTest } from "../objects/labelSelector";
-import { readOwner } from "../objects/podOwners";
 import { serves } from "../objects/podView";
 import type { ClusterReads } from "../../ports/clusterReads";
 

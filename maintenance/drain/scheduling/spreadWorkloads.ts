@@ -1,12 +1,11 @@
 import type { V1LabelSelector, V1Service, V1TopologySpreadConstraint, V1Node, V1Pod } from "@kubernetes/client-node";
-import { ownerKey } from "../objects/awaitedOwners";
+import { ownerKey, ownerNames } from "../objects/podOwners";
 import type { Workload } from "../../ports/pods";
 import type { Spread, SpreadWorkload } from "../../ports/spread";
 import type { ClusterReads } from "../../ports/clusterReads";
 import { labelSearch, labelTest } from "../objects/labelSelector";
 import { orEmpty } from "../../ports/apiErrors";
 import { eligibleNodes } from "./placement";
-import { ownerNames } from "../objects/podOwners";
 import { belongsToNode, controllerOf, hostPorts, toleratesCordon, isActive } from "../objects/podView";
 import { evictablePod } from "../evictablePods";
 

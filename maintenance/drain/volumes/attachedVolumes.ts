@@ -1,7 +1,6 @@
-import { readEach } from "../../base/readEach";
+import { readEach } from "../../base/concurrently";
 import type { ClusterReads } from "../../ports/clusterReads";
-import { podsOnNodes } from "../objects/podsOnNodes";
-import { claimsOf, isFinished } from "../objects/podView";
+import { claimsOf, isFinished, podsOnNodes } from "../objects/podView";
 
 /**
  * Names of the PersistentVolumes that are attached to a node for one of these PVCs, unless a pod that stays on the node

@@ -5,11 +5,10 @@ import { allContainersOf } from "../../../policies/graph/workloads";
 import type { LocalState, PodVolume } from "../../ports/impact";
 import type { EvictablePod } from "../../ports/pods";
 import type { ClusterReads } from "../../ports/clusterReads";
-import { readEach } from "../../base/readEach";
+import { readEach } from "../../base/concurrently";
 import { schedulingProblem } from "../scheduling/placement";
 import { readOwner } from "../objects/podOwners";
-import { podsOnNodes } from "../objects/podsOnNodes";
-import { lastingClaimsOf } from "../objects/podView";
+import { lastingClaimsOf, podsOnNodes } from "../objects/podView";
 
 /** With another `--root-dir`, a volume is not found, and so does not count as empty. */
 const KUBELET_PODS = "/var/lib/kubelet/pods";

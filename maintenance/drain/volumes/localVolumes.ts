@@ -2,7 +2,7 @@ import type { ClusterPorts } from "../../ports/clusterPorts";
 import type { HostReadings } from "../../ports/hosts";
 import type { PodVolume, VolumeUsage } from "../../ports/impact";
 import type { EvictablePod } from "../../ports/pods";
-import { queryEach } from "../../base/queryEach";
+import { queryEach } from "../../base/concurrently";
 import { podVolumes } from "./localState";
 
 /** What a StatefulSet without a claim may keep in a temporary directory. */

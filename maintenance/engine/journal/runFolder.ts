@@ -1,9 +1,10 @@
 import { randomBytes } from "node:crypto";
-import { accessSync, constants, mkdirSync, readdirSync, statSync } from "node:fs";
+import { accessSync, constants, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { ConfigError } from "../../../model/configError";
 import type { Clock } from "../../base/clock";
 import { operatorHome } from "../../base/operator";
+import { parseJournal, type JournalEntry } from "./journal";
 
 /**
  * The directory of a cluster's runs: `$XDG_STATE_HOME/quorate/<cluster>/runs`, by default under `~/.local/state`.
@@ -59,6 +60,28 @@ export function runIds(runs: string): string[] {
         return readdirSync(runs)
             .sort((one, other) => start(one).localeCompare(start(other), "en") || changedAt(one) - changedAt(other))
             .reverse();
+    } catch (error) {
+        if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
+        throw error;
+    }
+}
+
+/** Whether the run has finished or was aborted. A run that has only stopped can be resumed. */
+export function isOver(entries: readonly JournalEntry[]): boolean {
+    const last = entries.findLast(({ kind }) => kind === "end");
+    return last?.kind === "end" && last.outcome !== "stopped";
+}
+
+/** Like {@link isOver}, from the run's directory on this machine; false for a run on another machine. */
+export function hasEnded(runs: string, runId: string): boolean {
+    return isOver(readRun(runs, runId));
+}
+
+/** Reads a run's journal on this machine, even while another process writes it; empty if there is none. */
+export function readRun(runs: string, runId: string): JournalEntry[] {
+    const path = journalPath(runs, runId);
+    try {
+        return parseJournal(readFileSync(path, "utf8"), path);
     } catch (error) {
         if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
         throw error;

@@ -1,15 +1,17 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { Duration } from "../../../model/duration";
 import { StoredFormatError } from "../../../model/storedFormat";
+import { appendWholeTo } from "../../base/appendWhole";
 import { errorLine, InterruptedError, LockHeldError, RefusedError } from "../../base/errors";
-import { lockableHosts, type RecoveryPorts } from "../../ports/recoveryPorts";
-import type { LeaseRecord, RunLease } from "../../ports/runStore";
 import type { RollingContext } from "../../phases/hostScope";
+import { holderText, type LeaseRecord, parseHolder, type RunLease } from "../../ports/runStore";
+import { lockableHosts, type RecoveryPorts } from "../../ports/recoveryPorts";
 import { runsFolder } from "../journal/runFolder";
 import type { Session } from "../session";
 import { bestEffortLease } from "./bestEffortLease";
 import { HostLock, type HostLockRequest, lockState, type LockState, type Operation, refuseHostLock } from "./hostLock";
-import { keepRenewing, seemsLive, takeLock, lockForPulumiStep } from "./lease";
-import { takeLocalLock } from "./localLock";
+import { isAliveHere, keepRenewing, lockForPulumiStep, ownHolder, seemsLive, takeLock } from "./lease";
 import { RunLock } from "./runLock";
 
 /**
@@ -198,4 +200,22 @@ export class ClusterLock {
     private warn(line: string): void {
         this.session.io.stderr.write(`quorate: warning: ${line}\n`);
     }
+}
+
+/**
+ * Mutual exclusion between two processes of one run, for when the API and its Lease are down. Each process appends its
+ * identity to a file in the run's directory, and the first live one in that file wins.
+ * @returns whether all earlier processes are known to be dead; false if one ran on another machine
+ * @throws LockHeldError if one is alive
+ */
+export function takeLocalLock(directory: string, runId: string): boolean {
+    const path = join(directory, "processes");
+    const own = ownHolder(runId);
+    appendWholeTo(path, `${holderText(own)}\n`, 0o600);
+    const lines = readFileSync(path, "utf8").split("\n");
+    const earlier = lines.slice(0, lines.lastIndexOf(holderText(own)));
+    const alive = earlier.find(isAliveHere);
+    if (alive === undefined) return earlier.every((line) => parseHolder(line)?.machine === own.machine);
+    const next = `wait until that process has finished, or stop it; if it is not quorate, delete ${path}`;
+    throw new LockHeldError(alive, undefined, next);
 }

@@ -1,7 +1,6 @@
 import type { Clock } from "../../base/clock";
 import { LockHeldError } from "../../base/errors";
-import { isPlanning, type LockHolder, parseHolder } from "../../ports/lockHolder";
-import type { LeaseRecord, RunLease } from "../../ports/runStore";
+import { isPlanning, type LeaseRecord, type LockHolder, parseHolder, type RunLease } from "../../ports/runStore";
 import { type SilenceWatch, staysUnrenewed } from "./silence";
 
 // Decides whether a process may take over the Lease from its current holder.

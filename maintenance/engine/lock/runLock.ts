@@ -2,8 +2,7 @@ import { Duration } from "../../../model/duration";
 import { ageOf, type ClockReading, readClock } from "../../base/clock";
 import { errorLine, LockHeldError, LockLostError } from "../../base/errors";
 import { withLockCheck } from "../../base/lockGuard";
-import { holderText, type LockHolder, planningText } from "../../ports/lockHolder";
-import type { LeaseRecord } from "../../ports/runStore";
+import { holderText, type LeaseRecord, type LockHolder, planningText } from "../../ports/runStore";
 import { held, isFree, lenderOf, type LockOptions } from "./lockClaim";
 
 /**

@@ -1,7 +1,6 @@
 import type { Clock } from "../../base/clock";
 import { RefusedError } from "../../base/errors";
-import { parseHolder } from "../../ports/lockHolder";
-import type { RunLease } from "../../ports/runStore";
+import { parseHolder, type RunLease } from "../../ports/runStore";
 import { staysUnrenewed } from "./silence";
 
 export interface UnlockOptions {

@@ -2,8 +2,7 @@ import { existsSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { replaceFile } from "../../base/replaceFile";
 import type { RunFault } from "../../ports/unattended";
-import { readRun } from "../journal/runEnded";
-import { runIds } from "../journal/runFolder";
+import { readRun, runIds } from "../journal/runFolder";
 
 /**
  * Marker files in a run's directory: the run is unattended; it has a fault that is not published to the cluster yet;

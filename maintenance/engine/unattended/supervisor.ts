@@ -13,7 +13,7 @@ import {
     type Schedule,
     type UnattendedState,
 } from "../../ports/unattended";
-import { queryEach } from "../../base/queryEach";
+import { queryEach } from "../../base/concurrently";
 import type { Journal } from "../journal/journal";
 import { hostsIn } from "../journal/runState";
 import { type Plan, plannedHosts } from "../plan";

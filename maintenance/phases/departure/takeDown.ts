@@ -1,4 +1,5 @@
 import type { Phase } from "../../base/phase";
+import { ensureNotLeader } from "../etcd/moveLeaderAway";
 import type { HostScope } from "../hostScope";
 import { leaveServices } from "../pods/leaveServices";
 
@@ -26,4 +27,31 @@ export const reset: Phase<HostScope> = {
     purpose: "change",
     title: ({ host }) => `reset ${host.name}`,
     run: ({ host, ports }) => ports.hosts.reset(host.name),
+};
+
+/**
+ * Removes the host's etcd member. It first transfers leadership again, because an election since the drain may have
+ * returned it.
+ */
+export const removeMember: Phase<HostScope> = {
+    name: "remove-member",
+    purpose: "control-plane",
+    title: ({ host }) => `remove the etcd member of ${host.name}`,
+
+    async run(scope) {
+        await ensureNotLeader(scope);
+        await scope.confirmOut();
+        await scope.ports.etcd.removeMember(scope.host.name);
+    },
+};
+
+/**
+ * Removes a load balancer from the others' VRRP peers. This waits until it is reset: without their advertisements, it
+ * would have claimed the VIP.
+ */
+export const forgetBalancer: Phase<HostScope> = {
+    name: "forget-balancer",
+    purpose: "traffic",
+    title: ({ host }) => `remove ${host.name} from the other load balancers' peers`,
+    run: ({ host, ports }) => ports.virtualAddress.forget(host.name),
 };

@@ -1,5 +1,5 @@
-import type { HostContext, HostScope } from "../hostScope";
 import type { Failures, Phase } from "../../base/phase";
+import type { HostContext, HostScope } from "../hostScope";
 import { verify } from "../verify";
 import { runsMember } from "./moveLeaderAway";
 
@@ -22,3 +22,12 @@ export async function memberFailures(context: HostContext): Promise<Failures> {
     if (member === undefined) return { "etcd member": `etcd has no member on ${host.name}` };
     return member.unhealthy === "" ? {} : { "etcd member": `etcd on ${host.name}: ${member.unhealthy}` };
 }
+
+/** Starts an etcd unit that a drain has stopped. */
+export const startMember: Phase<HostScope> = {
+    name: "start-member",
+    purpose: "control-plane",
+    title: ({ host }) => `make sure that etcd runs on ${host.name}`,
+    shouldRun: runsMember,
+    run: ({ host, ports }) => ports.drains.start(host.name, "etcd"),
+};

@@ -5,7 +5,7 @@ import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/errors";
 import { DeadlineError } from "../../base/until";
 import { needsEveryMember } from "../../ports/outages";
-import { awaitNonePending } from "../awaitNonePending";
+import { awaitNonePending } from "../waits";
 
 /**
  * A single request to etcd may fail if it goes through a control plane that has just booted, so it is retried this

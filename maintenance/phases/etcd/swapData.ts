@@ -1,6 +1,6 @@
 import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errors";
-import { onAllHosts } from "../../base/onAllHosts";
+import { onAllHosts } from "../../base/concurrently";
 import type { Phase } from "../../base/phase";
 import type { Report } from "../../ports/report";
 import type { StoredRestoreState } from "../../ports/restore";

@@ -1,5 +1,5 @@
 import { errorLine } from "../../base/errors";
-import { onAllHosts } from "../../base/onAllHosts";
+import { onAllHosts } from "../../base/concurrently";
 import type { Phase } from "../../base/phase";
 import type { RecoveryPorts } from "../../ports/recoveryPorts";
 import type { Context, Scope } from "../hostScope";

@@ -10,7 +10,7 @@ import type { Phase } from "../../base/phase";
 import { DeadlineError, until } from "../../base/until";
 import { RebootInhibitedError } from "../../ports/hosts";
 import { stopsApi } from "../../ports/outages";
-import { awaitNonePending } from "../awaitNonePending";
+import { awaitNonePending } from "../waits";
 import { requireQuorumWithout } from "../lastChecks";
 import { leaveServices, orReconnect } from "../pods/leaveServices";
 import { apiBehindBalancers, leavesIngressRotation } from "../traffic/behindBalancers";

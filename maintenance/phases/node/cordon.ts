@@ -2,14 +2,11 @@ import { BlockedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
 import type { HostScope } from "../hostScope";
-import { refuseLosses } from "../pods/losses";
-import { withdrawLosses } from "../pods/lostState";
+import { refuseLosses, withdrawLosses } from "../pods/losses";
+import { retryUntilAccepted } from "../waits";
+import { serviceAddresses, withdrawOrDefer } from "../traffic/entryPoint";
 import { recordWorkloads } from "../workloadRecord";
-import { withdrawOrDefer } from "../traffic/entryPoint";
-import { serviceAddresses } from "../traffic/serviceAddresses";
-import { retryUntilAccepted } from "../retryUntilAccepted";
 import { requireVerifiableNetwork } from "./verifyNetwork";
-import { uncordon } from "./uncordon";
 
 const NEXT = "check that these credentials can patch nodes and that admission control allows it, then run again";
 
@@ -65,3 +62,16 @@ async function blockAtTimeout({ host, action }: HostScope, next: string, wait: (
         throw new BlockedError(`${action.noun} of ${host.name}`, [error.message], next);
     }
 }
+
+/** Uncordons the node, if this run has cordoned it (TRAPS 36). */
+export const uncordon: Phase<HostScope> = {
+    name: "uncordon",
+    purpose: "pods",
+    title: ({ host }) => `uncordon ${host.name}`,
+
+    run(scope) {
+        const { host, ports, runId, settings } = scope;
+        const wait = { what: `${host.name} to be uncordoned`, deadline: settings.deadlines.ready };
+        return retryUntilAccepted(scope, wait, () => ports.nodes.uncordon(host.name, runId));
+    },
+};

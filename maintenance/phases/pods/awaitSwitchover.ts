@@ -1,7 +1,7 @@
 import { BlockedError } from "../../base/errors";
 import { DeadlineError } from "../../base/until";
 import type { EvictablePod } from "../../ports/pods";
-import { awaitNonePending } from "../awaitNonePending";
+import { awaitNonePending } from "../waits";
 import type { HostScope } from "../hostScope";
 import { workloadOf } from "../workloadRecord";
 import { readBudgets } from "../../drain/evictions/budgets";

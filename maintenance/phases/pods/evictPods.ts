@@ -2,13 +2,12 @@ import type { EvictablePod, EvictedPod } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
 import { BlockedError } from "../../base/errors";
 import { DeadlineError } from "../../base/until";
-import { awaitNonePending } from "../awaitNonePending";
+import { awaitNonePending } from "../waits";
 import { workloadOf } from "../workloadRecord";
 import { evictedBefore, remember, type EvictionNote } from "./evictedPods";
 import { evictOneAtATime } from "./evictOneAtATime";
 import { refuseLosses } from "./losses";
-import { terminationTimeout } from "./terminationTimeout";
-import type { DrainScope } from "./waitingPods";
+import { type DrainScope, terminationTimeout } from "./waitingPods";
 import { evictable } from "../../drain/evictablePods";
 
 /** How often to check for pods that arrive on the host during the drain. */

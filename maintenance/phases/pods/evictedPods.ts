@@ -1,4 +1,4 @@
-import { ownerKey } from "../../drain/objects/awaitedOwners";
+import { ownerKey } from "../../drain/objects/podOwners";
 import type { EvictablePod, EvictedPod } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
 

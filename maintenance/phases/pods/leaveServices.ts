@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { isNode } from "../../../model/hosts";
 import { DeadlineError } from "../../base/until";
 import { podNames, type ServingPod } from "../../ports/pods";
-import { awaitNonePending } from "../awaitNonePending";
+import { awaitNonePending } from "../waits";
 import type { HostScope } from "../hostScope";
 import { leavesIngressRotation } from "../traffic/behindBalancers";
 import { servingPods } from "../../drain/servingPods";

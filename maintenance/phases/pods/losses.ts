@@ -1,25 +1,24 @@
+import { findingLines } from "../../base/check";
 import { DeferredError, RefusedError } from "../../base/errors";
 import { oneLine } from "../../base/printable";
-import { findingLines } from "../../base/check";
 import { fitTogether, type FitFacts } from "../../drain/checks/fitTogether";
+import { withoutForced } from "../../drain/checks/forced";
 import { replacementsAdmitted } from "../../drain/checks/impact";
 import { acceptedBy, type Consent, consentOf, isAccepted, type LossFinding } from "../../drain/checks/losses";
-import { ownerKey } from "../../drain/objects/awaitedOwners";
+import { evictable, isPresent } from "../../drain/evictablePods";
+import { ownerKey } from "../../drain/objects/podOwners";
+import { podObstacles } from "../../drain/podObstacles";
+import { podRisks } from "../../drain/podRisks";
+import { allLosses } from "../../drain/podVerdict";
+import { tryReplacements } from "../../drain/replacements/tryReplacements";
+import { withCachedReads, type ClusterPorts } from "../../ports/clusterPorts";
+import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import type { ReplacementResult } from "../../ports/impact";
 import { isSingleNode } from "../../ports/outages";
-import type { EvictablePod } from "../../ports/pods";
-import type { DisruptionFacts } from "../../ports/disruptionFacts";
-import { allLosses } from "../../drain/podVerdict";
-import { withoutForced } from "../../drain/checks/forced";
-import type { HostScope, RollingContext } from "../hostScope";
-import { retryUntilAccepted } from "../retryUntilAccepted";
-import { noteLosses } from "./lostState";
+import type { EvictablePod, PodIdentity } from "../../ports/pods";
+import type { HostNotes, HostScope, RollingContext } from "../hostScope";
+import { retryUntilAccepted } from "../waits";
 import { notePreemptions } from "./preemptions";
-import { podObstacles } from "../../drain/podObstacles";
-import { withCachedReads, type ClusterPorts } from "../../ports/clusterPorts";
-import { podRisks } from "../../drain/podRisks";
-import { tryReplacements } from "../../drain/replacements/tryReplacements";
-import { evictable } from "../../drain/evictablePods";
 
 // What a drain would destroy, for the preflight, for the moment before each host, and for the drain itself.
 
@@ -102,4 +101,46 @@ export async function refuseLosses(scope: HostScope, pods?: readonly EvictablePo
         findingLines(found),
         `run \`${action.command}\` again, which says how to accept that`,
     );
+}
+
+// The journal's record of what a run has destroyed with consent, for its last lines, its log and its Events.
+
+const NOTE = "lost";
+
+/** What was lost with one pod. It has no line once the pod is known to have stayed. */
+interface LostState {
+    readonly pod: PodIdentity;
+    readonly host: string;
+    readonly lines: readonly string[];
+}
+
+/** Records these losses before they happen, so that a killed run leaves none out. */
+export async function noteLosses(
+    notes: HostNotes,
+    losses: readonly LossFinding[],
+    describe: (loss: LossFinding) => string,
+): Promise<void> {
+    const added = [...Map.groupBy(losses, ({ pod }) => pod?.uid).values()].flatMap((own) => {
+        const { pod, host = "" } = own[0] ?? {};
+        return pod ? { pod, host, lines: own.map(describe) } : [];
+    });
+    if (added.length > 0) await notes.write(NOTE, JSON.stringify([...noted(notes), ...added]));
+}
+
+/** In a rollback, withdraws the losses of the pods that are still there. One that cannot be checked stays lost. */
+export async function withdrawLosses(notes: HostNotes, ports: ClusterPorts): Promise<void> {
+    const all = noted(notes);
+    if (all.length === 0) return;
+    const stayed = await Promise.all(all.map(({ pod }) => isPresent(ports.reads, pod).catch(() => false)));
+    await notes.write(NOTE, JSON.stringify(all.map((each, index) => (stayed[index] ? { ...each, lines: [] } : each))));
+}
+
+/** What the entries of a journal record as lost, also in attempts that were rolled back. */
+export function lostIn(entries: readonly { readonly kind: string; key?: string; value?: string }[]): LostState[] {
+    const all = entries.flatMap(({ key, value = "" }) => (key === NOTE ? (JSON.parse(value) as LostState[]) : []));
+    return [...new Map(all.map((each) => [each.pod.uid, each])).values()];
+}
+
+function noted(notes: HostNotes): LostState[] {
+    return JSON.parse(notes.read(NOTE) ?? "[]") as LostState[];
 }

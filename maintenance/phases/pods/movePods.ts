@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { InterruptedError, unlessLockLost } from "../../base/errors";
 import { oneLine } from "../../base/printable";
 import { untilOrLast } from "../../base/until";
-import { ownerKey } from "../../drain/objects/awaitedOwners";
+import { ownerKey } from "../../drain/objects/podOwners";
 import type { EvictablePod, EvictionResult } from "../../ports/pods";
 import type { HostScope, RollingContext } from "../hostScope";
 import { awaitProxies } from "./awaitProxies";

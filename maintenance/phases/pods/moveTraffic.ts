@@ -9,10 +9,10 @@ import {
     type EntryPoint,
     isDeferred,
     namesOf,
+    serviceAddresses,
     withdrawNow,
     withdrawOrDefer,
 } from "../traffic/entryPoint";
-import { serviceAddresses } from "../traffic/serviceAddresses";
 import { ingressRotation } from "../traffic/withdrawIngress";
 import type { DrainScope } from "./waitingPods";
 

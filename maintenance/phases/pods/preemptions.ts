@@ -1,11 +1,11 @@
 import { BlockedError, RefusedError } from "../../base/errors";
 import { DeadlineError } from "../../base/until";
-import { ownerKey } from "../../drain/objects/awaitedOwners";
+import { ownerKey } from "../../drain/objects/podOwners";
 import type { EvictablePod } from "../../ports/pods";
 import { type Preemption, preemptions } from "../../drain/replacements/preemptions";
 import type { HostScope } from "../hostScope";
 import { parseWorkloads, WORKLOADS_NOTE } from "../workloadRecord";
-import { retryUntilAccepted } from "../retryUntilAccepted";
+import { retryUntilAccepted } from "../waits";
 
 // quorate has no copy of the scheduler, so pods that seemed to fit may still preempt others. The scheduler's events
 // show that.

@@ -1,5 +1,5 @@
 import { verbatim } from "../../base/verbatim";
-import { ownerLabel, ownerKey } from "../../drain/objects/awaitedOwners";
+import { ownerLabel, ownerKey } from "../../drain/objects/podOwners";
 import type { Workload } from "../../ports/pods";
 import { remediesFor } from "../../ports/distributions/distribution";
 import { type Cause, subjectOf, withoutSecrets } from "../../doctor/diagnosis";

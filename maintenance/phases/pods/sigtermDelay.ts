@@ -7,7 +7,7 @@ import { type ReadyEndpoints, readyEndpoints } from "../../drain/objects/endpoin
 import { type EvictablePod, type EvictionResult, podNames, sleepsFor } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
 import { workloadOf } from "../workloadRecord";
-import { terminationTimeout } from "./terminationTimeout";
+import { terminationTimeout } from "./waitingPods";
 import { evictable } from "../../drain/evictablePods";
 import { servingPods } from "../../drain/servingPods";
 

@@ -1,21 +1,19 @@
 import { Duration } from "../../../model/duration";
-import { ownerLabel } from "../../drain/objects/awaitedOwners";
+import { ownerLabel } from "../../drain/objects/podOwners";
 import type { HostScope } from "../hostScope";
 import type { MovingPod, SinglePod, SurgedPod } from "../../ports/rollouts";
 import { unlessLockLost } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
-import { awaitNonePending } from "../awaitNonePending";
+import { awaitNonePending, retryUntilAccepted } from "../waits";
 import { retryWithdrawals } from "./moveTraffic";
-import { retryUntilAccepted } from "../retryUntilAccepted";
 import { drainStep } from "./drainStep";
 import { orBlocked, podsThere } from "./evictPods";
 import { refuseLosses } from "./losses";
 import { SigtermDelay } from "./sigtermDelay";
 import { releaseHolds, revertRestart, SurgeFallback } from "./surgeFallback";
-import { terminationTimeout } from "./terminationTimeout";
+import { type DrainScope, terminationTimeout } from "./waitingPods";
 import { workloadOf } from "../workloadRecord";
-import type { DrainScope } from "./waitingPods";
 import { evictable } from "../../drain/evictablePods";
 
 /** The journal note of the rollout restarts. Written before they are requested. */

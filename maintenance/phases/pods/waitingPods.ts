@@ -1,11 +1,11 @@
 import { Duration } from "../../../model/duration";
 import { coalesced } from "../../base/coalesced";
-import { ownerKey } from "../../drain/objects/awaitedOwners";
-import type { Workload, EvictedPod } from "../../ports/pods";
+import { ownerKey } from "../../drain/objects/podOwners";
+import { missingReplicas, unsettled } from "../../drain/replacements/missingReplicas";
 import { type UnschedulablePod, unschedulablePods } from "../../drain/replacements/replacementPods";
+import type { EvictablePod, EvictedPod, Workload } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
 import { parseWorkloads, unscheduledBeforeBatch, WORKLOADS_NOTE } from "../workloadRecord";
-import { missingReplicas, unsettled } from "../../drain/replacements/missingReplicas";
 
 /**
  * The scheduler's longest back-off. A pod that stays unschedulable for longer was retried after the evicted pod left.
@@ -92,4 +92,15 @@ export class WaitingPods {
         // Pods can wait only for this run's cordon. A node that an operator has cordoned stays cordoned.
         return settled.length > 0 && (await ports.nodes.node(host.name))?.cordonedByRun === runId ? settled : [];
     }
+}
+
+/**
+ * How long these pods may take to leave their host after an eviction: their grace period
+ * (kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle, termination of pods) plus the drain timeout. Policy
+ * `force` waits only for the drain timeout.
+ */
+export function terminationTimeout({ settings }: HostScope, pods: readonly EvictablePod[]): Duration {
+    if (settings.policy === "force") return settings.deadlines.drain;
+    const longest = Math.max(0, ...pods.map(({ graceSeconds }) => graceSeconds));
+    return settings.deadlines.drain.plus(Duration.seconds(longest));
 }

@@ -1,8 +1,8 @@
 import type { Duration } from "../../../model/duration";
 import { DeadlineError } from "../../base/until";
-import { isAmong, notUpText, type ServerName } from "../../ports/downServers";
+import { isAmong, notUpText, type ServerName } from "../../ports/balancers";
 import { hasNoReadyPod, type IngressPod, type MovableIngress } from "../../ports/services";
-import { awaitNonePending } from "../awaitNonePending";
+import { awaitNonePending } from "../waits";
 import type { HostScope } from "../hostScope";
 import { failedBefore } from "../verify";
 import { unscheduledBefore } from "../workloadRecord";

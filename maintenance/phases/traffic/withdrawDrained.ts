@@ -1,6 +1,6 @@
 import { DeadlineError } from "../../base/until";
 import type { HostScope } from "../hostScope";
-import { retryUntilAccepted } from "../retryUntilAccepted";
+import { retryUntilAccepted } from "../waits";
 import { CONVERGENCE } from "./entryPoint";
 
 /**

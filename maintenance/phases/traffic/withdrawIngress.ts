@@ -4,11 +4,11 @@ import { errorLine } from "../../base/errors";
 import { AGE_LIMIT_ADVICE } from "../../adapters/loadBalancers/connectionAge";
 import { END_CONNECTIONS_DEADLINE } from "../../adapters/loadBalancers/haproxy/haproxy";
 import { DeadlineError } from "../../base/until";
-import { awaitNonePending } from "../awaitNonePending";
+import { awaitNonePending } from "../waits";
 import { awaitLocalIngress } from "./awaitLocalIngress";
 import { leavesIngressRotation } from "./behindBalancers";
 import { type EntryPoint, withdrawOrDefer } from "./entryPoint";
-import { verifyIngress } from "./verifyIngress";
+import { verifyIngress } from "./restoreTraffic";
 
 /** The host's servers in the load balancers' ingress backends. */
 export const ingressRotation: EntryPoint = {

@@ -1,7 +1,6 @@
 import { setTimeout } from "node:timers/promises";
-import { failoverCaller } from "../failoverCaller";
+import { type Exchange, failoverCaller } from "../httpExchange";
 import type { Caller } from "../caller";
-import type { Exchange } from "../httpExchange";
 import { unwatched } from "../stallWatch";
 import type { EntryPoint } from "./entryPoints";
 import { type RouteAddress, routeEndpoint } from "./routeChoice";

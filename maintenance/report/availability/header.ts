@@ -1,6 +1,5 @@
 import type { ProbeReport } from "../../probe/reportShape";
-import { isApiOnly, formatVerdict, scopeLines } from "../runVerdict";
-import { totals } from "../totals";
+import { formatVerdict, isApiOnly, scopeLines, totals } from "../runVerdict";
 import { markup, nothing, type Markup } from "./markup";
 import { formatCount, formatLength, plural } from "./words";
 

@@ -1,12 +1,22 @@
 import type { ProbeReport, ReportedFailure } from "../../probe/reportShape";
-import { statusCodesText } from "../statusCodesText";
 import { applicationLines, formatSessions } from "../applicationWords";
-import { bursts, tally, type Burst } from "./bursts";
+import { statusCodesText } from "../statusCodesText";
 import { markup, nothing, type Markup } from "./markup";
 import { clockTime, formatCount, elapsed, formatLength, plural } from "./words";
 
 /** How many requests of one burst are listed. samples.ndjson has all. */
 const LISTED = 50;
+
+/** Failures that are close in time, reported as one event. */
+interface Burst {
+    /** The planned times of the first and the last failure. */
+    readonly start: number;
+    readonly end: number;
+    readonly failures: readonly ReportedFailure[];
+}
+
+/** Failures further apart than this many milliseconds are two events. */
+const MAX_GAP_MS = 2000;
 
 /** The counted failures, grouped into bursts, each with the phase in which it happened. */
 export function failureTable(report: ProbeReport): Markup {
@@ -106,4 +116,28 @@ export function phaseTable({ phases, start }: ProbeReport): Markup {
             markup`<tr><td>${elapsed(span.start - start)}</td><td>${span.host}</td><td>${span.phase}</td><td class="n">${formatLength(span.end - span.start)}</td><td>${span.state}</td></tr>`,
     );
     return markup`<details><summary>All ${phases.length} phases as a table</summary><div class="scroll"><table><thead><tr><th scope="col">Start</th><th scope="col">Host</th><th scope="col">Phase</th><th scope="col" class="n">Length</th><th scope="col">State</th></tr></thead><tbody>${rows}</tbody></table></div></details>`;
+}
+
+/** @param failures sorted by planned time */
+export function bursts(failures: readonly ReportedFailure[]): Burst[] {
+    const groups: ReportedFailure[][] = [];
+    let last = -Infinity;
+    for (const failure of failures) {
+        const group = groups.at(-1);
+        if (group === undefined || failure.planned - last > MAX_GAP_MS) groups.push([failure]);
+        else group.push(failure);
+        last = failure.planned;
+    }
+    return groups.map((group) => ({
+        start: group[0]?.planned ?? 0,
+        end: group.at(-1)?.planned ?? 0,
+        failures: group,
+    }));
+}
+
+/** How often each word occurs, the most frequent first. */
+function tally(words: readonly string[]): { readonly word: string; readonly count: number }[] {
+    const counts = new Map<string, number>();
+    for (const word of words) counts.set(word, (counts.get(word) ?? 0) + 1);
+    return [...counts].map(([word, count]) => ({ word, count })).toSorted((left, right) => right.count - left.count);
 }

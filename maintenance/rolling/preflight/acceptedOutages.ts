@@ -1,7 +1,7 @@
 import { blocker } from "../../base/check";
 import { ingressBackendsOf, type Outage } from "../../ports/outages";
-import { plannedOutages } from "../../engine/plannedOutages";
 import { plannedHosts } from "../../engine/plan";
+import { plannedOutages } from "../../engine/plannedOutages";
 import type { PlannedRun, PreflightCheck } from "./check";
 
 /** The operator has accepted every outage that the plan is certain to cause. */

@@ -1,9 +1,11 @@
+import { type Finding, hostFindings, mergeSubjects, withSeverity } from "../../base/check";
+import { queryEach } from "../../base/concurrently";
 import { errorLine } from "../../base/errors";
 import { withoutName } from "../../base/withoutName";
-import { type Finding, hostFindings, withSeverity } from "../../base/check";
+import { automaticRebootWarning, uncheckedReboots } from "../../checks/automaticReboots";
 import { bootFindings } from "../../checks/packages";
+import { plannedHosts } from "../../engine/plan";
 import type { HostReadings } from "../../ports/hosts";
-import { queryEach } from "../../base/queryEach";
 import type { PreflightCheck, Restart } from "./check";
 
 /**
@@ -49,3 +51,27 @@ async function inspect({ host, boots, managesPackages }: Restart, hosts: HostRea
     const atRestart = problems.length === 0 ? [] : (await hosts.rebootObstacles(host, false)).problems;
     return [...hostFindings("problem", host, atRestart), ...withSeverity("warning", atBoot)];
 }
+
+/**
+ * No host in service goes down by itself while the run has another one down (TRAPS 44). A scheduled shutdown is as serious as kured.
+ * A program that may schedule one is a warning: on most days it does not, and the gate checks again.
+ */
+export const automaticReboots: PreflightCheck = {
+    name: "automatic reboots",
+    async evaluate({ inventory, facts, plan, ports }) {
+        const hosts = inventory.hosts.map(({ name }) => name).filter((name) => !Object.hasOwn(facts.unreachable, name));
+        const { answers, failed } = await queryEach(hosts, (host) => ports.hosts.automaticReboots(host));
+        const planned = plannedHosts(plan);
+        const findings = hosts.flatMap((host): Finding[] => {
+            const canOverlap = planned.some((other) => other !== host);
+            const severity = canOverlap ? "problem" : "warning";
+            const reboots = answers[host];
+            if (reboots === undefined) return [{ ...uncheckedReboots(host, failed[host] ?? ""), severity }];
+            return reboots.map((reboot) => ({
+                ...automaticRebootWarning(host, reboot),
+                ...(reboot.kind === "scheduled" && { severity }),
+            }));
+        });
+        return mergeSubjects(findings);
+    },
+};

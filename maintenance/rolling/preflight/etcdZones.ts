@@ -1,5 +1,5 @@
 import { joinWithAnd, warning } from "../../base/check";
-import { hostZones } from "../../ports/zones";
+import { hostZones } from "../../ports/disruptionFacts";
 import type { PreflightCheck } from "./check";
 
 /** In a cluster with several zones, etcd keeps its quorum without any one of them. A run is safe either way, so this is a warning. */

@@ -9,7 +9,7 @@ import { untilOrLast } from "../../base/until";
 import { type Finding, findingsOf } from "../../base/check";
 import type { Reachable } from "../../ports/hosts";
 import { allPhases, sequenceFor, type Sequences } from "../../engine/action";
-import { queryEach } from "../../base/queryEach";
+import { queryEach } from "../../base/concurrently";
 import type { HostScope } from "../../phases/hostScope";
 import { verifyNetwork } from "../../phases/node/verifyNetwork";
 import type { RunSettings } from "../../phases/runSettings";

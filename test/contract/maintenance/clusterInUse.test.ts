@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { gatePods } from "../../../maintenance/phases/departure/gatePods";
 import { cordonForDrain } from "../../../maintenance/phases/node/cordon";
-import { evictRest } from "../../../maintenance/phases/pods/evictRest";
+import { evictRest } from "../../../maintenance/phases/pods/drainPhases";
 import { Duration } from "../../../model/duration";
 import { RebootingHost } from "../../unit/maintenance/phases/rebootingHost";
 import { ClusterInUse, WORKERS } from "./clusterInUse";

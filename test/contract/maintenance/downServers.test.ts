@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { closedIngress, ingressCheck } from "../../../maintenance/adapters/proofs/ingressCheck";
 import { balancerServers } from "../../../maintenance/checks/balancerServers";
-import { unservedBackends } from "../../../maintenance/adapters/loadBalancers/unserved";
+import { unservedBackends } from "../../../maintenance/adapters/loadBalancers/endpoint";
 import { LOCAL_SHELL } from "../../unit/maintenance/adapters/proofs/ingressProxies";
 import { idleWorld } from "../../unit/maintenance/engine/simulation/world";
 import { ClusterBehindNodePort, inventoryWithNodePort } from "./clusterWithTraffic";

@@ -42,7 +42,7 @@ describe("a full disk", function () {
 
     it("leaves no part of a line in the list of a run's processes", () => {
         writeFileSync(join(directory, "processes"), "earlier\n");
-        const { status } = run(["engine/lock/localLock"], `room(20); takeLocalLock(directory, "run-1");`);
+        const { status } = run(["engine/lock/clusterLock"], `room(20); takeLocalLock(directory, "run-1");`);
         assert.deepEqual([status, readFileSync(join(directory, "processes"), "utf8")], [1, "earlier\n"]);
     });
 

@@ -13,7 +13,7 @@ import { runningHaproxy } from "../../../maintenance/adapters/loadBalancers/hapr
 import { execOk, type Remote } from "../../../maintenance/adapters/ssh/remote";
 import { availabilityGaps } from "../../../maintenance/adapters/loadBalancers/gaps/availabilityGaps";
 import { systemClock } from "../../../maintenance/base/clock";
-import { restoreIngress } from "../../../maintenance/phases/traffic/restoreIngress";
+import { restoreIngress } from "../../../maintenance/phases/traffic/restoreTraffic";
 import { RebootingHost } from "../../unit/maintenance/phases/rebootingHost";
 import { gapsText } from "../../../maintenance/report/gapsText";
 import { balancerInventory } from "../../../model/clusterFileBalancers";

@@ -2,9 +2,8 @@ import assert from "node:assert/strict";
 import { readJson } from "../../../maintenance/adapters/kubernetes/client/apiRead";
 import { readApis } from "../../../maintenance/adapters/kubernetes/client/apiResources";
 import { freshReads } from "../../../maintenance/adapters/kubernetes/client/freshReads";
-import { componentCrashes } from "../../../maintenance/adapters/kubernetes/componentCrashes";
-import { evictionsAreWatched } from "../../../maintenance/drain/evictions/evictionWatchers";
-import { sandboxFailures } from "../../../maintenance/adapters/kubernetes/sandboxFailures";
+import { componentCrashes, sandboxFailures } from "../../../maintenance/adapters/kubernetes/componentCrashes";
+import { evictionsAreWatched } from "../../../maintenance/drain/evictions/tryEvictions";
 import { mayListAllPods } from "../../../maintenance/doctor/workloadFacts";
 import { refusal, startRebootApi, type FakeResponse, type RebootApi } from "./rebootApi";
 

@@ -3,7 +3,7 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "../../../lab/wait";
-import { callHook } from "../../../maintenance/adapters/loadBalancers/hook/hookProgram";
+import { callHook } from "../../../maintenance/adapters/loadBalancers/hook/hook";
 import { Duration } from "../../../model/duration";
 import { inventoryWithHook } from "../../fakes/sampleCluster";
 import { fenced } from "../../unit/docs/manualText";

@@ -3,7 +3,7 @@ import { CASES, node, onlyFirst, type Responses } from "./podObstacleCases";
 import { list, startRebootApi, type RebootApi } from "./rebootApi";
 import { podObstacles } from "../../../maintenance/drain/podObstacles";
 import { systemClock } from "../../../maintenance/base/clock";
-import { evictionsAreWatched } from "../../../maintenance/drain/evictions/evictionWatchers";
+import { evictionsAreWatched } from "../../../maintenance/drain/evictions/tryEvictions";
 
 describe("reasons why a pod cannot be moved, derived from API objects", () => {
     let server: RebootApi | undefined;

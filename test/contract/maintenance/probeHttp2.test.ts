@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { constants, type Http2ServerRequest, type Http2ServerResponse } from "node:http2";
 import { createSecureContext } from "node:tls";
 import { parseEndpoint } from "../../../maintenance/probe/clusterTargets";
-import { http2Caller } from "../../../maintenance/probe/http2Caller";
+import { http2Caller } from "../../../maintenance/probe/caller";
 import { unwatched } from "../../../maintenance/probe/stallWatch";
 import { testCa } from "../../fakes/testCertificates";
 import { pause } from "./probedCluster";

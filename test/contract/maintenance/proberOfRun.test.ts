@@ -8,7 +8,7 @@ import { Command } from "commander";
 import { ingressOptions } from "../../../maintenance/cli/options/runOptions";
 import { readStackOutputs } from "../../../maintenance/adapters/pulumi/stackOutputs";
 import { startProber } from "../../../maintenance/cli/proberProcess";
-import type { Prober } from "../../../maintenance/engine/prober";
+import type { Prober } from "../../../maintenance/engine/session";
 import { Duration } from "../../../model/duration";
 import { type TestCa, testCa } from "../../fakes/testCertificates";
 import { TYPESCRIPT } from "../../runner/typescript";

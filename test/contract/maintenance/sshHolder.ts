@@ -1,6 +1,6 @@
 import { createInterface } from "node:readline";
 import { openSystemSsh } from "../../../maintenance/adapters/openssh/systemSsh";
-import { askSecret } from "../../../maintenance/cli/askSecret";
+import { askSecret } from "../../../maintenance/cli/processIo";
 import { Duration } from "../../../model/duration";
 
 /** A child process for signal tests. Runs each input line over SSH on the host `target`, and prints the output. */

@@ -6,8 +6,7 @@ import { executePlan, rollBackRun } from "../../../maintenance/engine/execution"
 import { findRun } from "../../../maintenance/rolling/findRun";
 import { parseJournal } from "../../../maintenance/engine/journal/journal";
 import { openJournalFile } from "../../../maintenance/engine/journal/journalFile";
-import { hasEnded } from "../../../maintenance/engine/journal/runEnded";
-import { runsFolder } from "../../../maintenance/engine/journal/runFolder";
+import { hasEnded, runsFolder } from "../../../maintenance/engine/journal/runFolder";
 import { plannedHosts, planSchema, readPlan } from "../../../maintenance/engine/plan";
 import { readSettings } from "../../../maintenance/phases/runSettings";
 import { fakeClock } from "../../fakes/fakeClock";

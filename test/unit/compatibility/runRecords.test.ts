@@ -7,7 +7,7 @@ import { openDrainStore, openFaultStore } from "../../../maintenance/adapters/ku
 import { openUnattendedStore } from "../../../maintenance/adapters/kubernetes/unattendedStore";
 import { markDrained } from "../../../maintenance/ports/drains";
 import { activePause } from "../../../maintenance/ports/unattended";
-import { takeLocalLock } from "../../../maintenance/engine/lock/localLock";
+import { takeLocalLock } from "../../../maintenance/engine/lock/clusterLock";
 import { OwnRuns } from "../../../maintenance/engine/unattended/ownRuns";
 import { LOCAL_PODS_NOTE } from "../../../maintenance/phases/node/localPodsNote";
 import { REACHABLE_NOTE } from "../../../maintenance/phases/node/verifyNetwork";

@@ -14,9 +14,8 @@ import { parseOutputs } from "../../../maintenance/adapters/pulumi/stackOutputs"
 import { readClusterFile } from "../../../maintenance/adapters/readClusterFile";
 import { systemClock } from "../../../maintenance/base/clock";
 import { LockHeldError } from "../../../maintenance/base/errors";
-import { isPlanning, parseHolder } from "../../../maintenance/ports/lockHolder";
+import { isPlanning, isUpRun, parseHolder } from "../../../maintenance/ports/runStore";
 import { lockedCommand } from "../../../maintenance/ports/restore";
-import { isUpRun } from "../../../maintenance/ports/upRun";
 import { mirroredJournal } from "../../../maintenance/engine/journal/mirroredJournal";
 import { RunLock } from "../../../maintenance/engine/lock/runLock";
 import { MARKER } from "../../../maintenance/export/exportFolder";

@@ -1,13 +1,13 @@
+import { ApiError, CONFLICT } from "../../../ports/apiErrors";
 import type { ApiCaller, CallOptions } from "./apiCaller";
 import type { ApiRequest } from "./apiConnections";
 import { stringifyExact } from "./exactJson";
-import { objectIn } from "./listResponse";
 
 /** A GET request. */
 export type GetRequest = Pick<ApiRequest, "path" | "query" | "accept">;
 
 /** A request that creates, changes or deletes an object. */
-export interface WriteRequest {
+interface WriteRequest {
     /** The path of the object, or of the collection that it is created in. */
     readonly path: string;
     readonly query?: Readonly<Record<string, string>>;
@@ -62,4 +62,60 @@ export async function writeJson<T>(
 
 function requestOf(method: ApiRequest["method"], { path, query, object }: WriteRequest): ApiRequest {
     return { method, path, query, body: object && stringifyExact(object) };
+}
+
+const NEXT = "check that the kubeconfig's server is the Kubernetes API, and log in to any proxy before it";
+
+/** The structured fields of objects, lists and discovery documents. An error page may have a plain `status` or `data`. */
+const STRUCTURED = ["metadata", "spec", "status", "data", "items", "groups", "versions", "resources"];
+
+/**
+ * Parses the response to a GET. A proxy or a login page can respond with 200 and anything, which must not count as an
+ * object without fields.
+ * @param what the request's path, for the message
+ * @throws Error if the response is not an object of the API
+ */
+export function objectIn<T>(
+    body: Buffer,
+    what: string,
+    parse = (bytes: Buffer): unknown => JSON.parse(bytes.toString()),
+): T {
+    const object = (/^\s*\{/.test(body.toString("utf8", 0, 100)) ? parse(body) : {}) as Record<string, unknown>;
+    const isOfApi =
+        "kind" in object || "gitVersion" in object || STRUCTURED.some((key) => object[key] instanceof Object);
+    if (isOfApi && object["kind"] !== "Status") return object as T;
+    throw new Error(`the response for ${what} is not a Kubernetes object; ${NEXT}`);
+}
+
+/**
+ * The entries of a list response. A proxy or a login page can respond with 200 and anything, which must not count as empty.
+ * @param what the request's path, for the message
+ * @param key the field with the entries; an empty list may have null there, or only its kind
+ * @throws Error if the response is not a list
+ */
+export function listedIn<T>(response: unknown, what: string, key = "items"): readonly T[] {
+    const { [key]: entries, kind } = (response ?? {}) as Record<string, unknown>;
+    if (Array.isArray(entries)) return entries as T[];
+    if (entries === null || (entries === undefined && typeof kind === "string" && kind.endsWith("List"))) return [];
+    throw new Error(`the response for ${what} is not a list; ${NEXT}`);
+}
+
+/** kubelet and controllers write the same objects, so conflicts are normal. */
+const ATTEMPTS = 10;
+
+/**
+ * Retries a read-modify-write on 409 Conflict, like client-go's `RetryOnConflict`.
+ * @param change one attempt, which must send the `resourceVersion` that it has read
+ * @throws ApiError, also for a conflict in the last attempt
+ */
+export async function retryOnConflict(change: () => Promise<unknown>): Promise<void> {
+    for (let attempt = 1; ; attempt++) {
+        try {
+            await change();
+            return;
+        } catch (error) {
+            const isConflict = error instanceof ApiError && error.code === CONFLICT;
+            if (!isConflict || attempt === ATTEMPTS) throw error;
+        }
+    }
 }

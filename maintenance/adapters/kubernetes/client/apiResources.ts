@@ -1,8 +1,7 @@
 import { ApiError, NoAnswerError } from "../../../ports/apiErrors";
 import type { ApiCaller } from "./apiCaller";
-import { readJson } from "./apiRead";
-import { readEach } from "../../../base/readEach";
-import { listedIn } from "./listResponse";
+import { listedIn, readJson } from "./apiRead";
+import { readEach } from "../../../base/concurrently";
 
 /** A resource that the API serves, in one of its versions. */
 export interface ApiResource {

@@ -1,9 +1,11 @@
+import { layoutOf } from "../../../../model/hostLayout";
+import { type ClusterInventory, inventoryHosts } from "../../../../model/inventory";
 import { InterruptedError } from "../../../base/errors";
 import { type Dial, dialDirectly, proxyDial } from "./dial";
 import { type ClusterSettings, invalid, pemOf, selectContext } from "./kubeconfigContext";
+import type { KubeconfigSource } from "./kubeconfigFile";
 import { type KubeconfigUser, openUser } from "./kubeconfigUser";
 import { systemAuthorities } from "./systemAuthorities";
-import type { KubeconfigSource } from "./kubeconfigFile";
 
 /** Credentials and trust of one cluster, usable against any of its API servers. */
 export interface ClusterAccess extends KubeconfigUser, Pick<KubeconfigSource, "remedies"> {
@@ -102,4 +104,11 @@ function dialOf(subject: string, { "proxy-url": proxyUrl }: ClusterSettings): Di
     if (!proxyUrl) return dialDirectly;
     if (URL.canParse(proxyUrl) && /^(https?|socks\w*):/i.test(proxyUrl)) return proxyDial(new URL(proxyUrl));
     throw invalid(subject, "proxy-url", "is not an http, https or socks5 URL; fix it");
+}
+
+/** The API URLs for `openApiCaller`, the endpoint first. With SSH tunnels, only their local URLs. */
+export function apiServers({ server, forwards }: ClusterAccess, inventory: ClusterInventory): string[] {
+    if (forwards !== undefined) return [...forwards];
+    const controlPlanes = inventoryHosts(inventory, "control-plane");
+    return [server, ...controlPlanes.map((host) => `https://${host.address}:${layoutOf(host).apiPort}`)];
 }

@@ -2,14 +2,14 @@ import { z } from "zod";
 import { ConfigError } from "../../../../model/configError";
 import { QUORATE_REMEDIES } from "../../../../model/remedies";
 import { readTextFile } from "../../../base/textFile";
-import { withAbsolutePaths } from "./combinedKubeconfig";
 import {
     entriesOf,
     KUBECONFIG_MAX_MIB,
     type KubeconfigData,
+    type KubeconfigSource,
     type LISTS,
     parseKubeconfig,
-    type KubeconfigSource,
+    withAbsolutePaths,
 } from "./kubeconfigFile";
 
 // The settings of kubernetes.io/docs/reference/config-api/kubeconfig.v1. As in Go, null and "" mean unset.

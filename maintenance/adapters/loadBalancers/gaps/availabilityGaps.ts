@@ -1,30 +1,32 @@
 import {
     type ClusterInventory,
+    inventoryBalancers,
+    type InventoryHandWritten,
     type InventoryHost,
     inventoryHosts,
     inventoryNodes,
-    inventoryBalancers,
 } from "../../../../model/inventory";
+import { busyConnectionsScript } from "../../../../steps/connections/connectionScripts";
 import { SHOW_NODE } from "../../../../steps/handWritten/handWrittenScripts";
 import { errorLine } from "../../../base/errors";
+import { settableBalancers } from "../../../ports/balancers";
+import { distributionOf } from "../../../ports/distributions/distribution";
 import type { AvailabilityGap } from "../../../ports/gaps";
+import { type ApiRoute, readApiRoute } from "../../host/apiRoute";
+import { describedBy } from "../../host/described";
 import { inventoryHost } from "../../ssh/inventoryHost";
 import type { Remote } from "../../ssh/remote";
-import { distributionOf } from "../../../ports/distributions/distribution";
-import { balancerGaps, type BalancerSetup, noticeSeconds, unlistedServers, withoutReadyz } from "./balancerGaps";
-import { busyConnectionGaps } from "./busyConnections";
-import { describedBy } from "../../host/described";
-import { readHaproxy, type Resolver, resolverOn } from "../haproxy/haproxySetup";
+import { AGE_LIMIT_ADVICE } from "../connectionAge";
+import { LAST_REQUESTS_SECONDS } from "../forwarding";
+import { type HaproxySetup, portsByUse, readHaproxy, type Resolver, resolverOn } from "../haproxy/haproxySetup";
+import { tryReadyz } from "../haproxy/readyzCheck";
 import { readKeepalived } from "../keepalived/keepalivedSetup";
 import { kubeVipGaps } from "../kubeVip/gaps";
 import { readKubeVip, servesEndpoint } from "../kubeVip/processes";
-import { nodeProxyGaps } from "./nodeProxies";
-import { shutdownGaps } from "./nodeGaps";
 import { nodeFinder } from "../serverNodes";
-import { tryReadyz } from "../haproxy/readyzCheck";
+import { balancerGaps, type BalancerSetup, noticeSeconds, unlistedServers, withoutReadyz } from "./balancerGaps";
 import { keepalivedGaps } from "./keepalivedGaps";
-import { type ApiRoute, readApiRoute } from "../../host/apiRoute";
-import { settableBalancers } from "../../../ports/balancers";
+import { nodeProxyGaps, shutdownGaps } from "./nodeGaps";
 
 const unresolved: Resolver = (name) => name;
 
@@ -151,5 +153,40 @@ function merged(gaps: readonly AvailabilityGap[]): AvailabilityGap[] {
     return [...groups.values()].flatMap((group) => {
         const all = (key: "hosts" | "affects") => [...new Set(group.flatMap((gap) => gap[key]))];
         return group.slice(0, 1).map((gap) => ({ ...gap, hosts: all("hosts"), affects: all("affects") }));
+    });
+}
+
+/**
+ * Reports the ports in `tcp` mode whose connections outlast a run's wait, as the running HAProxy has them now. Without an admin
+ * socket their age is unknown, which is a gap of its own.
+ */
+async function busyConnectionGaps(
+    remote: Remote,
+    host: InventoryHost,
+    balancer: InventoryHandWritten,
+    haproxy: HaproxySetup | undefined,
+): Promise<AvailabilityGap[]> {
+    const ports = haproxy ? portsByUse(haproxy, balancer).tcpPorts : [];
+    if (haproxy?.adminSocket === undefined || ports.length === 0) return [];
+    const script = busyConnectionsScript(haproxy.adminSocket, ports, LAST_REQUESTS_SECONDS);
+    const busy = (await describedBy(remote, host, script, "counting long-lived connections")).values("busy");
+    return busy.toSorted().map((line) => {
+        const [port, count] = line.split(" ").map(Number);
+        const backends = balancer.frontends.filter((each) => each.port === port).map(({ backend }) => backend);
+        const nodes = balancer.backends
+            .filter(({ name }) => backends.includes(name))
+            .flatMap(({ servers }) => servers.map(({ name }) => name));
+        const connections = count === 1 ? "1 busy connection" : `${count} busy connections`;
+        const cause = nodes.length > 0 ? "a move of the VIP, or the drain of an ingress host," : "a move of the VIP";
+        return {
+            id: "connection-age",
+            hosts: [balancer.host],
+            affects: [balancer.host, ...nodes],
+            problem:
+                `port ${port} has ${connections} older than ${LAST_REQUESTS_SECONDS}s; HAProxy cannot ask a client ` +
+                `to leave in tcp mode, so ${cause} cuts such a connection with its requests`,
+            edits: [],
+            next: AGE_LIMIT_ADVICE,
+        };
     });
 }

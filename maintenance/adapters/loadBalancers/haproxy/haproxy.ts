@@ -9,8 +9,7 @@ import { serverViews } from "../serverViews";
 import { type ServerRoute, endServerConnectionsScript } from "../../../../steps/connections/connectionScripts";
 import { uncheckedNames } from "../../../../steps/loadBalancer/haproxyConfig";
 import { execOk, RemoteError } from "../../ssh/remote";
-import { type Balancer, isOneOf, type Servers } from "../balancer";
-import type { EndpointContext } from "../context";
+import { type Balancer, type EndpointContext, isOneOf, type Servers } from "../balancer";
 
 /** How long to wait for a moment in which a connection has no request in flight. */
 const QUIET_SECONDS = 15;

@@ -5,13 +5,17 @@ import {
     startKeepalivedScript,
     stopKeepalivedScript,
 } from "../../../../steps/handWritten/handWrittenScripts";
-import { unservedScript, closeSocketsScript } from "../../../../steps/virtualAddress/addressScripts";
+import {
+    closeSocketsScript,
+    leaveElectionScript,
+    unservedScript,
+} from "../../../../steps/virtualAddress/addressScripts";
 import { inventoryHost } from "../../ssh/inventoryHost";
-import { type EndpointContext, runOn } from "../context";
+import { unlessUnreachable } from "../../ssh/remote";
+import { type EndpointContext, runOn } from "../balancer";
 import { API_SECONDS, LAST_REQUESTS_SECONDS } from "../forwarding";
 import { portsByUse, runningHaproxy } from "../haproxy/haproxySetup";
 import type { Vip } from "../vip";
-import { narrowElection } from "./election";
 import { readKeepalived, takesVipBack } from "./keepalivedSetup";
 import { findSuccessor, type SuccessorChecks } from "./successor";
 import { IPVS, whyNotServing } from "./withoutHaproxy";
@@ -93,4 +97,23 @@ export function openExistingKeepalived(context: EndpointContext): Vip {
             return closeConnectionsScript(closing, API_SECONDS, LAST_REQUESTS_SECONDS);
         },
     };
+}
+
+/**
+ * Lets only one backup react when the owner's keepalived stops: the one with the highest priority, which no other preempts.
+ * Otherwise, backups of equal priority become master at the same moment. If the loser's gratuitous ARP is the last, clients send to
+ * it until the winner repeats its own, five seconds later. The other backups still take over if the chosen one does not.
+ */
+async function narrowElection(context: EndpointContext, backups: readonly string[]): Promise<void> {
+    const { remote, inventory } = context;
+    const read = async (host: string) => {
+        const on = inventoryHost(inventory, host);
+        const setup = await readKeepalived(remote, on, inventory.endpoint.address).catch(unlessUnreachable);
+        return setup === undefined ? [] : [{ host, ...setup }];
+    };
+    const ranked = (await Promise.all(backups.map(read)))
+        .flat()
+        .sort((one, other) => other.effectivePriority - one.effectivePriority);
+    for (const { host, routerId } of ranked.slice(1))
+        if (routerId !== undefined) await runOn(context, host, leaveElectionScript(routerId), "keeping it a backup");
 }

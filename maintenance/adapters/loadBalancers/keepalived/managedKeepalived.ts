@@ -11,7 +11,7 @@ import {
 } from "../../../../steps/virtualAddress/addressScripts";
 import { inventoryHost } from "../../ssh/inventoryHost";
 import { execOk, unlessUnreachable } from "../../ssh/remote";
-import { type EndpointContext, runOn } from "../context";
+import { type EndpointContext, runOn } from "../balancer";
 import { API_SECONDS, LAST_REQUESTS_SECONDS } from "../forwarding";
 import type { Vip } from "../vip";
 import { findSuccessor, type SuccessorChecks } from "./successor";

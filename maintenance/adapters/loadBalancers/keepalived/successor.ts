@@ -2,7 +2,7 @@ import { Duration } from "../../../../model/duration";
 import type { Report } from "../../../ports/report";
 import { errorLine, RefusedError } from "../../../base/errors";
 import { DeadlineError, until } from "../../../base/until";
-import type { EndpointContext } from "../context";
+import type { EndpointContext } from "../balancer";
 
 /**
  * How long to wait for a successor, because one load balancer may see a server as down a little longer than another.

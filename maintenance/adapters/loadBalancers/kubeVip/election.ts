@@ -1,13 +1,13 @@
 import type { V1Lease } from "@kubernetes/client-node";
 import { Duration } from "../../../../model/duration";
 import { restartKubeVipScript, stopKubeVipScript } from "../../../../steps/kubeVip/kubeVipScripts";
-import { listPages } from "../../kubernetes/client/listPages";
+import { listPages } from "../../kubernetes/client/freshReads";
 import { inventoryHost } from "../../ssh/inventoryHost";
 import { execOk } from "../../ssh/remote";
 import { errorLine } from "../../../base/errors";
 import { until } from "../../../base/until";
 import type { Report } from "../../../ports/report";
-import type { EndpointContext } from "../context";
+import type { EndpointContext } from "../balancer";
 import type { KubeVipProcess } from "./processes";
 
 /** A released Lease is taken within a few retry periods, however long it would have lasted. */

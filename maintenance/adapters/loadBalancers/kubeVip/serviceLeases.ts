@@ -2,7 +2,7 @@ import { inventoryHosts } from "../../../../model/inventory";
 import { inventoryHost } from "../../ssh/inventoryHost";
 import { DeadlineError } from "../../../base/until";
 import type { Report } from "../../../ports/report";
-import type { EndpointContext } from "../context";
+import type { EndpointContext } from "../balancer";
 import { awaitElection, type Lease, readLeases, restartKubeVip, stopKubeVip } from "./election";
 import { type KubeVipProcess, readKubeVip } from "./processes";
 

@@ -1,12 +1,14 @@
+import { Duration } from "../../../../model/duration";
 import type { InventoryPound } from "../../../../model/inventory";
+import { poundServersScript } from "../../../../steps/loadBalancer/balancerQueries";
 import type { ServerAdminState } from "../../../ports/balancers";
-import { openHaproxy } from "../haproxy/haproxy";
 import { inventoryHost } from "../../ssh/inventoryHost";
-import { RemoteError } from "../../ssh/remote";
-import { backendsOfPound, type PoundServer } from "./poundOutput";
-import { poundServers } from "./poundServers";
-import type { Balancer } from "../balancer";
-import type { EndpointContext } from "../context";
+import { execOk, type Remote, RemoteError, type RemoteHost } from "../../ssh/remote";
+import type { Balancer, EndpointContext } from "../balancer";
+import { openHaproxy } from "../haproxy/haproxy";
+import { backendsOfPound, parsePound, type PoundServer } from "./poundOutput";
+
+const TIMEOUT = Duration.seconds(5);
 
 /**
  * A load balancer on which Pound serves HTTP ingress, and HAProxy everything else. A disabled server gets no new
@@ -59,4 +61,18 @@ async function setServers(
         balancer.host,
         `Pound shows ${found} after ${host} was set to ${state}; check whether another client changes them, or whether Pound was restarted`,
     );
+}
+
+/** Runs `poundctl` commands, then lists Pound's servers. @param commands such as `disable /web/web/0` */
+async function poundServers(
+    remote: Remote,
+    host: RemoteHost,
+    balancer: InventoryPound,
+    commands: readonly string[] = [],
+): Promise<PoundServer[]> {
+    const servers = backendsOfPound(balancer).flatMap((backend) => backend.servers);
+    if (servers.length === 0) return [];
+    const script = poundServersScript(balancer.controlSocket, servers, commands);
+    const what = `Pound "${commands.join("; ") || "list"}"`;
+    return parsePound(await execOk(remote, host, script, { timeout: TIMEOUT, what }), balancer);
 }

@@ -1,6 +1,5 @@
-import type { BalancerView } from "../../../ports/balancers";
+import { type BalancerView, isAmong, type ServerName, unusedServers } from "../../../ports/balancers";
 import type { ClusterPorts } from "../../../ports/clusterPorts";
-import { isAmong, type ServerName, unusedServers } from "../../../ports/downServers";
 import { hasNoPod } from "../../../ports/services";
 
 /**

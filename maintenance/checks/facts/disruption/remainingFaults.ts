@@ -1,7 +1,7 @@
 import pLimit from "p-limit";
 import type { ClusterInventory } from "../../../../model/inventory";
 import { errorLine } from "../../../base/errors";
-import { kindToAwait, ownerLabel, ownerKey } from "../../../drain/objects/awaitedOwners";
+import { kindToAwait, ownerLabel, ownerKey } from "../../../drain/objects/podOwners";
 import { type ClusterPorts, withCachedReads } from "../../../ports/clusterPorts";
 import { ABANDONED_BY, drainOf } from "../../../ports/drains";
 import type { Disrupted } from "../../../ports/faultRecord";

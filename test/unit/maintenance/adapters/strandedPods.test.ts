@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { strandedPods } from "../../../../maintenance/drain/strandedPods";
+import { strandedPods } from "../../../../maintenance/drain/endingPods";
 
 const pod = (name, kind, { spec = {}, status = {}, metadata = {} } = {}) => ({
     metadata: { namespace: "shop", name, ownerReferences: [{ kind, name, controller: true }], ...metadata },

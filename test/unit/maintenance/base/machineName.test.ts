@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { hostname } from "node:os";
 import { machineName } from "../../../../maintenance/base/machineName";
-import { holderText, parseHolder } from "../../../../maintenance/ports/lockHolder";
+import { holderText, parseHolder } from "../../../../maintenance/ports/runStore";
 import { isDeadHere } from "../../../../maintenance/engine/lock/lease";
 
 const NOBODY = 999_999_999;

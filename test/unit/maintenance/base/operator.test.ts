@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { holderText, parseHolder } from "../../../../maintenance/ports/lockHolder";
+import { holderText, parseHolder } from "../../../../maintenance/ports/runStore";
 import { operatorHome, operatorName, type UserDatabase } from "../../../../maintenance/base/operator";
 
 const fail = (): never => {

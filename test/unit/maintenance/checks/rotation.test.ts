@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { parseProgress } from "../../../../maintenance/adapters/host/rotationOutput";
+import { parseProgress } from "../../../../maintenance/adapters/host/rotationControl";
 import { findingLines } from "../../../../maintenance/base/check";
 import { rotation } from "../../../../maintenance/checks/rotation";
 import { querySucceeded } from "../../../../maintenance/checks/facts/queryResult";

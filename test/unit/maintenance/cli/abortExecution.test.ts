@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { EXIT, exitCodeOf } from "../../../../maintenance/base/exitCodes";
-import { holderText } from "../../../../maintenance/ports/lockHolder";
+import { holderText } from "../../../../maintenance/ports/runStore";
 import { executePlan, rollBackRun } from "../../../../maintenance/engine/execution";
 import type { RunPlan } from "../../../../maintenance/engine/plan";
 import { sampleInventory } from "../../../fakes/sampleCluster";

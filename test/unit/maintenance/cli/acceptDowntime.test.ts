@@ -6,7 +6,7 @@ import { REBOOT } from "../../../../maintenance/actions/reboot/reboot";
 import { LockHeldError, LockLostError } from "../../../../maintenance/base/errors";
 import { continueRun, workOnRun } from "../../../../maintenance/cli/commands/runResume";
 import { rebootCluster, renewCerts, upgradeCluster } from "../../../../maintenance/cli/session";
-import { holderText } from "../../../../maintenance/ports/lockHolder";
+import { holderText } from "../../../../maintenance/ports/runStore";
 import { executePlan } from "../../../../maintenance/engine/execution";
 import { runIds, runsFolder } from "../../../../maintenance/engine/journal/runFolder";
 import { ownHolder } from "../../../../maintenance/engine/lock/lease";

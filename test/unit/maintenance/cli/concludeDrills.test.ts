@@ -3,7 +3,7 @@ import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DRILLS, scenarioOf } from "../../../../maintenance/actions/drill/drills";
-import { concludeDrills } from "../../../../maintenance/cli/commands/concludeDrills";
+import { concludeDrills } from "../../../../maintenance/cli/commands/runDrill";
 import { sampleDisruptionFacts } from "../checks/disruption/sampleDisruptionFacts";
 
 const REPORT = join(__dirname, "../../../fixtures/released/probe/0.4.0-report.json");

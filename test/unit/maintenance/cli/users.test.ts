@@ -7,7 +7,7 @@ import { addUser } from "../../../../maintenance/adapters/users/addUser";
 import { clusterEntry } from "../../../../maintenance/adapters/users/personalKubeconfig";
 import { accountName, parseUserName } from "../../../../maintenance/base/userName";
 import { run } from "../../../../maintenance/cli/main";
-import { watchedOutput } from "../../../../maintenance/cli/watchedOutput";
+import { watchedOutput } from "../../../../maintenance/cli/processIo";
 import { restorePlanText } from "../../../../maintenance/report/restoreText";
 import { Duration } from "../../../../model/duration";
 import { fakeIo } from "../../../fakes/fakeIo";

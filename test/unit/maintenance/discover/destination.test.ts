@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { givenDestination } from "../../../../maintenance/discover/destination";
-import { relayHosts } from "../../../../maintenance/discover/reachHosts";
+import { givenDestination, relayHosts } from "../../../../maintenance/discover/reachHosts";
 
 describe("an SSH destination of discover", () => {
     it("may have a user and a port, but no part that ssh would parse as an option", () => {

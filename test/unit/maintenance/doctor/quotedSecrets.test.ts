@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { sandboxFailures } from "../../../../maintenance/adapters/kubernetes/sandboxFailures";
+import { sandboxFailures } from "../../../../maintenance/adapters/kubernetes/componentCrashes";
 import { tail } from "../../../../maintenance/adapters/ssh/remote";
 import { diagnose } from "../../../../maintenance/doctor/diagnose";
 import { previousBootWarnings } from "../../../../maintenance/doctor/previousBoot";

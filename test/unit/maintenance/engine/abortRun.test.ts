@@ -3,7 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import { HostRunFailed } from "../../../../maintenance/engine/hostRun";
 import type { RunPlan } from "../../../../maintenance/engine/plan";
 import type { JournalEntry } from "../../../../maintenance/engine/journal/journal";
-import { holderText } from "../../../../maintenance/ports/lockHolder";
+import { holderText } from "../../../../maintenance/ports/runStore";
 import { LockLostError } from "../../../../maintenance/base/errors";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { assertAllBooted, assertNothingLeft } from "./simulation/invariants";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { differences } from "../../../../maintenance/export/differences";
+import { differences } from "../../../../maintenance/export/applyObject";
 
 const pod = (spec: object) => ({ apiVersion: "v1", kind: "Pod", metadata: { name: "web" }, spec });
 

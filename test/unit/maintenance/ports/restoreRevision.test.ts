@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { restoreId, revisionBump } from "../../../../maintenance/ports/restoreRevision";
+import { restoreId, revisionBump } from "../../../../maintenance/ports/recoveryPorts";
 
 const SNAPSHOT = 5000;
 const timeOf = (time: string) => new Date(`2026-11-28T${time}Z`);

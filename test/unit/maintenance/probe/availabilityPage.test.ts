@@ -4,7 +4,7 @@ import { Duration } from "../../../../model/duration";
 import type { Measurement } from "../../../../maintenance/probe/measurement";
 import { probeReport } from "../../../../maintenance/probe/probeReport";
 import type { Sample } from "../../../../maintenance/probe/sample";
-import { bursts } from "../../../../maintenance/report/availability/bursts";
+import { bursts } from "../../../../maintenance/report/availability/tables";
 import { SCRIPT } from "../../../../maintenance/report/availability/script";
 import { timeScale } from "../../../../maintenance/report/availability/timeScale";
 import { elapsed, formatLength } from "../../../../maintenance/report/availability/words";

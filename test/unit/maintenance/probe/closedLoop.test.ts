@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { closedLoop } from "../../../../maintenance/probe/closedLoop";
+import { closedLoop } from "../../../../maintenance/probe/targetTally";
 import { every } from "./probeSamples";
 
 describe("the closed-loop figure", () => {

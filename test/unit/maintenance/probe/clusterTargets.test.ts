@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { answeringPod } from "../../../../maintenance/probe/answeringPod";
+import { answeringPod } from "../../../../maintenance/probe/toSample";
 import { applicationsOf, firstRoute } from "../../../../maintenance/probe/applications";
 import { apiTargets, ingressTargets, readinessTargets } from "../../../../maintenance/probe/clusterTargets";
 import { failureClass } from "../../../../maintenance/probe/failureClass";

@@ -1,5 +1,4 @@
-import { isConclusive } from "../../../../maintenance/probe/conclusive";
-import type { Sample } from "../../../../maintenance/probe/sample";
+import { isConclusive, type Sample } from "../../../../maintenance/probe/sample";
 import { type Moment, stallTracker, stalledBetween, TICK } from "../../../../maintenance/probe/stallTracker";
 import { sample } from "./probeSamples";
 

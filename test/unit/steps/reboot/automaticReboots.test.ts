@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { existsSync, rmSync } from "node:fs";
-import { parseAutomaticReboots } from "../../../../maintenance/adapters/host/automaticRebootOutput";
+import { parseAutomaticReboots } from "../../../../maintenance/adapters/host/releaseOutput";
 import { parsePackageState } from "../../../../maintenance/adapters/host/packageOutput";
 import { automaticRebootWarning } from "../../../../maintenance/checks/automaticReboots";
 import { SHOW_PACKAGE_STATE } from "../../../../steps/packages/packageState";

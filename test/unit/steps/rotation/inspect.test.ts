@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { intermediateCaScript } from "../../../../lab/kubeadm/companyCa";
-import { parseHostKeys } from "../../../../maintenance/adapters/host/rotationOutput";
+import { parseHostKeys } from "../../../../maintenance/adapters/host/rotationControl";
 import { applyScript, createScript, inspectScript } from "../../../../steps/rotation/rotationScripts";
 import { bashHost } from "../bashHost";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { leavingInventory } from "../../../../../maintenance/actions/leave/leavingInventory";
+import { leavingInventory } from "../../../../../maintenance/actions/leave/affectedCluster";
 import type { ClusterInventory } from "../../../../../model/inventory";
 import { LeaveCluster } from "../../../../fakes/leaveCluster";
 import { sampleInventory } from "../../../../fakes/sampleCluster";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { leavingInventory } from "../../../../../maintenance/actions/leave/leavingInventory";
+import { leavingInventory } from "../../../../../maintenance/actions/leave/affectedCluster";
 import { replaceHosts } from "../../../../../maintenance/actions/leave/replaceHosts";
 import type { StoredHostState } from "../../../../../maintenance/adapters/host/storedHostState";
 import type { HostLeaveRequest, LeavingHost } from "../../../../../model/leaveRequest";

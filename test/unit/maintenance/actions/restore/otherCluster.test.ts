@@ -3,7 +3,7 @@ import {
     otherClusterProblems,
     otherCluster,
     snapshotVersionProblems,
-} from "../../../../../maintenance/actions/restore/otherCluster";
+} from "../../../../../maintenance/actions/restore/inspectSnapshot";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 
 describe("restoring another cluster's snapshot", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { ApiError } from "../../../../../maintenance/ports/apiErrors";
-import { podsOnNodes } from "../../../../../maintenance/drain/objects/podsOnNodes";
+import { podsOnNodes } from "../../../../../maintenance/drain/objects/podView";
 import { networkTargets, podNetworkCheck } from "../../../../../maintenance/adapters/proofs/podNetworkCheck";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
 import { withProbePods } from "./probedCluster";

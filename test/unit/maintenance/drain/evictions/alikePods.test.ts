@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { alikePods } from "../../../../../maintenance/drain/evictions/alikePods";
+import { alikePods } from "../../../../../maintenance/drain/evictions/tryEvictions";
 import { samplePod } from "../../checks/disruption/sampleDisruptionFacts";
 
 const budget = (disruptionsAllowed: number, ...pods: string[]) => ({

@@ -4,8 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseJournal, type JournalEntry } from "../../../../../maintenance/engine/journal/journal";
 import { openJournalFile } from "../../../../../maintenance/engine/journal/journalFile";
-import { readRun } from "../../../../../maintenance/engine/journal/runEnded";
-import { journalPath, makeRunFolder } from "../../../../../maintenance/engine/journal/runFolder";
+import { journalPath, makeRunFolder, readRun } from "../../../../../maintenance/engine/journal/runFolder";
 import { hostsIn, runState } from "../../../../../maintenance/engine/journal/runState";
 import { fakeClock } from "../../../../fakes/fakeClock";
 

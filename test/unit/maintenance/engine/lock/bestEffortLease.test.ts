@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { bestEffortLease } from "../../../../../maintenance/engine/lock/bestEffortLease";
-import { holderText } from "../../../../../maintenance/ports/lockHolder";
+import { holderText } from "../../../../../maintenance/ports/runStore";
 import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
 import { ANN, BOB, setUp } from "./lockInMemory";
 

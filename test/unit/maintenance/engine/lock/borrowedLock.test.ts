@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import type { LockOptions } from "../../../../../maintenance/engine/lock/lockClaim";
-import { holderText, type LockHolder } from "../../../../../maintenance/ports/lockHolder";
+import { holderText, isUpRun, type LockHolder } from "../../../../../maintenance/ports/runStore";
 import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
 import { unlock } from "../../../../../maintenance/engine/lock/unlock";
-import { isUpRun } from "../../../../../maintenance/ports/upRun";
 import { ANN, BOB, keepAlive, setUp } from "./lockInMemory";
 
 const removalHolder = (host: string, pid = 9): LockHolder => ({

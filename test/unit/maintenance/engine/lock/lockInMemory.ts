@@ -1,7 +1,6 @@
 import type { LockOptions } from "../../../../../maintenance/engine/lock/lockClaim";
-import type { LockHolder } from "../../../../../maintenance/ports/lockHolder";
+import type { LeaseRecord, LockHolder, RunLease } from "../../../../../maintenance/ports/runStore";
 import type { RunLock } from "../../../../../maintenance/engine/lock/runLock";
-import type { LeaseRecord, RunLease } from "../../../../../maintenance/ports/runStore";
 import { fakeClock, type FakeClock } from "../../../../fakes/fakeClock";
 
 export const ANN: LockHolder = { user: "ann", machine: "bastion", pid: 4711, runId: "run-1" };

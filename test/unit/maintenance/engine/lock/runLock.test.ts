@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { verifyLock } from "../../../../../maintenance/base/lockGuard";
 import { LockHeldError, LockLostError } from "../../../../../maintenance/base/errors";
-import { holderText, parseHolder, planningText } from "../../../../../maintenance/ports/lockHolder";
+import { holderText, parseHolder, planningText } from "../../../../../maintenance/ports/runStore";
 import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
 import { ANN, BOB, keepAlive, SECONDS, setUp } from "./lockInMemory";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { LockHeldError } from "../../../../../maintenance/base/errors";
 import { StopRequest } from "../../../../../maintenance/base/stopRequest";
-import { departureRun } from "../../../../../maintenance/ports/upRun";
+import { departureRun } from "../../../../../maintenance/ports/runStore";
 import { lockForPulumiStep } from "../../../../../maintenance/engine/lock/lease";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { leaseHeldBy } from "../../../../fakes/heldLease";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { holderText } from "../../../../../maintenance/ports/lockHolder";
+import { holderText } from "../../../../../maintenance/ports/runStore";
 import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
 import { unlock } from "../../../../../maintenance/engine/lock/unlock";
 import { ANN, BOB, keepAlive, SECONDS, setUp } from "./lockInMemory";

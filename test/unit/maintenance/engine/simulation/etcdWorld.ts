@@ -4,12 +4,11 @@ import { RemoteError, UnreachableError } from "../../../../../maintenance/adapte
 import { exitCodeOf } from "../../../../../maintenance/base/exitCodes";
 import { verifyLock } from "../../../../../maintenance/base/lockGuard";
 import type { Io } from "../../../../../maintenance/base/io";
-import { onAllHosts } from "../../../../../maintenance/base/onAllHosts";
+import { onAllHosts } from "../../../../../maintenance/base/concurrently";
 import { continueRun } from "../../../../../maintenance/cli/commands/runResume";
 import { sessionOf } from "../../../../../maintenance/cli/session";
 import { NEEDED_TO_SERVE } from "../../../../../maintenance/ports/certificates";
-import type { Drift } from "../../../../../maintenance/ports/drift";
-import { lockableHosts, type RecoveryPorts } from "../../../../../maintenance/ports/recoveryPorts";
+import { type Drift, lockableHosts, type RecoveryPorts } from "../../../../../maintenance/ports/recoveryPorts";
 import { lockedCommand, type RestoreLock } from "../../../../../maintenance/ports/restore";
 import { type Job, run } from "../../../../../maintenance/engine/run";
 import type { MaintenanceCluster, SshCluster } from "../../../../../maintenance/engine/session";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { RunPlan } from "../../../../../maintenance/engine/plan";
 import { HostRunFailed } from "../../../../../maintenance/engine/hostRun";
 import type { JournalEntry } from "../../../../../maintenance/engine/journal/journal";
-import { holderText } from "../../../../../maintenance/ports/lockHolder";
+import { holderText } from "../../../../../maintenance/ports/runStore";
 import { LockLostError } from "../../../../../maintenance/base/errors";
 import { hostsIn } from "../../../../../maintenance/engine/journal/runState";
 import { DeadlineError } from "../../../../../maintenance/base/until";

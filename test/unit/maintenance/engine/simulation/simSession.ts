@@ -6,13 +6,13 @@ import type { ClusterPorts } from "../../../../../maintenance/ports/clusterPorts
 import { baselineOf } from "../../../../../maintenance/ports/runBaseline";
 import type { Action, PlanRun, RunOutcome } from "../../../../../maintenance/engine/action";
 import type { RunPlan } from "../../../../../maintenance/engine/plan";
+import { isInApiOutage } from "../../../../../maintenance/engine/plannedOutages";
 import { abortRun, runPlan } from "../../../../../maintenance/engine/runPlan";
 import type { DisruptionSettings } from "../../../../../maintenance/phases/hostScope";
 import type { Journal, JournalEntry } from "../../../../../maintenance/engine/journal/journal";
 import { mirroredJournal } from "../../../../../maintenance/engine/journal/mirroredJournal";
 import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
 import { StopRequest } from "../../../../../maintenance/base/stopRequest";
-import { isInApiOutage } from "../../../../../maintenance/engine/plannedOutages";
 import { Duration } from "../../../../../model/duration";
 import type { Random } from "./random";
 import { simPorts } from "./simPorts";

@@ -1,10 +1,8 @@
 import assert from "node:assert/strict";
-import { restoreIngress } from "../../../../../maintenance/phases/traffic/restoreIngress";
-import { verifyIngress } from "../../../../../maintenance/phases/traffic/verifyIngress";
+import { restoreIngress, verifyIngress } from "../../../../../maintenance/phases/traffic/restoreTraffic";
 import { verifyNetwork } from "../../../../../maintenance/phases/node/verifyNetwork";
-import { awaitNode } from "../../../../../maintenance/phases/node/awaitNode";
-import { nodeReady } from "../../../../../maintenance/phases/node/nodeReady";
-import { uncordon } from "../../../../../maintenance/phases/node/uncordon";
+import { awaitNode, nodeReady } from "../../../../../maintenance/phases/node/awaitNode";
+import { uncordon } from "../../../../../maintenance/phases/node/cordon";
 import { LockLostError } from "../../../../../maintenance/base/errors";
 import { RebootingHost } from "../rebootingHost";
 

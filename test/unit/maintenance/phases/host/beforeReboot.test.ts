@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { rebootHost } from "../../../../../maintenance/phases/host/rebootHost";
-import { restoreApi } from "../../../../../maintenance/phases/traffic/restoreApi";
-import { handOverAddress } from "../../../../../maintenance/phases/address/handOverAddress";
+import { restoreApi } from "../../../../../maintenance/phases/traffic/restoreTraffic";
+import { handOverAddress } from "../../../../../maintenance/phases/address/moveAddresses";
 import { withdrawApi } from "../../../../../maintenance/phases/traffic/withdrawApi";
 import { moveLeaderAway } from "../../../../../maintenance/phases/etcd/moveLeaderAway";
 import { stopApiServer } from "../../../../../maintenance/phases/apiServer/stopApiServer";

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { awaitBalancer } from "../../../../../maintenance/phases/traffic/awaitBalancer";
-import { handOverAddress } from "../../../../../maintenance/phases/address/handOverAddress";
-import { takeAddressBack } from "../../../../../maintenance/phases/address/takeAddressBack";
+import { handOverAddress, takeAddressBack } from "../../../../../maintenance/phases/address/moveAddresses";
 import { RebootingHost } from "../rebootingHost";
 
 describe("a load balancer", () => {

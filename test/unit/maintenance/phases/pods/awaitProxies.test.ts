@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { LockLostError } from "../../../../../maintenance/base/errors";
-import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
-import { evictStorage } from "../../../../../maintenance/phases/pods/evictStorage";
+import { evictRest, evictStorage } from "../../../../../maintenance/phases/pods/drainPhases";
 import { surge } from "../../../../../maintenance/phases/pods/surge";
 import { fakeClock } from "../../../../fakes/fakeClock";
 import { RebootingHost } from "../rebootingHost";

@@ -1,10 +1,8 @@
 import assert from "node:assert/strict";
 import { cordon } from "../../../../../maintenance/phases/node/cordon";
 import { awaitCheck } from "../../../../../maintenance/phases/verify";
-import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
-import { evictStorage } from "../../../../../maintenance/phases/pods/evictStorage";
+import { evictRest, evictStorage, volumesDetached } from "../../../../../maintenance/phases/pods/drainPhases";
 import { withdrawIngress } from "../../../../../maintenance/phases/traffic/withdrawIngress";
-import { volumesDetached } from "../../../../../maintenance/phases/pods/volumesDetached";
 import { ApiError } from "../../../../../maintenance/ports/apiErrors";
 import { InterruptedError, LockLostError } from "../../../../../maintenance/base/errors";
 import { fakeClock } from "../../../../fakes/fakeClock";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
+import { evictRest } from "../../../../../maintenance/phases/pods/drainPhases";
 import { RebootingHost } from "../rebootingHost";
 import { changeObjects } from "../../../../fakes/memoryReads";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { LockLostError } from "../../../../../maintenance/base/errors";
 import { primaryBudgets } from "../../../../../maintenance/drain/evictions/primaries";
-import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
+import { evictRest } from "../../../../../maintenance/phases/pods/drainPhases";
 import { recordWorkloads } from "../../../../../maintenance/phases/workloadRecord";
 import { Duration } from "../../../../../model/duration";
 import { RebootingHost } from "../rebootingHost";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { HostScope } from "../../../../../maintenance/phases/hostScope";
-import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
+import { evictRest } from "../../../../../maintenance/phases/pods/drainPhases";
 import { surge } from "../../../../../maintenance/phases/pods/surge";
 import { LockLostError } from "../../../../../maintenance/base/errors";
 import { sampleInventory } from "../../../../fakes/sampleCluster";

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import type { EvictablePod } from "../../../../../maintenance/ports/pods";
-import { evictRest } from "../../../../../maintenance/phases/pods/evictRest";
-import { evictStorage } from "../../../../../maintenance/phases/pods/evictStorage";
+import { evictRest, evictStorage } from "../../../../../maintenance/phases/pods/drainPhases";
 import { surge } from "../../../../../maintenance/phases/pods/surge";
 import { RebootingHost } from "../rebootingHost";
 import { changeObjects } from "../../../../fakes/memoryReads";

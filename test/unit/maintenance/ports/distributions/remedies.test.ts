@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { etcdAlarms } from "../../../../../maintenance/checks/etcdAlarms";
+import { etcdAlarms } from "../../../../../maintenance/checks/etcdMembers";
 import { etcdDatabase } from "../../../../../maintenance/checks/etcdDatabase";
 import { healthChecks } from "../../../../../maintenance/checks/healthChecks";
 import { evaluate } from "../../../../../maintenance/checks/evaluate";

@@ -2,8 +2,12 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { LaneSources } from "../../../../../maintenance/ports/laneSources";
 import { laneChanges, type LaneValue } from "../../../../../maintenance/probe/observe/laneChanges";
-import { laneQueries, type LaneQuery } from "../../../../../maintenance/probe/observe/laneQueries";
-import { nodeValues, serverValues } from "../../../../../maintenance/probe/observe/laneWords";
+import {
+    laneQueries,
+    type LaneQuery,
+    nodeValues,
+    serverValues,
+} from "../../../../../maintenance/probe/observe/laneQueries";
 import { observeLanes } from "../../../../../maintenance/probe/observe/observer";
 import type { LaneEvent } from "../../../../../maintenance/probe/maintenanceEvents";
 import { Duration } from "../../../../../model/duration";

@@ -7,7 +7,7 @@ import { purposeOf, purposes, stateStyle } from "../../../../../maintenance/repo
 import { mergeLanes, type ValueSpan } from "../../../../../maintenance/report/availability/mergeLanes";
 import { sideBySide } from "../../../../../maintenance/report/availability/sideBySide";
 import { probeReport } from "../../../../../maintenance/probe/probeReport";
-import { ABSENT, NO_ANSWER, nodeValues, serverValues } from "../../../../../maintenance/probe/observe/laneWords";
+import { ABSENT, NO_ANSWER, nodeValues, serverValues } from "../../../../../maintenance/probe/observe/laneQueries";
 import { PURPOSES } from "../../../../../maintenance/base/phase";
 import { Duration } from "../../../../../model/duration";
 import { rebootedRun } from "../../../../fakes/rebootedRun";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { automaticReboots } from "../../../../../maintenance/rolling/preflight/automaticReboots";
+import { automaticReboots } from "../../../../../maintenance/rolling/preflight/bootReadiness";
 import { Operator } from "./operator";
 
 const SCHEDULED = { kind: "scheduled", action: "reboot", at: new Date("2027-01-05T02:00Z") };

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { knownHost } from "../../../../../maintenance/setup/init/knownHosts";
+import { knownHost } from "../../../../../maintenance/setup/init/hostKeys";
 import { HOST_KEY, OTHER_HOST_KEY } from "../../../model/sampleConfig";
 
 const HASHED_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAILuDgZFGfcOYCCJSiFTebT/+ABL4na81gwm+kDCNFf7B";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { openServerCaller } from "../../../../../../maintenance/adapters/kubernetes/client/apiCaller";
 import { readKubeconfig } from "../../../../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { openRunLease } from "../../../../../../maintenance/adapters/kubernetes/runRecords";
-import { sandboxFailures } from "../../../../../../maintenance/adapters/kubernetes/sandboxFailures";
+import { sandboxFailures } from "../../../../../../maintenance/adapters/kubernetes/componentCrashes";
 import { Duration } from "../../../../../../model/duration";
 import { startApiServer, type Responses, type TestApiServer } from "../../../../../fakes/apiServer";
 import { testCa, type TestCa } from "../../../../../fakes/testCertificates";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { ApiError } from "../../../../../../maintenance/ports/apiErrors";
 import { partialReads } from "../../../../../../maintenance/adapters/kubernetes/client/partialReads";
 import { memoryReads } from "../../../../../fakes/memoryReads";
-import { missingReferences } from "../../../../../../maintenance/drain/replacements/missingReferences";
+import { missingReferences } from "../../../../../../maintenance/drain/replacements/tryReplacements";
 
 describe("partial reads", () => {
     const forbid = () => {

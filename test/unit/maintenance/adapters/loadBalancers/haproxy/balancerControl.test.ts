@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
 import { controlAll } from "../../../../../../maintenance/adapters/loadBalancers/balancer";
-import { unservedBackends, unservedLocally } from "../../../../../../maintenance/adapters/loadBalancers/unserved";
+import { unservedBackends, unservedLocally } from "../../../../../../maintenance/adapters/loadBalancers/endpoint";
 import type { ExecOptions, Remote, RemoteHost } from "../../../../../../maintenance/adapters/ssh/remote";
 import { UnreachableError } from "../../../../../../maintenance/adapters/ssh/remote";
 import { sampleInventory } from "../../../../../fakes/sampleCluster";

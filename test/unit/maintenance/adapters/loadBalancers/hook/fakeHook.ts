@@ -1,4 +1,4 @@
-import type { CallHook } from "../../../../../../maintenance/adapters/loadBalancers/hook/hookProgram";
+import type { CallHook } from "../../../../../../maintenance/adapters/loadBalancers/hook/hook";
 
 /** An in-memory load balancer hook. */
 export class FakeHook {
