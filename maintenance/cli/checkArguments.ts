@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Command, Option } from "commander";
+import { fullName } from "./options/examples";
 
 const VERSION_FLAG = /^(-V|--version)(=|$)/;
 const HELP_FLAGS = ["-h", "--help"];
@@ -131,8 +132,4 @@ function warnOfTakenArguments(command: Command, { short, long }: Option, words: 
                 `to select ${rest} instead, write \`${fullName(command)} ${rest} ${flag} ${values[0]}\``,
         );
     }
-}
-
-function fullName(command: Command): string {
-    return command.parent === null ? command.name() : `${fullName(command.parent)} ${command.name()}`;
 }

@@ -7,6 +7,7 @@ import { CORDONED_BY } from "../ports/nodes";
 import { isSchedulable, schedulingProblem } from "./scheduling/placement";
 import {
     belongsToNode,
+    boundClaim,
     claimsOf,
     controllerOf,
     isFinished,
@@ -74,7 +75,7 @@ async function evictionObstacles({ reads, clock }: TimedReads, pods: readonly V1
         // Untainted nodes first, because the search stops at the first node that fits a pod.
         nodes: others.filter(isSchedulable).toSorted((a, b) => Number(isTainted(a)) - Number(isTainted(b))),
         cordoned: new Set(others.filter(isCordonedByOperator).map(({ metadata }) => metadata?.name)),
-        volumes: new Map(volumes.filter(isInUse).map((one) => [claimOf(one), one])),
+        volumes: new Map(volumes.filter(isInUse).map((one) => [boundClaim(one), one])),
         exceeded: quotas.filter((quota) => exceededBy(quota).length > 0),
         replicas: replicasOf(neighbors.flat()),
         jobs: new Map(jobs.map((job) => [job.metadata?.uid, job])),
@@ -110,10 +111,6 @@ function daemonSetVolumeFindings(pod: V1Pod): PodObstacle[] {
     const why = `belongs to DaemonSet ${name} and is not evicted, so the host reboots with the volume of ${claims.join(" and ")} attached`;
     const next = "make sure that it terminates within `kubelet.shutdownGracePeriod`";
     return [forPod(pod, { isPermanent: false, why, next, groupKey: uid })];
-}
-
-function claimOf({ spec }: V1PersistentVolume): string {
-    return `${spec?.claimRef?.namespace}/${spec?.claimRef?.name}`;
 }
 
 /** A retained volume still names its deleted PVC, and so does the volume of a new PVC with the same name. */

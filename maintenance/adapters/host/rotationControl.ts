@@ -18,6 +18,7 @@ import { signingKeyOf } from "../kubernetes/client/serviceAccountToken";
 import { execOk, type Remote } from "../ssh/remote";
 import { certificatesIn } from "./certificateFiles";
 import { openHostScripts } from "./hostScripts";
+import { linesOf } from "./releaseOutput";
 
 const SHORT = Duration.seconds(90);
 /** Hosts that receive their files concurrently. */
@@ -98,7 +99,7 @@ export function openRotationControl(
             const encrypted = { keyName: KEY_PREFIX + id, resources: resourcesOf(await encryptionOf(host)) };
             const script = scripts.leaveOldKeysScript(inventory, at(host), id, encrypted);
             const output = await change(host, onCluster("leave-old-keys", "re-encrypting Secrets", script), report);
-            return valuesOf(output, "reissued");
+            return linesOf(output, "reissued");
         },
         async forget(host, id) {
             await run(host, scripts.forgetScript(at(host), id), "deleting the old keys");
@@ -140,16 +141,11 @@ async function isSignedBy(old: string, { clientCertificate, credentials }: Kubec
     return signingKeyOf(token) === old.trim().split("\n").at(-1);
 }
 
-/** The rest of each line that starts with this word. */
-function valuesOf(stdout: string, word: string): string[] {
-    return stdout.split("\n").flatMap((line) => (line.startsWith(`${word} `) ? [line.slice(word.length + 1)] : []));
-}
-
 /** Parses the output of `SHOW_PROGRESS`. @throws StoredFormatError if the files are newer or damaged */
 export function parseProgress(stdout: string, host: string): RotationProgress | undefined {
     const [format, id, scope, generation, newCaHash, applied, done] = [
         ...["format", "id", "scope", "generation", "new-ca", "applied", "done"],
-    ].map((word) => valuesOf(stdout, word)[0]);
+    ].map((word) => linesOf(stdout, word)[0]);
     if (format === undefined) return undefined;
     const subject = `${ROTATION.rotation} on ${host}`;
     refuseNewerFormat("rotation", { format }, subject);
@@ -162,10 +158,10 @@ export function parseProgress(stdout: string, host: string): RotationProgress | 
 export function parseHostKeys(stdout: string, host: string): HostKeys {
     return {
         progress: parseProgress(stdout, host),
-        caHash: valuesOf(stdout, "ca")[0],
-        identity: valuesOf(stdout, "identity")[0],
-        intermediates: valuesOf(stdout, "intermediate"),
-        problems: valuesOf(stdout, "problem"),
-        old: valuesOf(stdout, "old"),
+        caHash: linesOf(stdout, "ca")[0],
+        identity: linesOf(stdout, "identity")[0],
+        intermediates: linesOf(stdout, "intermediate"),
+        problems: linesOf(stdout, "problem"),
+        old: linesOf(stdout, "old"),
     };
 }

@@ -16,6 +16,6 @@ export function examples(
 }
 
 /** The name with its parent commands, which are known only after the command has been added to them. */
-function fullName(command: Command): string {
+export function fullName(command: Command): string {
     return command.parent === null ? command.name() : `${fullName(command.parent)} ${command.name()}`;
 }

@@ -1,6 +1,7 @@
 import type {
     V1Container,
     V1OwnerReference,
+    V1PersistentVolume,
     V1Pod,
     V1Node,
     V1PodSpec,
@@ -87,6 +88,11 @@ export function lastingClaimsOf(pod: V1Pod): string[] {
     if (pod.spec?.volumes === undefined) return [];
     const volumes = pod.spec.volumes.filter(({ ephemeral }) => ephemeral === undefined);
     return volumes.length === 0 ? [] : claimsOf({ ...pod, spec: { ...pod.spec, volumes } });
+}
+
+/** The PVC that a volume is or was bound to, as `namespace/name`. */
+export function boundClaim({ spec }: V1PersistentVolume): string {
+    return `${spec?.claimRef?.namespace}/${spec?.claimRef?.name}`;
 }
 
 /** The host ports that a pod uses. */

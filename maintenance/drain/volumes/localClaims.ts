@@ -1,7 +1,7 @@
 import type { V1PersistentVolume } from "@kubernetes/client-node";
 import type { ClusterReads } from "../../ports/clusterReads";
 import { selectsNode } from "../scheduling/placement";
-import { claimsOf, lastingClaimsOf } from "../objects/podView";
+import { boundClaim, claimsOf, lastingClaimsOf } from "../objects/podView";
 
 /**
  * The PVCs, as `namespace/name`, whose bound volume only this node can reach. Those of ephemeral volumes are left out,
@@ -17,7 +17,7 @@ export async function localClaims(reads: ClusterReads, node: string): Promise<st
             const reaching = nodes.filter((each) => selectsNode(spec?.nodeAffinity?.required, each));
             return reaching.length === 1 && reaching[0]?.metadata?.name === node;
         })
-        .map(({ spec }) => `${spec?.claimRef?.namespace}/${spec?.claimRef?.name}`)
+        .map(boundClaim)
         .filter((claim) => !ephemeral.includes(claim));
 }
 

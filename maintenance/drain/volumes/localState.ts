@@ -8,7 +8,7 @@ import type { ClusterReads } from "../../ports/clusterReads";
 import { readEach } from "../../base/concurrently";
 import { schedulingProblem } from "../scheduling/placement";
 import { readOwner } from "../objects/podOwners";
-import { lastingClaimsOf, podsOnNodes } from "../objects/podView";
+import { boundClaim, lastingClaimsOf, podsOnNodes } from "../objects/podView";
 
 /** With another `--root-dir`, a volume is not found, and so does not count as empty. */
 const KUBELET_PODS = "/var/lib/kubelet/pods";
@@ -49,9 +49,7 @@ export async function podVolumes(
     ]);
     const byUid = new Map(objects.map((pod) => [pod.metadata?.uid, pod]));
     const bound = all.filter(({ status }) => status?.phase === "Bound");
-    const byClaim = new Map(
-        bound.map((each) => [`${each.spec?.claimRef?.namespace}/${each.spec?.claimRef?.name}`, each]),
-    );
+    const byClaim = new Map(bound.map((each) => [boundClaim(each), each]));
     let nodes: Promise<V1Node[]> | undefined;
     const entries = await readEach(pods, async (pod) => {
         const object = byUid.get(pod.uid);

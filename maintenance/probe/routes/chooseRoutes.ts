@@ -2,6 +2,7 @@ import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import type { ApiCaller } from "../../adapters/kubernetes/client/apiCaller";
 import { shortList } from "../../base/shortList";
+import { qualifiedName } from "../../drain/objects/podView";
 import type { Application } from "../applications";
 import {
     candidatesOf,
@@ -10,7 +11,6 @@ import {
     namespacesOfUrl,
     readClusterRoutes,
     selectsPods,
-    serviceName,
     workloadBehind,
 } from "./clusterRoutes";
 import { EntryPoints } from "./entryPoints";
@@ -46,7 +46,7 @@ export async function chooseRoutes(
     if (kept.length > 0) return { routes: kept, unmeasured: earlier?.unmeasured ?? [] };
     const { routes, failed, covered } = await search(api, cluster, candidates);
     // A Service is no candidate if each of its paths is a regular expression.
-    const withPods = new Set(cluster.services.filter(selectsPods).map(serviceName));
+    const withPods = new Set(cluster.services.filter(selectsPods).map(qualifiedName));
     const routed = [...candidates, ...cluster.routes].map(({ service = "" }) => service);
     const others = new Set(routed.filter((each) => withPods.has(each) && !covered.has(each)));
     const broken = [...failed].filter(([service]) => others.delete(service));
@@ -67,7 +67,7 @@ function isSameRoute(candidate: Candidate, { service, hostHeader, path }: Chosen
 /** `covered` has the Services whose workload is measured, and `failed` why a Service's first route is not. */
 async function search(api: ApiCaller, { routes: declared, services }: ClusterRoutes, candidates: readonly Candidate[]) {
     const trials = new RouteTrials(declared.some(({ hostHeader }) => hostHeader === undefined));
-    const objects = new Map(services.map((service) => [serviceName(service), service]));
+    const objects = new Map(services.map((service) => [qualifiedName(service), service]));
     const tryOne = async (candidate: Candidate): Promise<ChosenRoute | string> => {
         const { service, hostHeader, path } = candidate;
         const trial = await trials.try(candidate);

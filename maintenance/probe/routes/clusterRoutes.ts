@@ -6,7 +6,7 @@ import { apiServers, type ClusterAccess } from "../../adapters/kubernetes/client
 import { freshReads, listPages } from "../../adapters/kubernetes/client/freshReads";
 import { selectorText } from "../../drain/objects/labelSelector";
 import { ownerLabel, ownerNames } from "../../drain/objects/podOwners";
-import { serves } from "../../drain/objects/podView";
+import { qualifiedName, serves } from "../../drain/objects/podView";
 import { declaredHttpRoutes } from "../../adapters/proofs/httpRoutes";
 import { type DeclaredRoute, declaredIngressRoutes, matchingName } from "../../adapters/proofs/ingressRoutes";
 import { errorLine } from "../../base/errors";
@@ -43,11 +43,6 @@ export async function readClusterRoutes(api: ApiCaller): Promise<ClusterRoutes> 
     return { routes: [...ofIngresses, ...ofGateways].flat(), services, unread: unread.sort() };
 }
 
-/** As `namespace/name`. */
-export function serviceName({ metadata }: V1Service): string {
-    return `${metadata?.namespace}/${metadata?.name}`;
-}
-
 /** Whether a Service leads to pods of this cluster. */
 export function selectsPods({ spec }: V1Service): boolean {
     return spec?.type !== "ExternalName" && Object.keys(spec?.selector ?? {}).length > 0;
@@ -67,7 +62,7 @@ export function candidatesOf({ routes, services }: ClusterRoutes, entryPoints: E
     const lists = services
         .filter(selectsPods)
         .map((object): Candidate[] => {
-            const service = serviceName(object);
+            const service = qualifiedName(object);
             const declared = (byService.get(service) ?? []).flatMap((route) => {
                 const path = literalPath(route.path);
                 return path === undefined ? [] : [{ route, hostHeader: matchingName(route.hostHeader), path }];

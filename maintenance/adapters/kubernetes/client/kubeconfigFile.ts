@@ -3,6 +3,7 @@ import { delimiter, join, resolve } from "node:path";
 import { parseDocument } from "yaml";
 import { ConfigError } from "../../../../model/configError";
 import { QUORATE_REMEDIES, type Remedies } from "../../../../model/remedies";
+import { isMapping } from "../../../base/editYaml";
 
 /** A kubeconfig's text, and the directory against which its relative file names are resolved. */
 export interface KubeconfigSource {
@@ -67,14 +68,14 @@ export function parseKubeconfig({ subject, text, remedies = QUORATE_REMEDIES }: 
     if (typeof data === "string" && Buffer.from(data, "base64").includes("clusters:")) {
         throw refuse("is base64-encoded; decode it with `base64 -d`");
     }
-    const keys = isMap(data) ? Object.keys(data) : ["(no map)"];
+    const keys = isMapping(data) ? Object.keys(data) : ["(no map)"];
     if (keys.includes("inventory")) throw refuse("contains a stack's outputs; pass it with --outputs");
-    if (!isMap(data) || (keys.length > 0 && !keys.some((key) => TOP_LEVEL.includes(key)))) {
+    if (!isMapping(data) || (keys.length > 0 && !keys.some((key) => TOP_LEVEL.includes(key)))) {
         throw refuse(`is not a kubeconfig; ${remedies.getKubeconfig}`);
     }
     for (const list of Object.keys(LISTS)) {
         const entries = data[list] ?? [];
-        if (!Array.isArray(entries) || !entries.every((entry) => entry === null || isMap(entry)))
+        if (!Array.isArray(entries) || !entries.every((entry) => entry === null || isMapping(entry)))
             throw refuse(`has a malformed entry in ${list}; fix it`);
     }
     return data;
@@ -84,14 +85,10 @@ const TOP_LEVEL = ["apiVersion", "kind", "preferences", "current-context", ...Ob
 
 /** The entries of one list of what {@link parseKubeconfig} returned. */
 export function entriesOf(data: KubeconfigData, list: keyof typeof LISTS): readonly KubeconfigEntry[] {
-    return ((data[list] ?? []) as readonly unknown[]).filter(isMap).map(({ name, [LISTS[list]]: settings }) => ({
+    return ((data[list] ?? []) as readonly unknown[]).filter(isMapping).map(({ name, [LISTS[list]]: settings }) => ({
         name: String(name),
-        settings: isMap(settings) ? settings : {},
+        settings: isMapping(settings) ? settings : {},
     }));
-}
-
-function isMap(value: unknown): value is KubeconfigData {
-    return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 const FILE_KEYS = ["certificate-authority", "client-certificate", "client-key", "tokenFile"];
