@@ -18,6 +18,7 @@ describe("a workload that had 2 ready pods in the plan", () => {
             const scope = {
                 host: { name: "w1" },
                 inventory: {},
+                settings: {},
                 notes: { read: (name) => notes.get(name), write: async (name, text) => notes.set(name, text) },
                 ports: {
                     reads: memoryReads({ "v1/pods": [podObject(pod)], "apps/v1/deployments": [owner] }),
