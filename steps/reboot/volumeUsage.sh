@@ -1,4 +1,4 @@
-# Inputs: directories, writers, containers, temporary
+# Inputs: containers directories temporary writers
 
 # Prints `INDEX FILES BYTES AGE IS_COMPLETE` for each volume. FILES leaves out a container's temporary files, and AGE is the
 # time in seconds since the last change. A volume that is missing, or cannot be read, has no line.
@@ -10,7 +10,7 @@ limit=20000
 # containers. The API's times are only precise to the second, and a reboot of the node resets them.
 first_start() {
     local directory
-    [ $# -gt 0 ] && [ -d "${1%/*}" ] || { echo 0; return; }
+    [[ $# -gt 0 && -d ${1%/*} ]] || { echo 0; return; }
     {
         date +%s.%N
         for directory; do [ ! -e "$directory" ] || stat -c %.9W -- "$directory" || echo 0; done
