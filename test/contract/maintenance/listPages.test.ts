@@ -45,7 +45,10 @@ describe("long lists over the Kubernetes API", () => {
     });
 
     for (const read of [
-        ...[componentCrashes, evictionsAreWatched, mayListAllPods, readApis, sandboxFailures],
+        ...[componentCrashes, mayListAllPods, readApis, sandboxFailures],
+        function evictionWatchers(api) {
+            return evictionsAreWatched(freshReads(api));
+        },
         function nodes(api) {
             return freshReads(api).list("v1/nodes");
         },
