@@ -56,7 +56,7 @@ export function parseClusterYaml(text: string, subject: string): object {
     try {
         data = document.toJS({ maxAliasCount: 10_000 });
     } catch {
-        throw refuse("has a YAML alias that cannot be resolved; fix it");
+        throw refuse("has a YAML alias that cannot be resolved; fix it, and quote any value that starts with *");
     }
     if (data === null) throw refuse(`is empty; ${CREATE}, and check that the command succeeds`);
     if (typeof data !== "object" || Array.isArray(data)) throw refuse(`is not a cluster file; ${CREATE}`);

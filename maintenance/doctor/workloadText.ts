@@ -7,6 +7,7 @@ import type { Paint } from "../report/paint";
 import type { ManifestReport } from "./manifestReport";
 import type { WorkloadReport } from "./workloadReport";
 import type { NotChecked, WorkloadVerdict } from "./workloadVerdict";
+import { entriesFor } from "../drain/checks/losses";
 
 /** How many workloads are named for one risk or one skipped check, unless all are wanted. */
 const EXAMPLES = 3;
@@ -109,10 +110,11 @@ function findingLines(findings: readonly WorkloadFinding[], paint: Paint, limit 
     );
 }
 
-function row({ pods, detail, ...object }: WorkloadFinding): string {
+function row({ pods, detail, volume, ...object }: WorkloadFinding): string {
+    const entry = volume === undefined ? "" : `; entry ${entriesFor(object.namespace, object.workload, volume)[0]}`;
     const nodes = [...new Set(pods.map(({ node }) => node))].sort();
     const where = nodes.length === 0 ? "" : ` on ${nodes.length > 3 ? `${nodes.length} nodes` : nodes.join(", ")}`;
-    return `    ${verbatim(oneLine(`${label(object)}${where}: ${detail}`))}`;
+    return `    ${verbatim(oneLine(`${label(object)}${where}: ${detail}${entry}`))}`;
 }
 
 function notCheckedLine({ what, why, objects = [] }: NotChecked, limit: number): string {

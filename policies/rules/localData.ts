@@ -27,6 +27,7 @@ export const localData = resourceRule({
         const volumes = volumesOf(resource).filter((volume) => whyHarmless(volume) === undefined);
         const isUnlikely = ({ isSeen, kind, isTemporary }: JudgedVolume) =>
             !isSeen && (isTemporary === true || kind === "container");
+        const temporary = volumes.filter((each) => each.isTemporary && isUnlikely(each)).map(({ text }) => text);
         if (resource.live === undefined && hasUnknownVolumes(resource)) return skipIf(resource, UNKNOWN_VALUES);
         return [
             ...volumes
@@ -38,7 +39,7 @@ export const localData = resourceRule({
                         consequence: isSeen ? undefined : UNSEEN,
                     }),
                 ),
-            ...skipIf(resource, volumes.some(isUnlikely) && UNSEEN_STATE),
+            ...skipIf(resource, volumes.some(isUnlikely) && [UNSEEN_STATE, ...new Set(temporary)].join(", and of ")),
         ];
     },
 });

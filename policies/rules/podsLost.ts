@@ -6,7 +6,7 @@ import { UNKNOWN_VALUES, skipIf, violation } from "./finding";
 import { resourceRule } from "./rule";
 
 const FIX = "wait for it to finish, leave its node out, or start it again afterwards";
-const MANIFEST_FIX = "run it from a Deployment or a Job that tolerates an eviction";
+const MANIFEST_FIX = "run it from a controller, without a mark against eviction, or list it in `disposable`";
 
 /** Whether a Job is running only a cluster can tell. */
 export const podsLost = resourceRule({

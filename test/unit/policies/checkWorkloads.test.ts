@@ -210,6 +210,10 @@ describe("workload rules on local data", () => {
         const skips = (spec) =>
             checkWorkloads([mounting("a", ["/tmp"], { kind: "StatefulSet", spec })]).notChecked.map(({ rule }) => rule);
         assert.deepEqual([skips(spec), skips({})], [[], ["local-data"]]);
+        assert.match(
+            checkWorkloads([mounting("a", ["/tmp"], { kind: "StatefulSet" })]).notChecked[0].why,
+            /files at \/tmp$/,
+        );
     });
 
     it("promise no surge for a single replica that writes to a hostPath", () => {

@@ -83,7 +83,10 @@ describe("quorate doctor -f", () => {
         assert.match(scratch.out, /need no consent:\n.*web: emptyDir \w+ at \/tmp \(it is a temporary directory\)/);
         const { code, out } = await doctor(safeApplication("web", withData("/opt/app/work")));
         assert.equal(code, 4);
-        assert.match(out, /Loses local data, if it has any.*a run looks at the files.*at \/opt\/app\/work/s);
+        assert.match(
+            out,
+            /Loses local data, if it has any.*a run looks at the files.*at \/opt\/app\/work; entry \w+\/web\/\w+\n/s,
+        );
     });
 
     it("prints what the manual shows", async () => {
