@@ -1,6 +1,7 @@
 import type { Duration } from "../../../model/duration";
+import { StoredFormatError } from "../../../model/storedFormat";
 import { type ClusterInventory, hasApiServer, hasMember, inService } from "../../../model/inventory";
-import { RefusedError } from "../../base/errors";
+import { errorLine, RefusedError } from "../../base/errors";
 import { shortList } from "../../base/shortList";
 import { untilOrLast } from "../../base/until";
 import { markDrained } from "../../ports/drains";
@@ -134,20 +135,27 @@ async function planStart(
     }: { found: LockState; excluded: Map<string, string>; record: ShutdownRecord | undefined },
 ): Promise<Proposal<StartContext>> {
     const { inventory, recovery } = cluster;
-    const connected = await untilOrLast({
+    // A request that fails over may reach a server that is starting, and denies it until it has read its RBAC rules.
+    const read = async () => {
+        const connected = await cluster.connect();
+        if (connected === undefined) return "the API is down again";
+        const api = connected(inventory);
+        const [drains, nodes] = await Promise.all([api.drains.read(), api.nodes.list({ withRequests: false })]);
+        return { connected, drains, nodes };
+    };
+    const seen = await untilOrLast({
         deadline: request.readyTimeout,
         clock: recovery.clock,
-        observe: () => cluster.connect(),
-        satisfied: (open) => open !== undefined,
+        observe: () =>
+            read().catch((error: unknown) => {
+                if (error instanceof StoredFormatError) throw error;
+                return errorLine(error);
+            }),
+        satisfied: (result) => typeof result !== "string",
     });
-    if (connected === undefined)
-        throw new RefusedError(
-            START.noun,
-            ["the API is down again"],
-            `run ${startCommand(request.outOfService)} again`,
-        );
-    const api = connected(inventory);
-    const [drains, nodes] = await Promise.all([api.drains.read(), api.nodes.list({ withRequests: false })]);
+    if (typeof seen === "string")
+        throw new RefusedError(START.noun, [seen], `run ${startCommand(request.outOfService)} again`);
+    const { connected, drains, nodes } = seen;
     const stayOff = new Map([...excluded, ...outOfServiceHosts(inventory, drains, nodes)]);
     const hosts = inventory.hosts.map(({ name }) => name).filter((name) => !stayOff.has(name));
     const silent = await silentHosts(

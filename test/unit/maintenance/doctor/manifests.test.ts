@@ -60,7 +60,7 @@ describe("quorate doctor -f", () => {
         const mountPath = `/data/${"deep/".repeat(90)}end`;
         const all = Array.from({ length: 30 }, (_, index) => safeApplication(`app-${index}`, withData(mountPath)));
         const { out } = await doctor(all.flat());
-        assert.equal(out.split(`emptyDir files at ${mountPath}\n`).length - 1, 30);
+        assert.equal(out.split(`emptyDir files at ${mountPath}; entry `).length - 1, 30);
     });
 
     it("marks what a quorate run handles by itself", async () => {

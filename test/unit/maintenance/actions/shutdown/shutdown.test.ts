@@ -462,6 +462,15 @@ describe("quorate start", () => {
             cluster.assertStarted();
         });
 
+    it("waits for an API server that denies everything because it has not read its RBAC rules yet", async () => {
+        const cluster = await shutDown();
+        let checks = 0;
+        cluster.stalls = (check) => check === "rbac" && ++checks <= 3;
+        await exits(cluster, 0, "start");
+        assert.ok(checks > 3);
+        cluster.assertStarted();
+    });
+
     it("keeps the lock if a signal comes before the uncordon", async () => {
         const cluster = await shutDown();
         cluster.before = (change, signal) => change === "on w1" && signal();

@@ -54,7 +54,7 @@ export class PoweredWorld {
     /** Called before each change; may throw to fail it, or return a promise to delay it. */
     before = (_change: string, _signal: () => void): unknown => undefined;
     /** Called whenever an API server would be found ready; true if that check times out instead. */
-    stalls = (_check: "readyz" | "connect"): boolean => false;
+    stalls = (_check: "readyz" | "connect" | "rbac"): boolean => false;
     private readonly offAt = new Map();
 
     constructor(shape = "lb1 lb2 cp1* cp2* cp3* w1+ w2+ w3+", { hasBmcs = true } = {}) {
@@ -241,6 +241,8 @@ export class PoweredWorld {
             hosts: { ...sim.hosts, hostLock: async (name) => (await storedState(name)).claim },
             nodes: {
                 ...sim.nodes,
+                list: (how) =>
+                    this.stalls("rbac") ? Promise.reject(new Error("nodes is forbidden")) : sim.nodes.list(how),
                 cordon: patch("cordon"),
                 uncordon: patch("uncordon"),
                 volumesAttached: api("", (_, claims) =>
