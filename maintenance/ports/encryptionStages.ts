@@ -5,7 +5,7 @@ import type { Stage } from "../../steps/rotation/rotationScripts";
 // The EncryptionConfiguration of each stage of a rotation. No error contains a secret.
 
 const KEYED = ["aescbc", "aesgcm", "secretbox"];
-/** The resources whose keys in etcd are `/registry/RESOURCE/NAMESPACE/NAME`, where a rotation verifies them. */
+/** The resources whose keys in etcd are `PREFIX/RESOURCE/NAMESPACE/NAME`, where a rotation verifies them. */
 const REWRITTEN = ["secrets", "configmaps"];
 
 const key = z.object({ name: z.coerce.string(), secret: z.string() });

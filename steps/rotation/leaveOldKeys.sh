@@ -9,5 +9,5 @@ require_rotation
 [ ${#resources[@]} -gt 0 ] || exit 0
 reencrypt "$key_name" "${resources[@]}" || exit 1
 # Without the old key, a list at an earlier revision would fail with status 500 instead of 410.
-revision=$(store get /registry/ -w fields | awk '$1 == "\"Revision\"" { print $3 }')
+revision=$(store get / -w fields | awk '$1 == "\"Revision\"" { print $3 }')
 said=$(store compact --physical "$revision" 2>&1) || [[ $said == *"has been compacted"* ]] || { echo "etcd could not be compacted: $said" >&2; exit 1; }
