@@ -132,7 +132,14 @@ async function planShutdown(
     };
     const takesSnapshot = api !== undefined && canTakeSnapshot(inventory, warnings);
     const confirmed = new Set(unreachable.filter((host) => power[host] === "off"));
-    const state = { isCommitted: isResumed, isCordoned: false, order: seen?.order, problems, confirmed };
+    const state = {
+        isCommitted: isResumed,
+        isCordoned: false,
+        order: seen?.order,
+        problems,
+        unfinished: [],
+        confirmed,
+    };
     const settings: ShutdownSettings = { api, limit, record, takesSnapshot, consent, hosts, state };
     return {
         action: actionFor(inventory, settings),
@@ -170,14 +177,16 @@ function actionFor(
     return {
         ...SHUTDOWN,
         ...(limit.total && { equip: (run) => run }),
-        verify: () => Promise.resolve(summary(state.problems)),
+        verify: () => Promise.resolve(summary([...state.problems, ...state.unfinished])),
         summary(outcome) {
             const start = startCommand(record.outOfService);
             if (outcome.kind !== "finished")
                 return `${outcome.why}; the shutdown is rolled back, and ${clusterName} keeps running`;
+            if (state.problems.length > 0)
+                return `${outcome.unhealthy}; check that, then run \`${SHUTDOWN.command}\` again; ${start} starts the cluster`;
             return (
                 outcome.unhealthy &&
-                `${outcome.unhealthy}; check that, then run \`${SHUTDOWN.command}\` again; ${start} starts the cluster`
+                `every host was told to shut down, but ${outcome.unhealthy}; ${start} starts the cluster`
             );
         },
     };

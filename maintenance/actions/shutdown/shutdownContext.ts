@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { InterruptedError, unlessLockLost } from "../../base/errors";
+import { InterruptedError, RefusedError, unlessLockLost } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import type { RunningCluster, ShutdownRecord } from "../../ports/wholeCluster";
 import { summary } from "../../phases/waits";
@@ -28,6 +28,8 @@ export interface ShutdownSettings {
         order: PodOrder | undefined;
         /** Why hosts may still be on. */
         readonly problems: string[];
+        /** What has failed before the hosts went down. */
+        readonly unfinished: string[];
         /** The hosts that their fence agents report as off. */
         readonly confirmed: Set<string>;
     };
@@ -42,7 +44,7 @@ export type ShutdownScope = Scope<ShutdownContext>;
 /** For requests that the API rejects, and for a pod after its grace period. */
 export const RETRY = Duration.seconds(60);
 
-/** A phase that needs the API. Its failure is only a warning, because the power will go anyway. */
+/** A phase that needs the API. Its failure rolls the shutdown back, unless the power will go anyway. */
 export function preparation(
     part: Part,
     phase: Omit<Phase<ShutdownScope>, "run">,
@@ -52,15 +54,19 @@ export function preparation(
         ...phase,
         shouldRun: (scope) => scope.settings.api !== undefined && (phase.shouldRun?.(scope) ?? true),
         async run(scope) {
-            const { api, limit } = scope.settings;
+            const { api, limit, state } = scope.settings;
             const failures = await limit
                 .within(part, () => work(scope, api as RunningCluster))
                 .catch((error: unknown) => {
                     if (error instanceof InterruptedError) throw error;
                     return [unlessLockLost(error)];
                 });
-            if (failures.length > 0)
-                scope.progress.warn(`continuing, although ${phase.name} has not finished: ${summary(failures)}`);
+            if (failures.length === 0) return;
+            const problem = `${phase.name} has not finished: ${summary(failures)}`;
+            if (limit.total === undefined && !state.isCommitted)
+                throw new RefusedError("shutdown", [problem], "fix that, or shut down anyway with --deadline");
+            scope.progress.warn(`continuing, although ${problem}`);
+            state.unfinished.push(problem);
         },
     };
 }

@@ -108,14 +108,34 @@ describe("quorate shutdown", () => {
         assert.deepEqual((await shutDown(cluster)).on, []);
     });
 
-    for (const failing of ["snapshot", "cordon w2", "delete db-1", "stop cp2"])
-        it(`only warns if this fails: ${failing}`, async () => {
-            const cluster = new PoweredWorld();
-            cluster.before = (change) => change.startsWith(failing) && Promise.reject(new Error("it broke"));
-            assert.match((await exits(cluster, 0, "shutdown --yes")).text, /warning: continuing, although .*it broke/);
+    function failingAt(failing): PoweredWorld {
+        const cluster = new PoweredWorld();
+        cluster.before = (change) => change.startsWith(failing) && Promise.reject(new Error("it broke"));
+        return cluster;
+    }
+
+    for (const failing of ["snapshot", "cordon w2", "delete db-2"]) {
+        it(`is rolled back if this fails: ${failing}`, async () => {
+            const cluster = failingAt(failing);
+            const { text } = await exits(cluster, 4, "shutdown --yes");
+            assert.match(text, /it broke.*--deadline.*rolled back, and sample keeps running/);
+            cluster.assertStarted();
+        });
+
+        it(`goes on with a deadline, and exits with 4, if this fails: ${failing}`, async () => {
+            const cluster = failingAt(failing);
+            const { text } = await exits(cluster, 4, "shutdown --deadline 10m");
+            assert.match(text, /told to shut down, but .* has not finished: .*it broke.*`quorate start` starts/);
             assert.deepEqual(cluster.on, []);
             if (failing === "cordon w2") assert.deepEqual(cluster.did("delete"), []);
         });
+    }
+
+    it("only warns if an API server cannot be stopped", async () => {
+        const cluster = failingAt("stop cp2");
+        assert.match((await exits(cluster, 0, "shutdown --yes")).text, /warning: continuing, although .*it broke/);
+        assert.deepEqual(cluster.on, []);
+    });
 
     it("shuts down what is left of a cluster without quorum", async () => {
         const cluster = new PoweredWorld();
@@ -217,7 +237,7 @@ describe("quorate shutdown", () => {
                 : change.startsWith("snapshot") && new Promise(() => undefined);
         Object.assign(cluster.pods[4], { graceSeconds: 1800, stopSeconds: 1800 });
         cluster.inhibited.add("cp1");
-        const { seconds } = await exits(cluster, 0, "shutdown --deadline 2m");
+        const { seconds } = await exits(cluster, 4, "shutdown --deadline 2m");
         assert.ok(seconds <= 120, `${seconds} s`);
         assert.deepEqual(cluster.on, []);
         assert.ok(cluster.did("delete").includes("db-2"), "the primary was not stopped");
@@ -226,7 +246,7 @@ describe("quorate shutdown", () => {
     it("leaves a primary that does not stop in time its replicas and its storage", async () => {
         const cluster = new PoweredWorld();
         Object.assign(cluster.pods[1], { graceSeconds: 1800, stopSeconds: 180 });
-        await exits(cluster, 0, "shutdown --deadline 2m");
+        await exits(cluster, 4, "shutdown --deadline 2m");
         assert.deepEqual(cluster.did("delete"), ["operator", "db-2"]);
     });
 
@@ -234,7 +254,7 @@ describe("quorate shutdown", () => {
         for (const change of [{ toleratesCordon: true }, { graceSeconds: 1800, stopSeconds: 1800 }]) {
             const cluster = new PoweredWorld();
             Object.assign(cluster.pods[2], change);
-            await exits(cluster, 0, "shutdown --deadline 10m");
+            await exits(cluster, change.toleratesCordon ? 0 : 4, "shutdown --deadline 10m");
             assert.ok(cluster.did("delete").includes("db-1") && !cluster.did("delete").includes("nfs-0"));
         }
     });
