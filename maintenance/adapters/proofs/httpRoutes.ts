@@ -48,7 +48,7 @@ interface Gateway {
  * Their Gateways need not be behind the load balancers.
  */
 export async function httpRoutes(api: ApiCaller): Promise<IngressRoute[]> {
-    return selectRoutes(await declaredHttpRoutes(api));
+    return selectRoutes(api, await declaredHttpRoutes(api));
 }
 
 /** Like {@link httpRoutes}, but all routes of each HTTPRoute. */

@@ -189,7 +189,7 @@ function inconclusiveReason(targets: readonly IngressTarget[], hasRoutes: boolea
     const references = targets.flatMap(({ reference }) => reference ?? []).join(" and ");
     const cause = hasRoutes
         ? `through ${references}, every Ingress and HTTPRoute returns 400, 404 or the same response as an unknown host name`
-        : "found no Ingress or HTTPRoute to request";
+        : "found no Ingress or HTTPRoute that covers / or the path of a readiness probe";
     return (
         `cannot verify that the ingress controller has loaded its routes: ${cause}; ` +
         "set --ingress-path and --ingress-host to an application that returns a status below 400"

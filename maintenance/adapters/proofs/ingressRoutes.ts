@@ -1,7 +1,7 @@
 import type { V1Ingress } from "@kubernetes/client-node";
 import type { IngressRoute } from "../../ports/hosts";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
-import { listPages } from "../kubernetes/client/freshReads";
+import { freshReads, listPages } from "../kubernetes/client/freshReads";
 
 /** A route of an Ingress or HTTPRoute, with what its object says about reaching it. */
 export interface DeclaredRoute extends IngressRoute {
@@ -20,12 +20,9 @@ const INGRESSES = { path: "/apis/networking.k8s.io/v1/ingresses" };
  */
 const MAX_ROUTES = 20;
 
-/**
- * The routes of all Ingresses. The ingress controller may not serve them: an Ingress can have another class, and a path
- * can be a regular expression.
- */
+/** The routes of all Ingresses. The ingress controller may not serve them: an Ingress can have another class. */
 export async function ingressRoutes(api: ApiCaller): Promise<IngressRoute[]> {
-    return selectRoutes((await listPages<V1Ingress>(api, INGRESSES)).map(routesOf));
+    return selectRoutes(api, (await listPages<V1Ingress>(api, INGRESSES)).map(routesOf));
 }
 
 /** The routes of each Ingress, including that of its default backend. */
@@ -38,18 +35,50 @@ export async function declaredIngressRoutes(api: ApiCaller): Promise<DeclaredRou
 }
 
 /**
- * Distinct routes to request: each object's first before further ones, and those with a host name before those without.
- * A wildcard becomes a name that it matches.
+ * Distinct routes to request: those with a host name before those without, then those for `/`, then each object's first
+ * before further ones. A wildcard becomes a name that it matches.
  */
-export function selectRoutes(byObject: readonly (readonly IngressRoute[])[]): IngressRoute[] {
+export async function selectRoutes(api: ApiCaller, byObject: readonly DeclaredRoute[][]): Promise<IngressRoute[]> {
     const ranked = byObject.flatMap((routes) => routes.map((route, rank) => ({ route, rank })));
-    const sorted = ranked
-        .sort((left, right) => left.rank - right.rank)
-        .map(({ route }) => ({ hostHeader: matchingName(route.hostHeader), path: route.path }));
-    const named = sorted.filter(({ hostHeader }) => hostHeader !== undefined);
-    const all = [...named, ...sorted.filter(({ hostHeader }) => hostHeader === undefined)];
-    const different = new Map(all.map((route) => [`${route.hostHeader ?? ""}${route.path}`, route]));
-    return [...different.values()].slice(0, MAX_ROUTES);
+    const group = ({ hostHeader, path }: IngressRoute) => (hostHeader === undefined ? 2 : 0) + (path === "/" ? 0 : 1);
+    ranked.sort((left, right) => group(left.route) - group(right.route) || left.rank - right.rank);
+    const different = new Map(ranked.map(({ route }) => [`${route.hostHeader ?? ""}${route.path}`, route]));
+    const requests = [...different.values()].slice(0, MAX_ROUTES).map(async (route) => {
+        const path = await harmlessPath(api, route);
+        return path === undefined ? [] : [{ hostHeader: matchingName(route.hostHeader), path }];
+    });
+    return (await Promise.all(requests)).flat();
+}
+
+/**
+ * A path of the route that is meant to be requested: `/`, or that of its backend's readiness probe. Any other may start
+ * work. A probe's query may hold a secret, so such a probe does not count.
+ */
+export async function harmlessPath(
+    api: ApiCaller,
+    route: Pick<DeclaredRoute, "path" | "service">,
+): Promise<string | undefined> {
+    const prefix = literalPath(route.path);
+    if (prefix === "/") return prefix;
+    const [namespace, name] = route.service?.split("/") ?? [];
+    if (prefix === undefined || name === undefined) return undefined;
+    const reads = freshReads(api);
+    const matchLabels = (await reads.read("v1/services", name, namespace))?.spec?.selector ?? {};
+    if (Object.keys(matchLabels).length === 0) return undefined;
+    const [pod] = await reads.list("v1/pods", { namespace, labels: { matchLabels } });
+    return pod?.spec?.containers
+        .flatMap(({ readinessProbe }) => readinessProbe?.httpGet?.path ?? [])
+        .find((path) => literalPath(path) === path && isBelow(path, prefix));
+}
+
+/** Whether a prefix matches a path, segment by segment. */
+export function isBelow(path: string, prefix: string): boolean {
+    return `${path}/`.startsWith(prefix.replace(/\/?$/, "/"));
+}
+
+/** A path that the route matches; undefined for a regular expression, unless that is the usual one for a prefix. */
+export function literalPath(path: string): string | undefined {
+    return /^(\/[\w./~%-]*?)(?:\(\/\|\$\))?(?:\??\(\.\*\)|\.?\*)?$/.exec(path)?.[1];
 }
 
 /** A name that a route's host name matches, which may be a wildcard. */

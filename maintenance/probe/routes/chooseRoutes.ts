@@ -1,6 +1,8 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import type { ApiCaller } from "../../adapters/kubernetes/client/apiCaller";
+import { harmlessPath, isBelow } from "../../adapters/proofs/ingressRoutes";
+import { errorLine } from "../../base/errors";
 import { shortList } from "../../base/shortList";
 import { qualifiedName } from "../../drain/objects/podView";
 import type { Application } from "../applications";
@@ -61,7 +63,7 @@ export async function chooseRoutes(
 }
 
 function isSameRoute(candidate: Candidate, { service, hostHeader, path }: ChosenRoute): boolean {
-    return candidate.service === service && candidate.hostHeader === hostHeader && candidate.path === path;
+    return candidate.service === service && candidate.hostHeader === hostHeader && isBelow(path, candidate.path);
 }
 
 /** `covered` has the Services whose workload is measured, and `failed` why a Service's first route is not. */
@@ -69,8 +71,10 @@ async function search(api: ApiCaller, { routes: declared, services }: ClusterRou
     const trials = new RouteTrials(declared.some(({ hostHeader }) => hostHeader === undefined));
     const objects = new Map(services.map((service) => [qualifiedName(service), service]));
     const tryOne = async (candidate: Candidate): Promise<ChosenRoute | string> => {
-        const { service, hostHeader, path } = candidate;
-        const trial = await trials.try(candidate);
+        const { service, hostHeader } = candidate;
+        const path = await harmlessPath(api, candidate);
+        if (path === undefined) return "its route covers neither / nor the path of its readiness probe";
+        const trial = await trials.try({ ...candidate, path });
         if ("why" in trial) return trial.why;
         const workload = await workloadBehind(api, objects.get(service) ?? {}).catch(() => `Service ${service}`);
         if (workload === undefined) return "no ready pod";
@@ -83,7 +87,9 @@ async function search(api: ApiCaller, { routes: declared, services }: ClusterRou
     let left = candidates.slice(0, SEARCH.routes);
     while (left.length > 0 && routes.length < MAX_ROUTES && performance.now() < end) {
         const group = left.slice(0, SEARCH.concurrently);
-        const results = await Promise.all(group.map(async (each) => [each.service, await tryOne(each)] as const));
+        const results = await Promise.all(
+            group.map(async (each) => [each.service, await tryOne(each).catch(errorLine)] as const),
+        );
         for (const [service, result] of results) {
             if (typeof result === "string") failed.set(service, failed.get(service) ?? result);
             else if (routes.some(({ workload }) => workload === result.workload)) covered.add(service);

@@ -8,7 +8,12 @@ import { selectorText } from "../../drain/objects/labelSelector";
 import { ownerLabel, ownerNames } from "../../drain/objects/podOwners";
 import { qualifiedName, serves } from "../../drain/objects/podView";
 import { declaredHttpRoutes } from "../../adapters/proofs/httpRoutes";
-import { type DeclaredRoute, declaredIngressRoutes, matchingName } from "../../adapters/proofs/ingressRoutes";
+import {
+    type DeclaredRoute,
+    declaredIngressRoutes,
+    literalPath,
+    matchingName,
+} from "../../adapters/proofs/ingressRoutes";
 import { errorLine } from "../../base/errors";
 import type { Application } from "../applications";
 import type { EntryPoints } from "./entryPoints";
@@ -77,11 +82,6 @@ export function candidatesOf({ routes, services }: ClusterRoutes, entryPoints: E
         })
         .filter((list) => list.length > 0);
     return interleave(interleave([...Map.groupBy(lists, ([first]) => namespaceOf(first?.service ?? "")).values()]));
-}
-
-/** A path that the route matches; undefined for a regular expression, unless that is the usual one for a prefix. */
-function literalPath(path: string): string | undefined {
-    return /^(\/[\w./~%-]*?)(?:\(\/\|\$\))?(?:\??\(\.\*\)|\.?\*)?$/.exec(path)?.[1];
 }
 
 /** The first item of each list, then the second of each, and so on. */

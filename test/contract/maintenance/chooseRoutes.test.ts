@@ -24,7 +24,7 @@ describe("the choice of routes", () => {
 
     it("takes the routes that respond steadily, with their normal status, and says why it leaves out the others", async () => {
         let count = 0;
-        applications.add("shop", 200, { path: "/cart(/|$)(.*)" });
+        applications.add("shop", 200, { path: "/cart(/|$)(.*)", probe: "/cart/ready" });
         applications.add("login", 401);
         applications.add("sso", redirectTo("https://id.example.org/"));
         applications.add("api", ({ response }) => void response.writeHead(404).end("{}"));
@@ -41,7 +41,7 @@ describe("the choice of routes", () => {
             "StatefulSet sso/sso": 302,
             "StatefulSet api/api": 404,
         });
-        assert.equal(choice.routes[0].path, "/cart");
+        assert.equal(choice.routes[0].path, "/cart/ready");
         assert.match(
             choice.unmeasured.join(),
             /broken \(HTTP 503\).*flaky \(HTTP 200, then HTTP 502\).*secure \(only a redirect to HTTPS\).*unserved \(HTTP 404, /,
@@ -57,6 +57,21 @@ describe("the choice of routes", () => {
         applications.add("api", 200, { path: "/v[0-9]+/orders" });
         applications.add("external", 200, { type: "ExternalName" });
         assert.deepEqual((await applications.choose()).unmeasured, ["1 more Service with a route"]);
+    });
+
+    it("requests no path that may start work", async () => {
+        applications.add("billing", 200, { path: "/jobs/send-invoices", probe: "/healthz" });
+        applications.add("secret", 200, { path: "/api", probe: "/api/ready?token=x" });
+        const { routes, unmeasured } = await applications.choose();
+        assert.deepEqual([routes, applications.requests], [[], []]);
+        assert.match(unmeasured[0], /billing \(its route covers neither \/ nor the path of its readiness probe\)/);
+    });
+
+    it("keeps an earlier attempt's route to a readiness probe", async () => {
+        applications.add("shop", 200, { path: "/cart", probe: "/cart/ready" });
+        const earlier = await applications.choose();
+        applications.responses["shop.example.org"] = 502;
+        assert.equal((await applications.choose({ named: [], earlier })).routes[0].path, "/cart/ready");
     });
 
     it("takes the route of an HTTPRoute", async () => {

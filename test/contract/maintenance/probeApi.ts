@@ -93,6 +93,11 @@ function serve(state: ApiState, request: IncomingMessage, response: ServerRespon
     const name = url.pathname.split("/")[6];
     const respond = (status: number, object: unknown) => void response.writeHead(status).end(JSON.stringify(object));
     if (url.pathname === "/readyz") return void response.end("ok");
+    if (url.pathname.includes("/services/"))
+        return respond(
+            200,
+            state.lists.services.find(({ metadata }) => metadata.name === name),
+        );
     if (!url.pathname.includes("/configmaps")) {
         const [, namespace, resource] = /(?:namespaces\/([^/]+)\/)?([^/]+)$/.exec(url.pathname);
         const [label, value] = url.searchParams.get("labelSelector")?.split("=") ?? [];

@@ -23,14 +23,18 @@ export class RoutedApplications {
     }
 
     /** Adds a Service with a ready pod of a StatefulSet. */
-    service(name, { namespace = name, workload = name, ...spec } = {}) {
+    service(name, { namespace = name, workload = name, probe = "/", ...spec } = {}) {
         const labels = { app: name };
         const ownerReferences = [
             { apiVersion: "apps/v1", kind: "StatefulSet", name: workload, uid: workload, controller: true },
         ];
         const status = { conditions: [{ type: "Ready", status: "True" }] };
         this.lists.services.push({ metadata: { namespace, name }, spec: { selector: labels, ...spec } });
-        this.lists.pods.push({ metadata: { namespace, name: `${name}-0`, labels, ownerReferences }, status });
+        this.lists.pods.push({
+            metadata: { namespace, name: `${name}-0`, labels, ownerReferences },
+            spec: { containers: [{ readinessProbe: { httpGet: { path: probe } } }] },
+            status,
+        });
     }
 
     /** Also adds an Ingress for NAME.example.org. */

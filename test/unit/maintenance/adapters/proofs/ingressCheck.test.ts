@@ -5,7 +5,7 @@ import { drainSettings } from "../../../../../maintenance/rolling/draining";
 import { FakeRemote } from "../../../../fakes/fakeRemote";
 import { inventoryWithHook, sampleInventory } from "../../../../fakes/sampleCluster";
 import { testCa } from "../../../../fakes/testCertificates";
-import { apiWith, LOCAL_SHELL, Proxies, NO_RESPONSE, type Routes } from "./ingressProxies";
+import { apiWith, LOCAL_SHELL, Proxies, NO_RESPONSE, probedAt, type Routes } from "./ingressProxies";
 
 /** An ingress controller that has loaded no routes yet (TRAPS 63). */
 const EMPTY: Routes = () => 404;
@@ -17,7 +17,13 @@ const ingress = (host: string | undefined, ...paths: string[]): V1Ingress => ({
         rules: [
             {
                 ...(host === undefined ? {} : { host }),
-                http: { paths: paths.map((path) => ({ path, pathType: "Prefix", backend: {} })) },
+                http: {
+                    paths: paths.map((path) => ({
+                        path,
+                        pathType: "Prefix",
+                        backend: { service: { name: probedAt(path) } },
+                    })),
+                },
             },
         ],
     },
@@ -93,6 +99,18 @@ describe("the ingress check of a host, without a given route @slow", () => {
             assert.match(await pair.whyInconclusive([], route), /cannot verify/);
             assert.equal((await pair.verify([], route)).passed, true);
         });
+    });
+
+    it("requests no path but / and a readiness probe's, because any other may start work", async () => {
+        const paths = [
+            { path: "/jobs/send-invoices", backend: { service: { name: probedAt("/healthz") } } },
+            { path: "/ap", backend: { service: { name: probedAt("/api") } } },
+            { path: "/bucket", backend: { resource: { name: "files" } } },
+            { path: "/shop(/|$)(.*)", backend: { service: { name: probedAt("/shop/ready") } } },
+        ];
+        const pair = startProxies({ cp1: EMPTY, cp2: EMPTY });
+        await pair.verify([{ spec: { rules: [{ host: "web.test", http: { paths } }] } }]);
+        assert.deepEqual(new Set(pair.requests.map((line) => line.slice(4))), new Set(["/", "/shop/ready"]));
     });
 
     it("fails if one response of twenty differs", async () => {
@@ -189,7 +207,7 @@ describe("the ingress check of a host, without a given route @slow", () => {
     it("says what the routes return only if there are any", async () => {
         const pair = startProxies({ cp1: EMPTY, cp2: EMPTY });
         for (const [ingresses, reason] of [
-            [[], /its routes: found no Ingress or HTTPRoute to request; set --ingress-path/],
+            [[], /its routes: found no Ingress or HTTPRoute that covers .*; set --ingress-path/],
             [WEB, /its routes: through \S+, every Ingress and HTTPRoute returns 400, 404 or /],
         ] as const) {
             assert.match(await pair.whyInconclusive(ingresses), reason);
@@ -264,7 +282,7 @@ describe("the ingress check of a host, without a given route @slow", () => {
         const match = (value, more = {}) => ({ path: { type: "PathPrefix", value }, ...more });
         const httpRoute = (hostnames, matches, parentRefs = []) => ({
             metadata: { namespace: "shop" },
-            spec: { hostnames, parentRefs, rules: [{ matches }] },
+            spec: { hostnames, parentRefs, rules: [{ matches, backendRefs: [{ name: probedAt("/api") }] }] },
         });
         const SHOP = { httproutes: [httpRoute(["shop.test"], [match("/api")])] };
         const FOREIGN = {

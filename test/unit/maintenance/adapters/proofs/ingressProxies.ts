@@ -89,9 +89,21 @@ export const LOCAL_SHELL: Remote = {
     close: () => undefined,
 };
 
+/** The name of a Service of {@link apiWith} whose pod has a readiness probe with this path. */
+export const probedAt = (path: string) => Buffer.from(path).toString("hex");
+
 /** An API with these Ingresses. @param gatewayApi the Gateway API's objects by resource, or the status that lists of them get */
 export function apiWith(items: readonly V1Ingress[], gatewayApi: Record<string, object[]> | number = 404) {
-    const call: ApiCaller["call"] = async ({ path }) => {
+    const call: ApiCaller["call"] = async ({ path, query }) => {
+        const [, service] = /\/services\/(.+)/.exec(path) ?? [];
+        if (service)
+            return Buffer.from(JSON.stringify({ metadata: { name: service }, spec: { selector: { app: service } } }));
+        if (path.endsWith("/pods")) {
+            const httpGet = { path: Buffer.from(query.labelSelector.split("=")[1], "hex").toString() };
+            return Buffer.from(
+                JSON.stringify({ items: [{ spec: { containers: [{ readinessProbe: { httpGet } }] } }] }),
+            );
+        }
         if (path === "/apis/networking.k8s.io/v1/ingresses") return Buffer.from(JSON.stringify({ items }));
         if (typeof gatewayApi === "number") throw new ApiError(gatewayApi, "refused", []);
         const resource = path.replace("/apis/gateway.networking.k8s.io/v1/", "");
