@@ -1,3 +1,5 @@
+import { errorLine, RefusedError } from "./errors";
+
 /** Where a command prints. If the reader has gone, output is discarded without an error. */
 export interface Output {
     write(text: string): unknown;
@@ -46,4 +48,14 @@ export interface Io {
 /** Whether an answer confirms. Anything other than `yes` or `y` is a no. */
 export function isYes(answer: string): boolean {
     return /^y(es)?$/i.test(answer.trim());
+}
+
+/** Precedes the printing of a secret. @throws RefusedError if other users could read it */
+export function makeOutputPrivate({ stdout }: Io, command: string): void {
+    try {
+        stdout.makePrivate?.();
+    } catch (error) {
+        const seen = `other users could read the output file, and its mode cannot be changed (${errorLine(error)})`;
+        throw new RefusedError(command, [seen], "nothing was changed; write to a file that you own, or to a pipe");
+    }
 }

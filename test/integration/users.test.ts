@@ -232,12 +232,6 @@ describe("personal kubeconfigs, on a real API server with quorate's audit policy
         assert.match((await quorate("users list")).out, /^ *bea .*rejected since a key rotation/m);
     });
 
-    it("warns that edit or admin in all namespaces can become an administrator", async () => {
-        assert.match((await add("eve --role edit")).err, /can become an administrator.*--namespace/);
-        for (const role of ["edit -n shop", "view"])
-            assert.doesNotMatch((await add(`eve --role ${role}`)).err, /warning/);
-    });
-
     it("reports the expiry that the API server has shortened", async () => {
         const { token, err } = await add("sam --role view --expires 365d");
         assert.match(err, /warning: that is earlier than --expires/);
@@ -249,7 +243,7 @@ describe("personal kubeconfigs, on a real API server with quorate's audit policy
     it("refuses a mistake before it changes anything", async () => {
         const { file } = await add("a_b --role cluster-admin");
         const state = () => kubectl("get serviceaccounts,clusterrolebindings,rolebindings -A -o json");
-        const limited = await add("lim --role admin");
+        const limited = await add("lim --role admin -n shop");
         const before = await state();
         await refused("users add a_b --role veiw", /there is no ClusterRole veiw/);
         await refused("users add a_b --role view -n shpo", /there is no namespace shpo/);

@@ -4,7 +4,7 @@ import { ConfigError } from "../../../model/configError";
 import { KUBECONFIG_MAX_MIB, kubeconfigPaths, parseKubeconfig } from "../../adapters/kubernetes/client/kubeconfigFile";
 import { conflictsIn, merged, renamed } from "../../adapters/kubernetes/client/mergeKubeconfig";
 import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";
-import type { Io } from "../../base/io";
+import { type Io, makeOutputPrivate } from "../../base/io";
 import { RefusedError } from "../../base/errors";
 import { replaceFile } from "../../base/replaceFile";
 import { readTextFile } from "../../base/textFile";
@@ -33,7 +33,10 @@ export async function runKubeconfig(options: KubeconfigOptions, io: Io): Promise
                 : `is a secret, and pulumi reports: ${whyHidden}`;
         throw new ConfigError("outputs of the stack", [{ path: "kubeconfig", message }]);
     }
-    if (merge !== true) return void io.stdout.write(kubeconfig.endsWith("\n") ? kubeconfig : `${kubeconfig}\n`);
+    if (merge !== true) {
+        makeOutputPrivate(io, "kubeconfig");
+        return void io.stdout.write(kubeconfig.endsWith("\n") ? kubeconfig : `${kubeconfig}\n`);
+    }
 
     const context = name ?? inventory.clusterName;
     const entries = renamed({ subject: "stack output kubeconfig", text: kubeconfig }, context);

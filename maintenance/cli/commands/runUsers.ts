@@ -1,10 +1,10 @@
+import { ConfigError } from "../../../model/configError";
 import { Duration } from "../../../model/duration";
 import { addUser } from "../../adapters/users/addUser";
 import { listUsers, roleOf, type User, type UserRole } from "../../adapters/users/listUsers";
 import { clusterEntry, personalKubeconfig } from "../../adapters/users/personalKubeconfig";
 import { revokeUser, type UserBindings } from "../../adapters/users/revokeUser";
-import { errorLine, RefusedError } from "../../base/errors";
-import type { Io } from "../../base/io";
+import { type Io, makeOutputPrivate } from "../../base/io";
 import { verbatim } from "../../base/verbatim";
 import { dataText } from "../../report/dataText";
 import { type Paint, paintFor } from "../../report/paint";
@@ -35,10 +35,14 @@ const CLOCK_SKEW = Duration.seconds(300);
 /** Prints a personal kubeconfig. Nothing else contains its token. @throws ConfigError, RefusedError */
 export function runAddUser(user: string, options: AddUserOptions, io: Io): Promise<void> {
     const { role, namespace, expires: lifetime } = options;
+    if (namespace === undefined && (role === "edit" || role === "admin")) {
+        const message = `with ${role} in kube-system, ${user} could become an administrator; add --namespace, or choose cluster-admin`;
+        throw new ConfigError("command line", [{ path: "--role", message }]);
+    }
     const grant = { user, role, ...(namespace !== undefined && { namespace }) };
     return withClusterApi(options, io, async (api) => {
         const cluster = clusterEntry(api.access, api.inventory);
-        makeOutputPrivate(io);
+        makeOutputPrivate(io, "users add");
         const wanted = Date.now() + lifetime.milliseconds;
         const issued = await addUser(api, { ...grant, lifetime });
         const { token, expires } = issued;
@@ -51,10 +55,6 @@ export function runAddUser(user: string, options: AddUserOptions, io: Io): Promi
         if (expires.getTime() < wanted - CLOCK_SKEW.milliseconds)
             io.stderr.write(
                 "quorate: warning: that is earlier than --expires, because the API server has a shorter --service-account-max-token-expiration\n",
-            );
-        if (namespace === undefined && (role === "edit" || role === "admin"))
-            io.stderr.write(
-                `quorate: warning: ${user} can become an administrator, through the ServiceAccounts of kube-system; to prevent that, add the user again with --namespace\n`,
             );
         warnOfExternal(issued, `also gives ${user}`, io);
     });
@@ -76,18 +76,6 @@ export async function runRevokeUser(user: string, options: ClusterOptions, io: I
         format ? dataText(result, format) : `Revoked ${user}. API servers reject the token within ten seconds.\n`,
     );
     warnOfExternal(bindings, `would give a later user ${user}`, io);
-}
-
-function makeOutputPrivate({ stdout }: Io): void {
-    try {
-        stdout.makePrivate?.();
-    } catch (error) {
-        throw new RefusedError(
-            "users add",
-            [`other users could read the output file, and its mode cannot be changed (${errorLine(error)})`],
-            "nothing was changed; write to a file that you own, or to a pipe",
-        );
-    }
 }
 
 function warnOfExternal({ external }: UserBindings, effect: string, { stderr }: Io): void {

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import { run } from "../../../../maintenance/cli/main";
+import { watchedOutput } from "../../../../maintenance/cli/processIo";
 import { fakeIo } from "../../../fakes/fakeIo";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 
@@ -40,6 +41,16 @@ describe("quorate kubeconfig", () => {
 
     it("prints the stack's kubeconfig unchanged", async () => {
         assert.deepEqual(await quorate([]), { code: 0, out: admin("sample", "QQ=="), err: "" });
+    });
+
+    it("makes its output file private before it prints the key", async () => {
+        const outputs = join(home, "outputs.json");
+        fs.writeFileSync(outputs, JSON.stringify({ inventory: sampleInventory(), kubeconfig: admin("a", "QQ==") }));
+        const fd = fs.openSync(config, "w", 0o644);
+        const { io } = fakeIo({ stdout: watchedOutput({ fd }).output });
+        assert.equal(await run(["kubeconfig", "--outputs", outputs], io), 0);
+        fs.closeSync(fd);
+        assert.deepEqual([fs.statSync(config).mode & 0o777, text()], [0o600, admin("a", "QQ==")]);
     });
 
     it("explains how to get it when the outputs hide it", async () => {

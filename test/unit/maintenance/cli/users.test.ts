@@ -45,6 +45,8 @@ describe("personal kubeconfigs", function () {
         [["ann", "--role", ".."], /expected the name of a role/],
         [["ann", "--role", "edit", "-n", ""], /expected the name of one namespace/],
         [["ann", "--role", "edit", "-n", "a,b"], /expected the name of one namespace/],
+        [["ann", "--role", "edit"], /could become an administrator.*--namespace.*cluster-admin/],
+        [["ann", "--role", "admin"], /could become an administrator/],
         [["ann", "--role", "view", "--expires", "9m"], /expected 10m to 3650d/],
         [["ann", "--role", "view", "--expires", "3651d"], /expected 10m to 3650d/],
     ])
