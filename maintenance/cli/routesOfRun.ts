@@ -1,6 +1,6 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { errorLine } from "../base/errors";
+import { errorLine, RefusedError } from "../base/errors";
 import { replaceFile } from "../base/replaceFile";
 import { printable } from "../base/printable";
 import type { MaintenanceCluster } from "../engine/session";
@@ -31,11 +31,13 @@ export async function routesOfRun(
     return choice;
 }
 
-/** Undefined for a new run, and for one that an earlier release has started. */
+/** Undefined for a run that has stored none. @throws RefusedError */
 function storedChoice(path: string | undefined): RouteChoice | undefined {
+    if (path === undefined || !existsSync(path)) return undefined;
     try {
-        return path === undefined ? undefined : routeChoiceSchema.parse(JSON.parse(readFileSync(path, "utf8")));
-    } catch {
-        return undefined;
+        return routeChoiceSchema.parse(JSON.parse(readFileSync(path, "utf8")));
+    } catch (error) {
+        const next = "check your applications, because a new choice leaves out any that is down; then delete the file";
+        throw new RefusedError("resume", [`${path} cannot be read (${errorLine(error)})`], next);
     }
 }

@@ -43,11 +43,12 @@ function isFinal(entry: JournalEntry): boolean {
 }
 
 /**
- * Drops the hooks, and the errors that may quote them. They may hold a secret, and no command is ever taken from the
- * cluster.
+ * Drops the hooks, the route to request, and the errors that may quote them. They may hold a secret, and no command is
+ * ever taken from the cluster.
  */
 function withoutCommands(entry: JournalEntry): JournalEntry {
     if (entry.kind === "note") return entry;
     if (entry.kind !== "run") return { ...entry, detail: undefined };
-    return { ...entry, settings: { ...(entry.settings as object), hookBefore: undefined, hookAfter: undefined } };
+    const dropped = { hookBefore: undefined, hookAfter: undefined, route: undefined };
+    return { ...entry, settings: { ...(entry.settings as object), ...dropped } };
 }

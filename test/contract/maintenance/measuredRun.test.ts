@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { globSync, writeFileSync } from "node:fs";
 import { startProber } from "../../../maintenance/cli/proberProcess";
 import { Duration } from "../../../model/duration";
 import { sampleInventory } from "../../fakes/sampleCluster";
@@ -76,6 +77,16 @@ describe("a run without options, with a real prober", function () {
         assert.deepEqual(rebooted(), ["w1"]);
         applications.responses["shop.example.org"] = 200;
         assert.match(await exits(0, "resume"), /Measured 1 application and the API for \d+ s: within budget\n/);
+    });
+
+    it("is not resumed with other routes if its own cannot be read", async () => {
+        applications.add("shop", 200);
+        breakShop();
+        await exits(4, ...REBOOT);
+        const [path] = globSync(`${host.home}/**/routes.json`);
+        writeFileSync(path, "{");
+        assert.ok((await exits(4, "resume")).includes(`${path} cannot be read`));
+        assert.deepEqual(rebooted(), ["w1"]);
     });
 
     it("claims no success for applications if it has measured none", async () => {

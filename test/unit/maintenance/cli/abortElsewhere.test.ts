@@ -178,6 +178,13 @@ describe("quorate abort on a machine without the run's journal @slow", function 
         assert.ok(world.hosts.get("w3").cordonedBy);
     });
 
+    it("publishes no --ingress-path, which may hold a token", async () => {
+        assert.ok(await laptop.killed("reboot --host w1 --ingress-path /health?token=secret", 3));
+        const journal = gunzipSync(Buffer.from(JSON.parse(world.mirror).journal, "base64")).toString();
+        assert.doesNotMatch(world.mirror + journal, /secret/);
+        await assertAborted();
+    });
+
     it("neither publishes a hook, nor runs one that the cluster names", async () => {
         const directory = mkdtempSync(join(tmpdir(), "quorate-hook-"));
         await laptop.killed("reboot --host w1 --hook-after secret", 1_000).catch(() => undefined);
