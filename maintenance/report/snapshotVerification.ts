@@ -31,9 +31,9 @@ export function snapshotVerificationText({ name, copies, opened }: SnapshotVerif
     return [
         name,
         ...copies.map(({ place, problem }) => `  ${place}: ${problem ?? "checksum matches"}`),
-        ...(opened === undefined
-            ? []
-            : [`  contents: ${opened.problem ?? "the database and the cluster's keys are intact"}`]),
+        opened === undefined
+            ? "  contents: not checked; that needs an intact copy, and its key in --key"
+            : `  contents: ${opened.problem ?? "the database and the cluster's keys are intact"}`,
         ...objects.map(([kind, count]) => `  ${String(count).padStart(8)} ${resourceName(kind) ?? kind}`),
         "",
     ].join("\n");

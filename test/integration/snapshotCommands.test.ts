@@ -87,7 +87,8 @@ describe("quorate snapshot", function () {
         );
 
         const verified = await runCommand((io) => verifySnapshot(cluster, undefined, { ...OPTIONS, deep: false }, io));
-        assert.deepEqual([verified.code, verified.out], [EXIT.ok, `${name}\n  offsite: checksum matches\n`]);
+        assert.equal(verified.code, EXIT.ok);
+        assert.ok(verified.out.startsWith(`${name}\n  offsite: checksum matches\n  contents: not checked;`));
 
         const pulled = await runCommand((io) => pullSnapshot(cluster, name, { ...OPTIONS, to: directory }, io));
         assert.equal(pulled.out, `${directory}/${name}.tar.zst.age\n`);

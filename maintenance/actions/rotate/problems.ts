@@ -114,7 +114,7 @@ export async function finishProblems(
         if (uses.length === 0) return [`not every host uses the new keys yet: run ${again} first`];
         return uses.map(
             ({ name, old }) =>
-                `${name} still uses an old key in ${shortList(old)}: run ${again} again; if that does not replace a file, reissue or delete it, and restart what reads it`,
+                `${name} still uses an old key in ${shortList(old)}: run ${again} again; if that does not replace a file, reissue it and restart what reads it; for a file of a CNI plugin, restart its DaemonSet`,
         );
     }
     if (stage === "clean" || progress.scope !== "all" || keeper === undefined) return [];

@@ -16,6 +16,10 @@ describe("the objects of a snapshot", () => {
         assert.doesNotMatch(text, INTERNAL);
     });
 
+    it("are not claimed to be checked without a key", () => {
+        assert.match(snapshotVerificationText({ ...verified, opened: undefined }), /contents: not checked/);
+    });
+
     it("have them in the text of a restore plan, and the released ones in its JSON", () => {
         const manifest = releasedJson(`snapshot/${verified.name}.json`);
         const plan = restorePlan(manifest, ["cp1"], objects, { revision: 9000, now: { minions: 7 }, newer: {} });

@@ -51,6 +51,7 @@ describe("quorate rotate", () => {
         keys().isOwnCredentialOld = false;
         keys().hosts.get("w2").tokens = "old";
         await refuses("rotate --finish --yes", /w2 still uses an old key in tokens: run `quorate rotate` again/);
+        await refuses("rotate --finish --yes", /^(?!.*delete it).*restart its DaemonSet/s);
         await succeeds("rotate --yes");
         operator.world.hosts.get("w1").upAt = Infinity;
         await refuses("rotate --finish --yes", /w1: its keys cannot be read/);
