@@ -16,6 +16,7 @@ import type {
     V1ReplicaSet,
     V1StatefulSet,
     V1Job,
+    V1Lease,
     V1EndpointSlice,
     V1PodDisruptionBudget,
     V1VolumeAttachment,
@@ -57,6 +58,7 @@ export interface Resources {
     "ceph.rook.io/v1/cephfilesystems": MetadataOnly;
     "ceph.rook.io/v1/cephobjectstores": MetadataOnly;
     "ceph.rook.io/v1/cephobjectzones": MetadataOnly;
+    "coordination.k8s.io/v1/leases": V1Lease;
     "discovery.k8s.io/v1/endpointslices": V1EndpointSlice;
     "gateway.networking.k8s.io/v1/grpcroutes": MetadataOnly;
     "gateway.networking.k8s.io/v1/httproutes": MetadataOnly;

@@ -72,7 +72,11 @@ async function surgingPods(scope: HostScope): Promise<SinglePod[]> {
         const { bound, readyBefore } = workloadOf(scope, pod);
         return bound.length === 0 && readyBefore !== 0;
     });
-    const singles = await scope.ports.rollouts.singles(movable, scope.settings);
+    let singles: readonly SinglePod[] = [];
+    const wait = { what: "an API server to list the Deployments", deadline: scope.settings.deadlines.drain };
+    await retryUntilAccepted(scope, wait, async () => {
+        singles = await scope.ports.rollouts.singles(movable, scope.settings);
+    });
     return singles.filter(({ obstacle }) => obstacle === "");
 }
 

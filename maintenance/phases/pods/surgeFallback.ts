@@ -8,7 +8,7 @@ import type { HostScope } from "../hostScope";
 import { retryUntilAccepted } from "../waits";
 import { podsThere } from "./evictPods";
 import { workloadEvidence, unschedulablePods } from "../../drain/replacements/replacementPods";
-import { isActive } from "../../drain/objects/podView";
+import { isActive, isReady } from "../../drain/objects/podView";
 
 /** The scheduler's longest back-off. */
 const RESCHEDULING_MILLISECONDS = 10_000;
@@ -52,8 +52,8 @@ export class SurgeFallback {
     }
 
     /**
-     * Handles rollouts that have timed out. A new pod that runs but is not ready may wait for a lock of the old one.
-     * One that fails would also fail after an eviction, so the old pod is kept.
+     * Handles rollouts that have timed out. A new pod that runs but is not ready may wait for a Lease of the old one.
+     * Any other may also fail after an eviction, so the old pod is kept.
      * @throws BlockedError for a new pod that fails, except with policy `force`
      * @throws the timeout if all old pods are already terminating
      */
@@ -74,14 +74,17 @@ export class SurgeFallback {
     }
 
     private async failureOf(old: SurgedPod): Promise<string[]> {
-        const evidence = await workloadEvidence(this.scope.ports.reads, old).catch(() => undefined);
+        const { reads } = this.scope.ports;
+        const evidence = await workloadEvidence(reads, old).catch(() => undefined);
+        const leases = await reads.list("coordination.k8s.io/v1/leases").catch(() => []);
+        const isLeader = leases.some(({ spec }) => spec?.holderIdentity?.includes(old.name));
         const { pods = [], refusals = [] } = evidence ?? {};
         const images = new Set(pods.filter(({ metadata }) => metadata?.uid === old.uid).flatMap(imagesOf));
         const others = pods.filter((pod) => pod.metadata?.uid !== old.uid && isActive(pod));
         return [
             ...(evidence === undefined ? ["could not be checked"] : []),
             ...refusals.map(({ message }) => `is rejected (${message})`),
-            ...others.flatMap((pod) => failure(pod, images)),
+            ...others.flatMap((pod) => failure(pod, images, isLeader)),
         ].map((text) => `the new pod of ${ownerLabel(old)} ${text}`);
     }
 
@@ -103,13 +106,14 @@ function imagesOf({ status }: V1Pod): string[] {
 }
 
 /** @param images those of the old pod; a tag may have moved since it started */
-function failure(pod: V1Pod, images: ReadonlySet<string>): string[] {
+function failure(pod: V1Pod, images: ReadonlySet<string>, mayWait: boolean): string[] {
     const containers = pod.status?.containerStatuses ?? [];
     if (containers.some(({ restartCount }) => restartCount > 0)) return ["has crashed"];
     const waiting = containers.find(({ state }) => state?.waiting !== undefined)?.state?.waiting;
     if (waiting !== undefined) return [`does not start (${waiting.reason})`];
     const other = imagesOf(pod).find((image) => !images.has(image));
-    return other === undefined ? [] : [`is not ready, and runs another image than the old one (${other})`];
+    if (other !== undefined) return [`is not ready, and runs another image than the old one (${other})`];
+    return mayWait || isReady(pod) ? [] : ["stays unready"];
 }
 
 /** Cancels a restart whose old pod still runs. Otherwise, an eviction would have both ReplicaSets create a pod. */

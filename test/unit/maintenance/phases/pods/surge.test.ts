@@ -138,6 +138,14 @@ describe("the only pod of a Deployment", () => {
         assert.deepEqual([nodes(), world.restarts.length], [["w2"], 1]);
     });
 
+    it("is surged although one read of its Deployment fails", async () => {
+        const { ports, scope, nodes } = setUp();
+        const { singles } = ports.rollouts;
+        ports.rollouts.singles = () => ((ports.rollouts.singles = singles), Promise.reject(new Error("500")));
+        await surge.run(scope);
+        assert.deepEqual(nodes(), ["w2"]);
+    });
+
     const statusWith = (container) => ({
         containerStatuses: [{ restartCount: 0, imageID: "web@sha256:1", state: { running: {} }, ...container }],
     });
@@ -166,6 +174,7 @@ describe("the only pod of a Deployment", () => {
     }
 
     for (const [cause, evidence] of [
+        ["stays unready", {}],
         ["has crashed", { container: { restartCount: 2 } }],
         ["does not start (ImagePullBackOff)", { container: { state: { waiting: { reason: "ImagePullBackOff" } } } }],
         ["is not ready, and runs another image", { container: { imageID: "web@sha256:2" } }],
@@ -188,8 +197,9 @@ describe("the only pod of a Deployment", () => {
         assert.match(warnings.join(), /did not finish .*evicted instead/);
     });
 
-    it("is left to the drain if the new one runs without becoming ready, as when it waits for a lock", async () => {
-        const { scope, warnings, nodes } = setUpStuck();
+    it("is left to the drain if the new one cannot be ready while the old one holds a Lease", async () => {
+        const { ports, scope, warnings, nodes } = setUpStuck();
+        changeObjects(ports.reads, "coordination.k8s.io/v1/leases", () => [{ spec: { holderIdentity: "web-0_1f" } }]);
         await surge.run(scope);
         assert.match(warnings.join(), /did not finish .*pod web-0 is evicted instead/);
         assert.deepEqual(nodes(), ["w1"]);
