@@ -35,7 +35,8 @@ export function planter(api) {
     async function workload(kind, key, nodes, { container = {}, spec = {}, statuses = [], annotations = {} } = {}) {
         const [namespace, name] = key.split("/");
         const labels = { app: name };
-        const containers = [{ name: "app", image: "app:1", resources: RESOURCES, ...container }];
+        const securityContext = { readOnlyRootFilesystem: true };
+        const containers = [{ name: "app", image: "app:1", resources: RESOURCES, securityContext, ...container }];
         const podSpec = {
             containers,
             topologySpreadConstraints: [{ ...SPREAD, labelSelector: { matchLabels: labels } }],
