@@ -25,12 +25,16 @@ stale_objects() (
     done
 )
 
+# count_listed: reads a list's first page, of at most one object, and prints the length of the whole list.
+# shellcheck disable=SC2317 # called by retry
+count_listed() { awk -F'"remainingItemCount":' '{ total += $2 + /"items":\[\{/ } END { print total + 0 }'; }
+
 # shellcheck disable=SC2317 # called by retry
 rewrite_all() {
     local words listed stored
     said="the API or etcd does not respond"
     # Objects that lie elsewhere would pass as re-encrypted, and then lose their key.
-    listed=$(set -o pipefail; api get "$resource" -A --no-headers 2>/dev/null | wc -l) || return
+    listed=$(set -o pipefail; api get --raw "/api/v1/$resource?limit=1" | count_listed) || return
     stored=$(set -o pipefail; store get "${prefix%/}/$resource/" --prefix --keys-only | sed '/^$/d' | wc -l) || return
     ((stored >= listed)) || { said="the API lists $listed, but etcd has $stored below $prefix"; return 1; }
     left=$(stale_objects) || return

@@ -9,11 +9,12 @@ describe("re-encrypting Secrets @slow", () => {
     const host = bashHost();
 
     /** etcd has one Secret under the old key, until it is patched. */
-    function reencrypt(flag, prefix) {
+    function reencrypt(flag, prefix, metadata = {}) {
         const [key, name] = [`${prefix}/secrets/shop/db`, host().at("/key-name")];
         host().write("/etc/kubernetes/manifests/kube-apiserver.yaml", `    - kube-apiserver\n    - ${flag}\n`);
         host().write("/key-name", "old");
-        host().fake("api", `case "$*" in *" patch "*) printf new >${name} ;; *) echo "shop db Opaque 1 2d" ;; esac`);
+        const page = JSON.stringify({ metadata, items: [{}] });
+        host().fake("api", `case "$*" in *" patch "*) printf new >${name} ;; *) echo '${page}' ;; esac`);
         host().fake(
             "store",
             `[[ ${key} == "$2"* ]] || exit 0
@@ -41,5 +42,6 @@ describe("re-encrypting Secrets @slow", () => {
         const { code, stderr } = reencrypt("--etcd-servers-overrides=/secrets#https://10.0.0.9:2379", "/elsewhere");
         assert.equal(code, 1);
         assert.match(stderr, /secrets could not be re-encrypted: the API lists 1, but etcd has 0 below \/registry/);
+        assert.match(reencrypt("--v=1", "/registry", { remainingItemCount: 41 }).stderr, /lists 42, but etcd has 1 /);
     });
 });

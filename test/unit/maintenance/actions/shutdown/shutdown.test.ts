@@ -122,7 +122,7 @@ describe("quorate shutdown", () => {
             cluster.assertStarted();
         });
 
-        it(`goes on with a deadline, and exits with 4, if this fails: ${failing}`, async () => {
+        it(`continues with a deadline, and exits with 4, if this fails: ${failing}`, async () => {
             const cluster = failingAt(failing);
             const { text } = await exits(cluster, 4, "shutdown --deadline 10m");
             assert.match(text, /told to shut down, but .* has not finished: .*it broke.*`quorate start` starts/);
