@@ -15,7 +15,8 @@ const reference = (name: string) => `lab.test/debian/${name}:1`;
 export const REDIS_DATA = "/var/lib/charts-redis";
 
 /** Debian's nginx.conf, but with the port that the lab's applications have. */
-const SITE = "server { listen 8080; root /var/www/html; location /hostname { return 200 $hostname; } }\n";
+const SITE =
+    "server { listen 8080; listen [::]:8080; root /var/www/html; location /hostname { return 200 $hostname; } }\n";
 
 /** The archives of an image for each of Debian's nginx and Redis. */
 export async function ensureServerImages(): Promise<string[]> {
