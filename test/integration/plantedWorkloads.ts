@@ -35,8 +35,7 @@ export function planter(api) {
     async function workload(kind, key, nodes, { container = {}, spec = {}, statuses = [], annotations = {} } = {}) {
         const [namespace, name] = key.split("/");
         const labels = { app: name };
-        const securityContext = { readOnlyRootFilesystem: true };
-        const containers = [{ name: "app", image: "app:1", resources: RESOURCES, securityContext, ...container }];
+        const containers = [{ name: "app", image: "app:1", resources: RESOURCES, ...container }];
         const podSpec = {
             containers,
             topologySpreadConstraints: [{ ...SPREAD, labelSelector: { matchLabels: labels } }],
@@ -82,8 +81,10 @@ export function planter(api) {
     async function pod({ metadata, spec }, nodeName, status) {
         const path = `/api/v1/namespaces/${metadata.namespace}/pods`;
         const created = await create(path, { metadata, spec: { ...spec, nodeName } });
+        const running = { imageID: "", ready: true, restartCount: 0, state: { running: {} } };
+        const containerStatuses = spec.containers.map(({ name, image }) => ({ name, image, ...running }));
         await patch(`${path}/${metadata.name}/status`, {
-            status: { phase: "Running", startTime: "2026-01-01T00:00:00Z", ...READY, ...status },
+            status: { phase: "Running", startTime: "2026-01-01T00:00:00Z", containerStatuses, ...READY, ...status },
         });
         return created;
     }
