@@ -38,7 +38,7 @@ export const podsLost = resourceRule({
         const isBare = kindOf(resource) === "Pod" && !isSafeToEvict(annotations);
         return [
             ...(mark ? [`is marked ${mark}`] : []),
-            ...(isBare ? ["has no controller, so it will not be recreated"] : []),
+            ...(isBare ? ["has no controller, so it would not be recreated"] : []),
         ].map((detail) => violation(resource, detail, MANIFEST_FIX));
     },
 });

@@ -116,7 +116,7 @@ describe("pulumi preview --policy-pack policies", function () {
 
         it("produces the comment for a pull request", () => {
             const comment = findingsComment(new Map([["dev", checked.log]]), RULES);
-            assert.match(comment, /^### Policy pack quorate-ha: \d+ mandatory, \d+ advisory findings; 1 not checked\n/);
+            assert.match(comment, /^### Policy pack quorate-ha: \d+ mandatory, \d+ advisory findings; 2 not checked\n/);
             assert.equal(comment.match(/^- /gm)?.length, EXPECTED_FINDINGS.length + 1);
         });
     });
