@@ -31,7 +31,7 @@ export async function evictionSeconds(
     const log = { copy: (line: string) => void lines.push(line) };
     await quorateReboot({ run: quorate, log, stop, detail }, ["reboot", ...args]);
     const spans = phaseSpans(parseEvents(lines.join("\n")).phases, Date.now());
-    const evictions = spans.find(({ phase }) => phase === "evict-rest");
-    if (evictions === undefined) throw new LabError("the run has no phase evict-rest");
-    return (evictions.end - evictions.start) / 1000;
+    const [first, last] = ["surge", "evict-rest"].map((name) => spans.find(({ phase }) => phase === name));
+    if (first === undefined || last === undefined) throw new LabError("the run has not drained the node");
+    return (last.end - first.start) / 1000;
 }

@@ -6,7 +6,7 @@ import { tail } from "../../maintenance/adapters/ssh/remote";
 import { type ProgramOptions, runProgram } from "./runProgram";
 
 /** kubectl of the lab's bundle as the cluster's administrator. */
-export type Kubectl = (args: readonly string[], options?: Pick<ProgramOptions, "input" | "stop">) => Promise<void>;
+export type Kubectl = (args: readonly string[], options?: ProgramOptions) => Promise<void>;
 
 /** @throws LabError when the lab has no bundle; the returned function throws LabError with the end of kubectl's output */
 export async function openKubectl(): Promise<Kubectl> {

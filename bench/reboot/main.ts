@@ -126,7 +126,7 @@ function main(): Promise<number> {
         .addOption(
             new Option(
                 "--many-replicas",
-                "instead, evict 12 of 40 replicas with a PDB of 25%, and one at a time",
+                "instead, drain a node with many replicas and a PDB of one, with kubectl and with quorate",
             ).conflicts(["ways", "json", "batches", "fullNode"]),
         )
         .addOption(

@@ -4,7 +4,6 @@ import { freshReads } from "../../maintenance/adapters/kubernetes/client/freshRe
 import { readKubeconfig } from "../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { openNodeControl } from "../../maintenance/adapters/kubernetes/nodeControl";
 import { openPodControl } from "../../maintenance/adapters/kubernetes/podControl";
-import { openRolloutControl } from "../../maintenance/adapters/kubernetes/rolloutControl";
 import { sharedReads } from "../../maintenance/adapters/kubernetes/client/sharedReads";
 import { systemClock } from "../../maintenance/base/clock";
 import { Duration } from "../../model/duration";
@@ -48,10 +47,9 @@ export function recordedPorts(api: ApiCaller): ClusterPorts {
         reads: freshReads(api),
         nodes: openNodeControl(api),
         pods: openPodControl(api),
-        rollouts: openRolloutControl(api),
         survey() {
             const reads = sharedReads(freshReads(api), systemClock);
-            return { reads, nodes: openNodeControl(api, reads), rollouts: openRolloutControl(api, reads) };
+            return { reads, nodes: openNodeControl(api, reads) };
         },
         clock: systemClock,
         health: { results: () => Promise.resolve([]) },

@@ -4,13 +4,31 @@ import { type Application, ordinaryObjects } from "./ordinaryApplication";
 /** A Deployment of many small pods, without a preStop hook. */
 export const MANY: Application = { namespace: "many", name: "many", host: "many.lab.test" };
 
-/** Its replicas, and how many of them {@link placeMany} puts on one node. */
-export const MANY_PODS = { all: 40, onNode: 12 };
+/** Its replicas, how many of them {@link placeMany} puts on one node, and how long each is unready at least. */
+export interface Replicas {
+    readonly all: number;
+    readonly onNode: number;
+    readonly startSeconds: number;
+}
 
-const CONTAINER = {
-    readinessProbe: { httpGet: { path: "/healthz", port: "http" }, periodSeconds: 5, timeoutSeconds: 5 },
-    resources: { requests: { cpu: "5m", memory: "8Mi" }, limits: { memory: "128Mi" } },
-};
+/** Many pods that start at once. */
+export const MANY_PODS: Replicas = { all: 40, onNode: 12, startSeconds: 0 };
+/** Pods that start like those of a Java application. */
+export const SLOW_PODS: Replicas = { all: 12, onNode: 6, startSeconds: 15 };
+
+/** kubectl's arguments to print a line for {@link readyIn} at each change of the Service's endpoints. */
+export const WATCH_READY: readonly string[] = [
+    ...["get", "endpointslices", "--namespace", MANY.namespace, "--watch"],
+    '--output=jsonpath={.endpoints[*].conditions.ready}{"\\n"}',
+];
+
+/** The number of ready endpoints in such a line. */
+export function readyIn(line: string): number {
+    return line.split(" ").filter((word) => word === "true").length;
+}
+
+const PROBE = { httpGet: { path: "/healthz", port: "http" }, periodSeconds: 5, timeoutSeconds: 5 };
+const RESOURCES = { requests: { cpu: "5m", memory: "8Mi" }, limits: { memory: "128Mi" } };
 
 /** Where the pods of {@link MANY} run, and what its PDB allows. */
 export interface Placement {
@@ -18,26 +36,28 @@ export interface Placement {
     readonly node: string;
     readonly others: readonly string[];
     readonly maxUnavailable: number | string;
+    readonly pods: Replicas;
     /** A StatefulSet and its objects, which are applied while only `node` is schedulable. */
     readonly onNode?: readonly object[];
 }
 
-/** Installs {@link MANY} with 12 pods on one node and 28 on the others, and waits for every workload of its namespace. */
+/** Installs {@link MANY} with some pods on one node and the rest on the others, and waits for every workload of its namespace. */
 export async function placeMany(client: typeof kubectl, placement: Placement): Promise<void> {
-    const { node, others, maxUnavailable, onNode = [] } = placement;
+    const { node, others, maxUnavailable, pods, onNode = [] } = placement;
     const { namespace, name } = MANY;
+    const container = { readinessProbe: { ...PROBE, initialDelaySeconds: pods.startSeconds }, resources: RESOURCES };
     const spec = { maxUnavailable, selector: { matchLabels: { app: name } } };
     const budget = { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { namespace, name }, spec };
     const scaleWithout = async (nodes: readonly string[], replicas: number, more: readonly object[]): Promise<void> => {
         await client(["cordon", ...nodes]);
         try {
-            await applyObjects([...ordinaryObjects(MANY, { replicas, container: CONTAINER }), budget, ...more], client);
+            await applyObjects([...ordinaryObjects(MANY, { replicas, container }), budget, ...more], client);
             for (const kind of ["deployments", ...(more.length > 0 ? ["statefulsets"] : [])])
                 await client(["--namespace", namespace, "rollout", "status", kind, "--timeout=300s"]);
         } finally {
             await client(["uncordon", ...nodes]);
         }
     };
-    await scaleWithout([node], MANY_PODS.all - MANY_PODS.onNode, []);
-    await scaleWithout(others, MANY_PODS.all, onNode);
+    await scaleWithout([node], pods.all - pods.onNode, []);
+    await scaleWithout(others, pods.all, onNode);
 }

@@ -53,7 +53,7 @@ export const excludedNodes: Check<Observation> = {
 /** A live run needs both, so they are reported only without one. */
 export const runLeftovers: Check<Observation> = {
     name: "run-leftovers",
-    title: "no run has left a taint on a node, or a hold on a Deployment",
+    title: "no run has left a taint on a node, or a pod in the middle of a surge",
 
     findings({ facts }) {
         const { lease } = facts;
@@ -68,7 +68,7 @@ export const runLeftovers: Check<Observation> = {
             });
         return mergeSubjects([
             ...tainted.map(left("the taint quorate.dev/reboot-pending")),
-            ...held.map(left("its label and minReadySeconds on the Deployment, which slows every rollout")),
+            ...held.map(left("it in the middle of a surge, which disturbs its rollouts")),
         ]);
     },
 };

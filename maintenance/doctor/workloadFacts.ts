@@ -7,7 +7,7 @@ import { readInventoryRecord } from "../adapters/kubernetes/inventoryRecord";
 import { openNodeControl } from "../adapters/kubernetes/nodeControl";
 import { nodeManagerOf } from "../adapters/kubernetes/nodeManagers";
 import { openPodControl } from "../adapters/kubernetes/podControl";
-import { openRolloutControl } from "../adapters/kubernetes/rolloutControl";
+import { singlePods } from "../drain/replacements/surgeObstacles";
 import { systemClock } from "../base/clock";
 import type { DrainFacts } from "../drain/checks/liveFacts";
 import { evictable } from "../drain/evictablePods";
@@ -93,7 +93,7 @@ export async function gatherWorkloadFacts(api: ApiCaller, scope: WorkloadScope):
         podObstacles(ports, names),
         readBudgets(reads),
         podRisks(reads, pods),
-        openRolloutControl(api, reads).singles(pods),
+        singlePods(ports, pods),
         servingPods(reads, names),
     ]);
     const blocked = await budgetRefusals(reads, pods, budgets);

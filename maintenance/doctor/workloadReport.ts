@@ -30,6 +30,7 @@ const NEEDED_FOR: Partial<Record<keyof Resources, string>> = {
     "v1/nodes": "capacity, and pods that can run on only one node",
     "v1/persistentvolumes": "volumes that tie a pod to its node, or that it leaves behind",
     "v1/persistentvolumeclaims": "volumes that rule out a surge",
+    "networking.k8s.io/v1/networkpolicies": "policies that rule out a surge",
     "v1/resourcequotas": "quotas that would reject new pods",
     "v1/services": "which containers serve requests, and traffic policies",
     "v1/namespaces": "pods of namespaces that are being deleted",

@@ -1,6 +1,6 @@
 import type { TimedReads } from "../ports/clusterReads";
 import type { EvictablePod, PodObstacle } from "../ports/pods";
-import type { SinglePod } from "../ports/rollouts";
+import type { SinglePod } from "../ports/pods";
 import { type LossFinding, lossesOf } from "./checks/losses";
 import { podObstacles } from "./podObstacles";
 import { type LocalDataPorts, withLocalData } from "./volumes/localVolumes";

@@ -6,7 +6,7 @@ import type { Reachable } from "../ports/hosts";
 import type { Outage } from "../ports/outages";
 import { EvictionQueues } from "../drain/evictions/evictionQueues";
 import type { RecoveryPorts } from "../ports/recoveryPorts";
-import type { SurgeSettings } from "../ports/rollouts";
+import type { SurgeSettings } from "../ports/pods";
 import type { RunBaseline } from "../ports/runBaseline";
 import type { GateFacts } from "../ports/disruptionFacts";
 
@@ -115,13 +115,15 @@ export interface RecoveryContext<Settings> {
 /** What the hosts of a batch share. */
 export interface BatchScope {
     readonly owners: EvictionQueues;
+    /** The same for the pods that are replaced first. */
+    readonly spares: EvictionQueues;
     /** One query of the cluster for all their gates, or each host would add its own load on every control plane. */
     readonly gates: { query?: () => Promise<GateFacts> };
 }
 
 /** The shared state for a new batch. */
 export function newBatchScope(): BatchScope {
-    return { owners: new EvictionQueues(), gates: {} };
+    return { owners: new EvictionQueues(), spares: new EvictionQueues(), gates: {} };
 }
 
 /** What the engine adds to an action's context for each host or lockstep step. */

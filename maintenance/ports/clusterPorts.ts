@@ -18,7 +18,6 @@ import type { NodeControl } from "./nodes";
 import type { PodControl } from "./pods";
 import type { PowerControl } from "./power";
 import type { ProxyControl } from "./proxies";
-import type { RolloutControl } from "./rollouts";
 import type { RotationControl } from "./rotation";
 import type { ServiceReadings } from "./services";
 import type { UnattendedStore } from "./unattended";
@@ -35,7 +34,6 @@ export interface ClusterPorts {
     readonly virtualAddress: AddressControl;
     readonly nodes: NodeControl;
     readonly pods: PodControl;
-    readonly rollouts: RolloutControl;
     readonly services: ServiceReadings;
     readonly proxies: ProxyControl;
     readonly health: HealthReadings;
@@ -64,7 +62,7 @@ export interface ClusterPorts {
      * Cached reads, for queries about many hosts. Each list is read once and may be 5 s
      * old, so use it for a plan, never for a gate. Call it through {@link withCachedReads}.
      */
-    readonly survey?: () => Pick<ClusterPorts, "reads" | "nodes" | "rollouts">;
+    readonly survey?: () => Pick<ClusterPorts, "reads" | "nodes">;
 }
 
 /** These ports with a new cache for their reads, if they offer one. For a plan, never for a gate. */

@@ -17,6 +17,7 @@ import type {
     V1StatefulSet,
     V1Job,
     V1Lease,
+    V1NetworkPolicy,
     V1EndpointSlice,
     V1PodDisruptionBudget,
     V1VolumeAttachment,
@@ -64,6 +65,7 @@ export interface Resources {
     "gateway.networking.k8s.io/v1/httproutes": MetadataOnly;
     "keda.sh/v1alpha1/scaledobjects": MetadataOnly;
     "networking.k8s.io/v1/ingresses": MetadataOnly;
+    "networking.k8s.io/v1/networkpolicies": V1NetworkPolicy;
     "policy/v1/poddisruptionbudgets": V1PodDisruptionBudget;
     "storage.k8s.io/v1/volumeattachments": V1VolumeAttachment;
 }

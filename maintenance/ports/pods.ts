@@ -40,6 +40,21 @@ export interface EvictablePod extends LocalState {
     readonly requests: Resources;
     /** Its priority lets the scheduler delete ordinary pods to make room for its replacement. */
     readonly mayPreempt?: true;
+    /** It has been released from its ReplicaSet, and its replacement is available. */
+    readonly isSpare?: true;
+}
+
+/** A workload's only pod. Evicting it causes downtime, unless its replacement starts first. */
+export interface SinglePod extends PodIdentity, Pick<EvictablePod, "owner" | "node"> {
+    /** Why its owner cannot start the replacement first, as a clause; empty if it can. */
+    readonly obstacle: string;
+}
+
+/** Which Deployments start a new pod before the old one terminates. */
+export interface SurgeSettings {
+    readonly surge: boolean;
+    /** Whether that includes those whose two pods would write to the same volume, and only pods without a Service. */
+    readonly surgeShared?: boolean | undefined;
 }
 
 /** Whether the pod is certain to keep running for that long after its eviction. Any other hook can fail or return at once. */
@@ -178,8 +193,18 @@ export function boundTest(obstacles: readonly PodObstacle[]): (pod: PodIdentity)
     return ({ namespace, name }) => bound.has(`${namespace}/${name}`);
 }
 
+/** Makes a Deployment start a pod's replacement while the pod keeps serving. Each method is idempotent. */
+export interface PodRelease {
+    /** Releases a pod from its ReplicaSet, with one patch. @returns why RBAC or admission denies that */
+    release(pod: PodIdentity, options: { readonly dryRun: boolean }): Promise<string | undefined>;
+    /** Returns a released pod to its ReplicaSet, which then deletes the replacement, without the SIGTERM delay. */
+    takeBack(pod: PodIdentity): Promise<void>;
+    /** Removes the label and `minReadySeconds` that a killed run of version 0.5.0 has left on Deployments. */
+    removeHolds(): Promise<void>;
+}
+
 /** Changes to pods, and their dry runs. `drain/` judges pods through `ClusterReads`. */
-export interface PodControl {
+export interface PodControl extends PodRelease {
     /**
      * One eviction attempt. With `dryRun`, the API server only reports its decision.
      * @throws if no API server responds, or none accepts the credentials

@@ -22,6 +22,7 @@ import type { Tolerance } from "./outOfService";
 import type { ScheduledAction } from "./scheduler";
 import { settleAfter } from "./settle";
 import { recordDisruption, recordRemainingFaults } from "./causedFaults";
+import { endAllSurges } from "./betweenHosts";
 
 // What all actions that drain nodes share: their options, their drain phases and their engine hooks.
 
@@ -131,6 +132,7 @@ export const DRAINING: Pick<
             const command = `kubectl taint nodes --all ${AVOIDED_TAINT}-`;
             run.reporter.warn(`the run's taints could not be removed (${refusal}); fix this, then run \`${command}\``);
         }
+        await endAllSurges(run);
         await recordRemainingFaults(run);
     },
     nextBatch: (run, left) => nextBatch(run, left, !drainedHosts(run.plan).some((name) => left.includes(name))),

@@ -14,7 +14,6 @@ import type { NodeReadings } from "../ports/nodes";
 import type { PodControl } from "../ports/pods";
 import type { PowerReadings } from "../ports/power";
 import type { ProxyReadings } from "../ports/proxies";
-import type { RolloutReadings } from "../ports/rollouts";
 import type { RotationReadings } from "../ports/rotation";
 import type { RunMirror } from "../ports/runStore";
 import type { ServiceReadings } from "../ports/services";
@@ -49,13 +48,6 @@ const READINGS: Record<
         strandedPods: true,
     } satisfies Names<NodeReadings>,
     pods: { tryCreate: true } satisfies Names<Pick<PodControl, "tryCreate">>,
-    rollouts: {
-        singles: true,
-        unfinished: true,
-        starting: true,
-        held: true,
-        abandoned: true,
-    } satisfies Names<RolloutReadings>,
     services: { movableIngress: true, loadBalanced: true } satisfies Names<ServiceReadings>,
     proxies: { list: true, lastSyncs: true } satisfies Names<ProxyReadings>,
     health: { results: true, blockers: true } satisfies Names<HealthReadings>,

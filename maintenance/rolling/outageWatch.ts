@@ -16,6 +16,7 @@ import { recordedWorkloads } from "./awaitWorkloads";
 import { countReplicas, missingReplicas } from "../drain/replacements/missingReplicas";
 import { isForced } from "../drain/checks/forced";
 import type { Consent } from "../drain/checks/losses";
+import { evictable } from "../drain/evictablePods";
 
 /** How often the journal is checked for evictions, and the cluster for ready pods. In milliseconds. */
 const EVERY = { journal: 100, cluster: 1000 };
@@ -31,7 +32,7 @@ interface OpenOutage {
 
 /**
  * The workloads that a plan announces to be down if their pod is evicted, as `namespace/Kind/name`; undefined if there
- * are none. A surged pod is evicted only if its surge fails.
+ * are none. A pod that is replaced first is down only if that fails.
  */
 export function announcedWorkloads(facts: ImpactFacts, plan: Plan, consent: Consent): string[] | undefined {
     const down = impactOf(facts, drainedHosts(plan)).filter(({ effect }) => effect === "down");
@@ -140,6 +141,9 @@ class Outages implements OutageWatch {
         if (!isUp && outage.downSince === undefined) this.record(outage, "down", (outage.downSince = this.now()));
         // While its host is in progress, a workload that has not been down yet may still have its old pod.
         if (!isUp || (outage.downSince ?? outage.hostBackAt) === undefined || this.isClosed) return;
+        // A replacement that tolerates the cordon may be back on the host, and goes down again with it.
+        const there = outage.hostBackAt === undefined ? await evictable(ports.reads, [host]) : [];
+        if (there.some((pod) => pod.serves && ownerKey(pod) === ownerKey(outage.event))) return;
         this.open.delete(outage);
         // If it has ended while no process was watching, its length is unknown.
         this.record(outage, "over", isInherited ? (outage.downSince ?? outage.event.time) : this.now());

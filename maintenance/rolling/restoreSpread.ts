@@ -3,14 +3,14 @@ import { Duration } from "../../model/duration";
 import { unlessLockLost } from "../base/errors";
 import { interruptibleClock } from "../base/stopRequest";
 import { untilOrLast } from "../base/until";
-import { excessOf, type SpreadMove, spreadMoves } from "../drain/checks/spreadMoves";
+import { afterMove, excessOf, type SpreadMove, spreadMoves } from "../drain/checks/spreadMoves";
 import { ownerLabel, ownerKey } from "../drain/objects/podOwners";
 import { type EvictablePod, podNames, type Workload } from "../ports/pods";
 import type { SpreadWorkload } from "../ports/spread";
 import type { AfterHosts, PlanRun } from "../engine/action";
 import { reasonToStop } from "../engine/runPlan";
 import { summary } from "../phases/waits";
-import { type HostScope, newBatchScope } from "../phases/hostScope";
+import { endAllSurges, nodeScope } from "./betweenHosts";
 import { movePods, type Refusals, unsafeMoves } from "../phases/pods/movePods";
 import { alertFindings, type GatedAction } from "./preflight/gates";
 import { formatLength, plural } from "../report/availability/words";
@@ -20,8 +20,8 @@ import { withCachedReads } from "../ports/clusterPorts";
 import { spreadWorkloads } from "../drain/scheduling/spreadWorkloads";
 import { missingReplicas, unsettled } from "../drain/replacements/missingReplicas";
 
-// Drains leave the last node empty, and the scheduler never moves a running pod. This step cordons nothing and changes
-// no workload, so it has nothing to roll back and needs no journal: a resumed run starts it again.
+// Drains leave the last node empty, and the scheduler never moves a running pod. This step cordons nothing, and the pods
+// that it releases have a label, so it needs no journal: a resumed run starts it again.
 
 /** No round starts after this time. */
 const TIME_LIMIT = Duration.seconds(600);
@@ -40,6 +40,7 @@ export async function restoreSpread(run: PlanRun): Promise<AfterHosts> {
     const { ports, reporter } = run;
     const rounds = new Rounds(run);
     const start = ports.clock.monotonic();
+    await endAllSurges(run);
     const why = await rounds.run(start + TIME_LIMIT.milliseconds).catch(unlessLockLost);
     if (why !== "" && rounds.violated.length === 0) reporter.warn(`the spread of pods was not checked: ${why}`);
     const reasonOf = (each: Workload): string => rounds.reasons.get(ownerKey(each)) ?? (why || "it was not evicted");
@@ -166,12 +167,16 @@ class Rounds {
             this.moved++;
             evicted.push(pod);
         };
+        const helps = (pod: EvictablePod, node: string): boolean => {
+            const workload = workloadOf(pod);
+            return workload === undefined || excessOf(afterMove(workload, pod.node, node)) < excessOf(workload);
+        };
         const fromNode = async ([node, own]: [string, readonly EvictablePod[]]): Promise<void> => {
             if (!this.hasStarted) this.event("started", "move pods until their declared spread holds");
             this.hasStarted = true;
             this.context.reporter.line(`restoring the spread: moving ${podNames(own)} from ${node}`);
             const isInRotation = own.some((pod) => workloadOf(pod)?.hasNodeTraffic);
-            const refusals = await movePods(this.scopeOf(node), own, { isInRotation, onEvicted });
+            const refusals = await movePods(nodeScope(this.context, node), own, { isInRotation, onEvicted, helps });
             for (const pod of own) this.giveUp(pod, refusals.get(pod.uid));
         };
         const moves = [...byNode].map((each) => this.limit(fromNode, each));
@@ -200,24 +205,6 @@ class Rounds {
             },
             satisfied: (missing) => missing === "",
         });
-    }
-
-    private scopeOf(node: string): HostScope {
-        const { inventory, reporter } = this.context;
-        return {
-            ...this.context,
-            ...newBatchScope(),
-            host: inventory.hosts.find(({ name }) => name === node) as HostScope["host"],
-            batch: [node],
-            notes: { read: () => undefined, write: () => Promise.resolve() },
-            progress: {
-                report: (line) => reporter.observed(PHASE.host, `${node}: ${line}`),
-                warn: (line) => reporter.warn(`${node}: ${line}`),
-            },
-            hasFinished: () => false,
-            confirmOut: () => Promise.resolve(false),
-            passedGate: () => undefined,
-        };
     }
 
     private event(state: "started" | "finished", detail: string): void {

@@ -1,19 +1,12 @@
-import { unlessLockLost } from "../base/errors";
 import type { Phase } from "../base/phase";
 import type { Sequence, Sequences } from "../engine/action";
 import { handOverAddress, mayHaveAddress, moveVip } from "../phases/address/moveAddresses";
 import type { HostScope } from "../phases/hostScope";
-import { surge } from "../phases/pods/surge";
 
 /** By phase name, replacements for the rollbacks that act only on what a journal has noted. */
 const UNDO: Readonly<Record<string, NonNullable<Phase<HostScope>["undo"]>>> = {
     [handOverAddress.name]: mayHaveAddress,
     [moveVip.name]: mayHaveAddress,
-    // The restart itself cannot be reverted, so its rollout finishes.
-    async [surge.name]({ host, ports }) {
-        await ports.kubelets.resume(host.name).catch(unlessLockLost);
-        await ports.rollouts.release(host.name);
-    },
 };
 
 /**

@@ -6,14 +6,12 @@ import { type Workload, allContainersOf } from "./workloads";
 type Obstacle = readonly [why: string, applies: (spec: Value, podSpec: Value) => boolean];
 
 /**
- * What keeps a single-replica Deployment from surging. A host port is not listed: the new pod runs on another node,
+ * What keeps a Deployment from surging. A host port is not listed: the new pod runs on another node,
  * where an evicted pod's replacement would need the same port.
  */
 const OBSTACLES: readonly Obstacle[] = [
-    ["is paused", (spec) => at(spec, "paused") === true],
     ["has the strategy Recreate", usesRecreate],
     ["allows no surge", (spec) => rolloutLimit(spec, "maxSurge", 1) === 0],
-    ["allows the old pod to terminate first (maxUnavailable)", (spec) => rolloutLimit(spec, "maxUnavailable", 1) !== 0],
     [
         "has pods that tolerate the cordon, so the new pod may be scheduled on the same node",
         (_, podSpec) => items(at(podSpec, "tolerations")).some(toleratesCordon),
@@ -21,7 +19,7 @@ const OBSTACLES: readonly Obstacle[] = [
     ["sets nodeName in its pod template", (_, podSpec) => !isAbsent(at(podSpec, "nodeName"))],
 ];
 
-/** What in the spec of a Deployment with one replica keeps its new pod from starting first, as a clause. */
+/** What in the spec of a Deployment keeps a new pod from starting first, as a clause. */
 export function specSurgeObstacle(spec: Value): string | undefined {
     return OBSTACLES.find(([, applies]) => applies(spec, at(spec, "template", "spec")))?.[0];
 }

@@ -37,7 +37,7 @@ export const replicas = stackRule({
             const isRecreated = usesRecreate(spec);
             if (!isSelected && (isRecreated || hasUnknown(at(spec, "strategy")))) return skipIf(resource, unknown);
             const also = isRecreated ? ", and the strategy Recreate stops it for every rollout" : "";
-            return tooFew(workload, `has ${replicasText(least)}${also}`, minimum);
+            return tooFew(workload, `has ${replicasText(least)}${also}`, minimum, isSelected);
         }),
         ...resources
             .filter(createsPods)

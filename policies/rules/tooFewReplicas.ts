@@ -69,13 +69,14 @@ export function singleReplicaFix(workload: Workload, minimum: number): string {
 }
 
 /** The finding for a workload with too few replicas. On a cluster, its effect follows where its pods can run. */
-export function tooFew(workload: Counted, detail: string, minimum: number): Finding {
+export function tooFew(workload: Counted, detail: string, minimum: number, isSelected = true): Finding {
     const { resource, least } = workload;
     const pods = resource.live?.pods;
     const isDown = pods?.some(({ serves, isLast, bound }) => serves && isLast && !bound) ?? least === 1;
     const canSurge =
         pods?.some(({ surgeObstacle }) => surgeObstacle === "") ??
         (kindOf(resource) === "Deployment" &&
+            isSelected &&
             !hasClaims(workload) &&
             writableSharedVolumes(workload.podSpec).length === 0 &&
             !specSurgeObstacle(at(resource.properties, "spec")));

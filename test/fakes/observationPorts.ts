@@ -48,7 +48,15 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
                 }));
             },
         },
-        rollouts: { held: kubernetes("held") },
+        reads: {
+            async list(resource) {
+                const labels = { "quorate.dev/surge-from": "w1" };
+                const held = resource === "apps/v1/deployments" ? valueOrThrow(facts.kubernetes).held : [];
+                return held
+                    .map((text) => text.split(/[ /]/))
+                    .map(([, namespace, name]) => ({ metadata: { namespace, name, labels } }));
+            },
+        },
         leaders: { leases: kubernetes("leases") },
         health: { results: async () => valueOrThrow(facts.health) },
         lease: { read: async () => valueOrThrow(facts.lease) },

@@ -7,10 +7,12 @@ import { Progress } from "../../lab/progress";
 import { orUndefined } from "../../maintenance/ports/apiErrors";
 import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
 import { openPodControl } from "../../maintenance/adapters/kubernetes/podControl";
-import { openRolloutControl } from "../../maintenance/adapters/kubernetes/rolloutControl";
 import { systemClock } from "../../maintenance/base/clock";
 import { LockLostError } from "../../maintenance/base/errors";
 import { until } from "../../maintenance/base/until";
+import { controllerOf, serves } from "../../maintenance/drain/objects/podView";
+import { surgeLeftovers } from "../../maintenance/drain/replacements/surgeState";
+import { newBatchScope } from "../../maintenance/phases/hostScope";
 import { surge } from "../../maintenance/phases/pods/surge";
 import { Duration } from "../../model/duration";
 import { KubeApiServer } from "../contract/maintenance/kubeApiServer";
@@ -23,7 +25,7 @@ import { sliceObject } from "../fakes/podObjects";
 
 const DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
 const PODS = "/api/v1/namespaces/default/pods";
-const READY = [{ type: "Ready", status: "True" }];
+const BUDGETS = "/apis/policy/v1/namespaces/default/poddisruptionbudgets";
 
 /** The test stands in for the kubelets. Each case has two nodes of its own, and drains the first. */
 describe("a surge, with the real controllers and scheduler", function () {
@@ -37,9 +39,10 @@ describe("a surge, with the real controllers and scheduler", function () {
         const apiServer = path.join(directory, "kube-apiserver");
         server = await KubeApiServer.start({ etcd: (await etcdTools()).get("etcd"), apiServer });
         const flags = [`--kubeconfig=${server.kubeconfig}`, "--leader-elect=false", "--secure-port=0"];
-        children = [["kube-controller-manager", "--controllers=deployment,replicaset"], ["kube-scheduler"]].map(
-            ([name, ...more]) => spawn(path.join(directory, name), [...flags, ...more], { stdio: "ignore" }),
-        );
+        children = [
+            ["kube-controller-manager", "--controllers=deployment,replicaset,disruption,garbagecollector"],
+            ["kube-scheduler"],
+        ].map(([name, ...more]) => spawn(path.join(directory, name), [...flags, ...more], { stdio: "ignore" }));
     });
     after(async () => {
         await Promise.all(children.map(killAndWait));
@@ -51,7 +54,7 @@ describe("a surge, with the real controllers and scheduler", function () {
     const eventually = (what, observe) =>
         until({
             what,
-            deadline: Duration.seconds(120),
+            deadline: Duration.seconds(60),
             interval: Duration.milliseconds(100),
             clock: systemClock,
             observe,
@@ -60,125 +63,200 @@ describe("a surge, with the real controllers and scheduler", function () {
         });
 
     /** @param secondCpu the capacity of the other node; a pod needs 1 */
-    async function setUp({ secondCpu = "4", container = { state: { running: {} } }, becomesReady = true } = {}) {
+    async function setUp({ replicas = 1, secondCpu = "20", maxUnavailable = 0, drain = 120 } = {}) {
         const name = `case${++count}`;
         const [node, other] = [`${name}-a`, `${name}-b`];
         const addNode = async (nodeName, cpu) => {
-            const allocatable = { cpu, pods: "10" };
+            const allocatable = { cpu, pods: "20" };
             await create("/api/v1/nodes", { metadata: { name: nodeName, labels: { name } }, status: { allocatable } });
             await patch(`/api/v1/nodes/${nodeName}`, { spec: { taints: null } });
         };
-        const pods = async () =>
-            (await readJson(server.api, PODS)).items.filter((pod) => pod.metadata.labels.name === name);
+        const reads = freshReads(server.api);
+        const selector = { matchLabels: { name } };
+        const pods = () => reads.list("v1/pods", { labels: selector });
         const deployment = () => readJson(server.api, `${DEPLOYMENTS}/${name}`);
-        const state = { isPaused: false, deletedInPause: undefined, readyAtPause: undefined };
+        const state = { isPaused: false, startsPods: true, deletedInPause: {}, ready: [] };
         async function kubelets() {
-            for (const { metadata, spec, status } of await pods()) {
+            const all = await pods();
+            state.ready.push(all.filter(serves).length);
+            for (const { metadata, spec, status } of all) {
                 const [path, isOld] = [`${PODS}/${metadata.name}`, spec.nodeName === node];
                 if (metadata.deletionTimestamp) {
-                    if (isOld) state.deletedInPause ??= state.isPaused;
+                    if (isOld) state.deletedInPause[metadata.name] ??= state.isPaused;
                     const query = { gracePeriodSeconds: "0" };
                     if (!(isOld && state.isPaused)) await orUndefined(writeJson(server.api, "DELETE", { path, query }));
-                } else if (spec.nodeName && status.phase !== "Running") {
-                    const containerStatuses = [
-                        { name: "c", imageID: "web@1", restartCount: 0, ...(!isOld && container) },
-                    ];
-                    const conditions = (isOld || becomesReady ? READY : []).map((each) => ({
-                        ...each,
-                        lastTransitionTime: new Date(),
-                    }));
-                    await patch(`${path}/status`, { status: { phase: "Running", conditions, containerStatuses } });
+                } else if (spec.nodeName && status.phase !== "Running" && state.startsPods) {
+                    const conditions = [{ type: "Ready", status: "True", lastTransitionTime: new Date() }];
+                    await orUndefined(patch(`${path}/status`, { status: { phase: "Running", conditions } }));
                 }
             }
         }
-        await addNode(node, "4");
+        await addNode(node, "20");
         const containers = [{ name: "c", image: "web", resources: { requests: { cpu: "1" } } }];
-        const metadata = { labels: { name }, annotations: { "kubectl.kubernetes.io/restartedAt": "earlier" } };
-        const template = { metadata, spec: { containers, nodeSelector: { name } } };
-        await create(DEPLOYMENTS, { metadata: { name }, spec: { selector: { matchLabels: { name } }, template } });
-        await eventually(
-            "the first pod",
-            async () => (await kubelets(), (await deployment()).status.availableReplicas),
-        );
+        const template = { metadata: { labels: { name } }, spec: { containers, nodeSelector: { name } } };
+        await create(DEPLOYMENTS, { metadata: { name }, spec: { replicas, selector, template } });
+        await create(BUDGETS, { metadata: { name }, spec: { selector, maxUnavailable } });
+        await eventually("the first pods", async () => {
+            await kubelets();
+            const budget = await readJson(server.api, `${BUDGETS}/${name}`);
+            return (
+                (await deployment()).status.availableReplicas === replicas && budget.status.currentHealthy === replicas
+            );
+        });
         await addNode(other, secondCpu);
         await patch(`/api/v1/nodes/${node}`, { spec: { unschedulable: true } });
+        state.ready.length = 0;
 
         const host = new RebootingHost("w1");
         const { ports, settings } = host.scope;
-        const reads = freshReads(server.api);
         changeObjects(reads, "discovery.k8s.io/v1/endpointslices", async () => {
-            const serving = (await pods()).map(({ metadata }) => metadata).filter((pod) => !pod.deletionTimestamp);
+            const serving = (await pods()).filter(serves).map(({ metadata }) => metadata);
             return [sliceObject(name, serving)];
         });
         const scope = {
             ...host.scope,
+            ...newBatchScope(),
             host: { ...host.scope.host, name: node },
             batch: [node],
             settings: {
                 ...settings,
                 sigtermDelay: Duration.seconds(1),
-                deadlines: { ...settings.deadlines, drain: Duration.seconds(becomesReady ? 120 : 10) },
+                deadlines: { ...settings.deadlines, drain: Duration.seconds(drain) },
             },
             ports: {
                 ...ports,
                 clock: { ...systemClock, pause: (milliseconds) => systemClock.pause(milliseconds).then(kubelets) },
                 reads,
                 pods: openPodControl(server.api),
-                rollouts: openRolloutControl(server.api),
                 kubelets: {
-                    async pause() {
-                        state.isPaused = true;
-                        state.readyAtPause ??= (await deployment()).status.readyReplicas;
-                        return { kind: "paused", milliseconds: 20_000 };
-                    },
+                    pause: async () => ((state.isPaused = true), { kind: "paused", milliseconds: 20_000 }),
                     resume: async () => void (state.isPaused = false),
                 },
             },
         };
-        const before = await deployment();
-        /** Waits until the Deployment has one pod, on this node, and checks that no hold is left. */
-        async function settlesOn(nodeName) {
-            const nodes = async () => (await kubelets(), (await pods()).map(({ spec }) => spec.nodeName).join());
-            await eventually(`one pod on ${nodeName}`, async () => (await nodes()) === nodeName);
-            const { metadata, spec } = await deployment();
-            assert.deepEqual([metadata.labels, spec.minReadySeconds], [undefined, undefined]);
-            if (nodeName === node) assert.deepEqual(spec, before.spec);
+        /** Waits until the ReplicaSets control exactly these pods, and checks that nothing else is left. */
+        async function settlesOn(...nodes) {
+            const placed = async () =>
+                (await pods()).map((pod) => (controllerOf(pod) ? pod.spec.nodeName : "released")).sort();
+            await eventually(`pods on ${nodes}`, async () => (await kubelets(), `${await placed()}` === `${nodes}`));
+            assert.deepEqual(await surgeLeftovers(reads), []);
         }
-        return { name, node, other, scope, state, warnings: host.warnings, settlesOn };
+        /** Runs the phase until its first patch. */
+        async function killed() {
+            const { pods: control } = scope.ports;
+            const release = (...order) => control.release(...order).then(() => Promise.reject(new LockLostError("x")));
+            await assert.rejects(surge.run({ ...scope, ports: { ...scope.ports, pods: { ...control, release } } }));
+            assert.match((await surgeLeftovers(reads)).join(), new RegExp(`^pod default/${name}-`));
+        }
+        const change = (object) => patch(`${DEPLOYMENTS}/${name}`, object);
+        return {
+            name,
+            node,
+            other,
+            scope,
+            state,
+            warnings: host.warnings,
+            pods,
+            deployment,
+            change,
+            settlesOn,
+            killed,
+        };
     }
 
-    it("holds the old pod until the new one is ready and kubelet is paused, and leaves no hold", async () => {
-        const { other, scope, state, warnings, settlesOn } = await setUp();
-        await surge.run(scope);
-        assert.deepEqual([state.readyAtPause, state.deletedInPause, warnings], [2, true, []]);
-        await settlesOn(other);
-    });
+    for (const [replicas, maxUnavailable] of [
+        [1, 0],
+        [8, 1],
+    ])
+        it(`moves ${replicas} replicas past a PDB of ${maxUnavailable}, with none missing and no edit`, async () => {
+            const { other, scope, state, warnings, deployment, settlesOn } = await setUp({ replicas, maxUnavailable });
+            await surge.run(scope);
+            await settlesOn(...Array(replicas).fill(other));
+            assert.deepEqual([Math.min(...state.ready), warnings], [replicas, []]);
+            assert.deepEqual(Object.values(state.deletedInPause), Array(replicas).fill(true));
+            assert.equal((await deployment()).metadata.generation, 1);
+        });
 
-    it("does so too after a kill right after the restart", async () => {
-        const { other, scope, state, settlesOn } = await setUp();
-        const { rollouts } = scope.ports;
-        const restart = (pod) => rollouts.restart(pod).then(() => Promise.reject(new LockLostError("killed")));
-        await assert.rejects(
-            surge.run({ ...scope, ports: { ...scope.ports, rollouts: { ...rollouts, restart } } }),
-            /killed/,
-        );
+    it("takes the pod back if the second one fits nowhere", async () => {
+        const { node, scope, warnings, pods, settlesOn } = await setUp({ secondCpu: "100m" });
+        const [{ metadata: before }] = await pods();
         await surge.run(scope);
-        assert.equal(state.deletedInPause, true);
-        await settlesOn(other);
-    });
-
-    it("is reverted if the second pod fits nowhere", async () => {
-        const { node, scope, warnings, settlesOn } = await setUp({ secondCpu: "100m" });
-        await surge.run(scope);
-        assert.match(warnings.join(), /finds no node for a second pod .*Insufficient cpu/);
+        assert.match(warnings.join(), /finds no node for a further pod .*Insufficient cpu/);
         await settlesOn(node);
+        const [{ metadata: after }] = await pods();
+        for (const key of ["uid", "labels", "annotations", "ownerReferences"])
+            assert.deepEqual(after[key], before[key]);
     });
 
-    it("blocks the host, and is reverted by the rollback, if the new pod's image cannot be pulled", async () => {
-        const container = { state: { waiting: { reason: "ImagePullBackOff" } } };
-        const { node, scope, settlesOn } = await setUp({ container, becomesReady: false });
-        await assert.rejects(surge.run(scope), /does not start \(ImagePullBackOff\)/);
+    it("blocks the host, and the rollback takes the pod back, if the new one does not start", async () => {
+        const { node, scope, state, settlesOn } = await setUp({ drain: 3 });
+        state.startsPods = false;
+        await assert.rejects(surge.run(scope), /has no ready replacement/);
         await surge.undo(scope);
         await settlesOn(node);
+        assert.equal(Math.min(...state.ready), 1);
     });
+
+    it("deletes the replacement of a pod that is taken back, although it is ready and has its node to itself", async () => {
+        const { node, scope, pods, settlesOn, killed, deployment } = await setUp({
+            replicas: 2,
+            maxUnavailable: 1,
+        });
+        await killed();
+        const isWhole = async () =>
+            (await pods()).filter(serves).length === 3 && (await deployment()).status.readyReplicas === 2;
+        await eventually("the replacement", () => scope.ports.clock.pause(0).then(isWhole));
+        const released = (await pods()).find((pod) => !controllerOf(pod));
+        await scope.ports.pods.takeBack(released.metadata);
+        await settlesOn(node, node);
+    });
+
+    const ROLLOUT = { revisionHistoryLimit: 0, template: { metadata: { annotations: { version: "2" } } } };
+
+    for (const step of ["run", "undo"])
+        for (const [what, spec, replicas] of [
+            ["nothing", {}, 1],
+            ["a rollout", ROLLOUT, 1],
+            ["an autoscaler's third replica", { replicas: 3 }, 3],
+            ["an autoscaler's zero", { replicas: 0 }, 0],
+            ["the Deployment's deletion", undefined, 0],
+        ])
+            it(`leaves no released pod after a kill, ${what} and a later ${step}`, async () => {
+                const { name, other, scope, state, deployment, change, settlesOn, killed } = await setUp();
+                await killed();
+                if (spec === undefined) await writeJson(server.api, "DELETE", { path: `${DEPLOYMENTS}/${name}` });
+                else {
+                    await change({ spec });
+                    await eventually("the controllers", async () => {
+                        await scope.ports.clock.pause(0);
+                        const { metadata, status } = await deployment();
+                        const counts = [status.replicas, status.updatedReplicas, status.availableReplicas];
+                        return (
+                            status.observedGeneration === metadata.generation &&
+                            counts.every((n = 0) => n === replicas) &&
+                            state.ready.at(-1) === replicas + 1
+                        );
+                    });
+                }
+                await surge[step](scope);
+                await settlesOn(...Array(replicas).fill(other));
+                if (replicas > 0) assert.ok(Math.min(...state.ready) >= 1);
+            });
+
+    for (const [step, minReadySeconds, left] of [
+        ["run", 120, undefined],
+        ["undo", 120, undefined],
+        ["undo", 1, 1],
+    ])
+        it(`finishes the rollout restart of a killed 0.5.0 in a ${step}, from minReadySeconds ${minReadySeconds}`, async () => {
+            const { node, other, scope, state, deployment, change, settlesOn } = await setUp();
+            const template = { metadata: { annotations: { "kubectl.kubernetes.io/restartedAt": "earlier" } } };
+            await change({
+                metadata: { labels: { "quorate.dev/surge-from": node } },
+                spec: { minReadySeconds, template },
+            });
+            await surge[step](scope);
+            await settlesOn(other);
+            assert.deepEqual([(await deployment()).spec.minReadySeconds, Math.min(...state.ready)], [left, 1]);
+        });
 });

@@ -14,6 +14,8 @@ import type { RunSettings } from "../../phases/runSettings";
 import { withFenceAndMirror } from "../../rolling/rolling";
 import { withoutJournal } from "../../rolling/withoutJournal";
 import { REBOOT, REBOOT_SEQUENCES } from "./reboot";
+import { surgeLeftovers } from "../../drain/replacements/surgeState";
+import { endAllSurges } from "../../rolling/betweenHosts";
 
 // What runs have left in the cluster, found without their journals, and its removal. Every action that takes a host out
 // of service does so like a reboot.
@@ -26,13 +28,13 @@ export interface Leftovers {
     readonly tainted: readonly string[];
     /** Schedulable nodes with a run's labels. */
     readonly labelled: readonly string[];
-    /** Deployments whose old pod a surge still holds, as `namespace/name`. */
+    /** Released pods, and Deployments with the hold of version 0.5.0. */
     readonly held: readonly string[];
 }
 
 /** Reads the leftovers. While a run is alive, they include what it is using. */
-export async function findLeftovers({ nodes, rollouts }: ClusterPorts, drains: DrainRecord): Promise<Leftovers> {
-    const [all, held] = await Promise.all([nodes.list({ withRequests: false }), rollouts.held()]);
+export async function findLeftovers({ nodes, reads }: ClusterPorts, drains: DrainRecord): Promise<Leftovers> {
+    const [all, held] = await Promise.all([nodes.list({ withRequests: false }), surgeLeftovers(reads)]);
     const names = (isLeft: (node: NodeView) => boolean) => all.filter(isLeft).map(({ name }) => name);
     return {
         cordoned: names(
@@ -80,12 +82,13 @@ export const REMOVE_LEFTOVERS: Action = {
     cleanUp: removeMarks,
 };
 
-async function removeMarks({ ports, runId, reporter }: PlanRun): Promise<void> {
+async function removeMarks(run: PlanRun): Promise<void> {
+    const { ports, runId, reporter } = run;
     const { tainted, labelled, held } = await findLeftovers(ports, {});
     await ports.nodes.setAvoided(tainted, false);
     for (const name of labelled) await ports.nodes.uncordon(name, runId);
-    await ports.rollouts.release(undefined);
-    const removed = { "the taint from": tainted, "the labels from": labelled, "minReadySeconds from": held };
+    await endAllSurges(run);
+    const removed = { "the taint from": tainted, "the labels from": labelled, "the surge of": held };
     for (const [what, objects] of Object.entries(removed))
         if (objects.length > 0) reporter.line(`removed ${what} ${objects.join(", ")}`);
 }

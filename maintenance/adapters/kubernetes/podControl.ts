@@ -6,6 +6,7 @@ import { createBody, patchBody } from "./client/apiRead";
 import { freshReads } from "./client/freshReads";
 import { deletePod, isGone, podPath } from "./podDeletion";
 import { blockingBudgets } from "../../drain/evictions/budgets";
+import { podRelease } from "./podRelease";
 
 /** The authorizer's message, which distinguishes missing RBAC permissions from an admission denial. */
 const NOT_AUTHORIZED = /User ".*" cannot create resource "pods\/eviction"/;
@@ -18,6 +19,7 @@ export function openPodControl(api: ApiCaller): PodControl {
         delete: (pod) => deletePod(api, pod),
         markUnready: (pod, { dryRun }) => markUnready(api, pod, dryRun),
         tryCreate: (pod) => tryCreate(api, pod),
+        ...podRelease(api),
     };
 }
 

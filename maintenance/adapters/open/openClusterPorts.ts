@@ -30,7 +30,6 @@ import { healthResults } from "../kubernetes/healthResults";
 import { openLeaders } from "../kubernetes/leaderLeases";
 import { openNodeControl } from "../kubernetes/nodeControl";
 import { openPodControl } from "../kubernetes/podControl";
-import { openRolloutControl } from "../kubernetes/rolloutControl";
 import { openDrainStore, openFaultStore, openPowerStore, openRunLease, openRunMirror } from "../kubernetes/runRecords";
 import { openServiceReadings } from "../kubernetes/serviceReadings";
 import { openUnattendedStore } from "../kubernetes/unattendedStore";
@@ -60,7 +59,6 @@ export function openClusterPorts(
         reads: freshReads(api),
         nodes: openNodeControl(api),
         pods: openPodControl(api),
-        rollouts: openRolloutControl(api),
         services: openServiceReadings(api, inventory),
         proxies: openProxyControl(remote, inventory, api),
         health: {
@@ -89,7 +87,7 @@ export function openClusterPorts(
         at: (server) => openClusterPorts(remote, access, options, openServerCaller(access, server, timeout)),
         survey() {
             const reads = sharedReads(freshReads(api), clock);
-            return { reads, nodes: openNodeControl(api, reads), rollouts: openRolloutControl(api, reads) };
+            return { reads, nodes: openNodeControl(api, reads) };
         },
     };
 }

@@ -180,7 +180,7 @@ export interface KubernetesFacts {
     readonly excludedFromRemediation: readonly string[];
     /** Nodes with the taint of a run. */
     readonly tainted: readonly string[];
-    /** Deployments whose old pod a run's surge holds, as `namespace/name`. */
+    /** Released pods, and Deployments with the hold of version 0.5.0. */
     readonly held: readonly string[];
     readonly leases: readonly LeaseFacts[];
     readonly daemonSets: readonly ReplicaCount[];

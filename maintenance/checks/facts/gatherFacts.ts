@@ -27,6 +27,7 @@ import {
 import { apiFrontendPort, apiServerPort, directBalancers, certifiedHosts } from "./topology";
 import { settableBalancers } from "../../ports/balancers";
 import { possibleOwners } from "../../adapters/loadBalancers/vip";
+import { surgeLeftovers } from "../../drain/replacements/surgeState";
 
 export interface GatherOptions {
     /** The timeout of one query. */
@@ -118,19 +119,14 @@ function whyUnreadable(error: unknown): string {
 }
 
 /** What `quorate status` reads of nodes and system workloads. */
-export async function kubernetesFacts({
-    nodes,
-    components,
-    leaders,
-    rollouts,
-}: ClusterPorts): Promise<KubernetesFacts> {
+export async function kubernetesFacts({ nodes, components, leaders, reads }: ClusterPorts): Promise<KubernetesFacts> {
     const [all, daemonSets, deployments, backupSchedules, leases, held] = await Promise.all([
         nodes.list({ withRequests: false }),
         components.daemonSets(),
         components.deployments(),
         components.backupSchedules(),
         leaders.leases(),
-        rollouts.held(),
+        surgeLeftovers(reads),
     ]);
     return {
         nodes: all.map(({ name, ready, notReadyReason, cordoned, kubeletVersion, containerRuntimeVersion }) => {

@@ -94,10 +94,13 @@ export function drainOptions(policy: Option): readonly Option[] {
             "--accept-faults <run>",
             "continue although what this earlier run broke has not recovered",
         ).argParser((runs: string, earlier: readonly string[] = []) => [...earlier, ...runs.split(",")]),
-        new Option("--no-surge", "evict a Deployment's only pod, instead of starting its replacement first").default(
+        new Option("--no-surge", "evict the pods of Deployments, instead of starting their replacements first").default(
             true,
         ),
-        new Option("--surge", "start the replacement first even if both pods then write to one volume").implies({
+        new Option(
+            "--surge",
+            "start the replacement first even if both pods then write to one volume, or no Service reaches them",
+        ).implies({
             surgeShared: true,
         }),
         durationOption(

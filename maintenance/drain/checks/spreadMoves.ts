@@ -30,6 +30,12 @@ export function excessOf(workload: SpreadWorkload): number {
     return talliesOf(workload).reduce((sum, { excess }) => sum + excess, 0);
 }
 
+/** The workload's spreads once one of its pods has moved. Pure. */
+export function afterMove(workload: SpreadWorkload, from: string, to: string): SpreadWorkload {
+    const moved = ({ placed }: Spread) => (placed.includes(from) ? placed.with(placed.indexOf(from), to) : placed);
+    return { ...workload, spreads: workload.spreads.map((spread) => ({ ...spread, placed: moved(spread) })) };
+}
+
 /**
  * One move for each of these workloads, whose spread is violated. They can be made concurrently: no two count on the
  * same capacity. A workload is left out if its spread also counts the pods of an earlier one that moves. Pure.

@@ -13,7 +13,15 @@ const MAX_SINGLE_LOOKUPS = 200;
  * The label on a Deployment's pods, whose value is also the suffix of their ReplicaSet's name (Kubernetes'
  * pkg/controller/deployment/sync.go, getNewReplicaSet).
  */
-const HASH = "pod-template-hash";
+export const HASH_LABEL = "pod-template-hash";
+/** On a pod that a run has released from its ReplicaSet. It has the value of the {@link HASH_LABEL} that it replaces. */
+export const RELEASED_LABEL = "quorate.dev/released";
+
+/** The Deployment of a pod that a run has released; undefined for any other pod. */
+export function releasedFrom({ metadata }: V1Pod): V1OwnerReference | undefined {
+    if (metadata?.labels?.[RELEASED_LABEL] === undefined) return undefined;
+    return metadata.ownerReferences?.find(({ kind }) => kind === "Deployment");
+}
 
 /**
  * The owner of each pod, in the pods' order: its top-level controller if that reports its replicas, for example
@@ -26,7 +34,7 @@ export async function ownerNames(reads: ClusterReads, pods: readonly V1Pod[]): P
         const parent = controllerName(parents.get(controller?.uid));
         return kindToAwait(parent) === undefined ? controllerName(controller) : parent;
     };
-    const controllers = pods.map(controllerOf);
+    const controllers = pods.map((pod) => controllerOf(pod) ?? releasedFrom(pod));
     // Computed once for each controller, however many pods it has.
     const distinct = new Map(controllers.map((controller) => [controller?.uid, controller]));
     const names = new Map([...distinct].map(([uid, controller]) => [uid, nameOf(controller)]));
@@ -58,7 +66,7 @@ async function parentsByName(reads: ClusterReads, sets: ReadonlyMap<string | und
     const existing = new Set(deployments.map(qualifiedName));
     return new Map(
         [...sets].map(([uid, pod]) => {
-            const suffix = `-${pod.metadata?.labels?.[HASH] ?? ""}`;
+            const suffix = `-${pod.metadata?.labels?.[HASH_LABEL] ?? ""}`;
             const set = controllerOf(pod)?.name ?? "";
             const name = set.slice(0, -suffix.length);
             const isParent =

@@ -28,7 +28,8 @@ export interface WorkloadEvidence {
  */
 const CORDONED = /node\(s\) were unschedulable/;
 
-function verdictOf({ status }: V1Pod): string {
+/** Why the scheduler has found no node for a pod; empty if it has, or has not tried yet. */
+export function verdictOf({ status }: V1Pod): string {
     const condition = status?.conditions?.find(({ type }) => type === "PodScheduled");
     return condition?.reason === "Unschedulable" ? (condition.message?.split(" preemption:")[0] ?? "") : "";
 }

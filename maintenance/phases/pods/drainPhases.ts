@@ -4,7 +4,7 @@ import { awaitNonePending } from "../waits";
 import type { HostScope } from "../hostScope";
 import { drainStep } from "./drainStep";
 import { awaitReplacements, type Choice, evictPods, orBlocked } from "./evictPods";
-import { evictedBefore } from "./evictedPods";
+import { evictedBefore, surgedBefore } from "./evictedPods";
 import { finishWithdrawals, moveTraffic } from "./moveTraffic";
 
 const hasStorage: Choice = ({ storage }) => storage;
@@ -35,7 +35,7 @@ export const evictRest: Phase<HostScope> = {
         const givenUp = new Set(evictedBefore(scope, "evicted-storage").map(({ uid }) => uid));
         const back = await evictPods(scope, "evicted-rest", ({ uid }) => !givenUp.has(uid));
         for (const pod of back) scope.progress.warn(stays(pod));
-        await awaitReplacements(scope, evictedBefore(scope));
+        await awaitReplacements(scope, [...surgedBefore(scope), ...evictedBefore(scope)]);
         await finishWithdrawals(scope);
     }),
 };
@@ -64,7 +64,7 @@ export const volumesDetached: Phase<HostScope> = {
                 what: `volumes to be detached from ${scope.host.name}`,
                 deadline: scope.settings.deadlines.volumes,
                 missing: async () => {
-                    const claims = evictedBefore(scope).flatMap((pod) => pod.claims ?? []);
+                    const claims = [...surgedBefore(scope), ...evictedBefore(scope)].flatMap((pod) => pod.claims ?? []);
                     const attached = await scope.ports.nodes.volumesAttached(scope.host.name, claims);
                     return attached.map((volume) => `volume ${volume} is attached`);
                 },

@@ -51,7 +51,7 @@ export async function evictOneAtATime(scope: DrainScope, pods: readonly Evictabl
 }
 
 /** The evictions of one host's pods. */
-class Evictions {
+export class Evictions {
     private readonly limit = pLimit(CONCURRENCY);
     private readonly failure = new AbortController();
     private readonly held: HeldPod[] = [];
@@ -276,14 +276,15 @@ class Evictions {
         return isBehind ? terminationTimeout(this.scope, [pod]) : this.scope.settings.deadlines.drain;
     }
 
-    private isOver(): boolean {
+    /** Whether an eviction has failed, or was still blocked at its timeout. */
+    isOver(): boolean {
         return this.failure.signal.aborted || this.held.length > 0;
     }
 }
 
 /** Whether clients may notice that the pod is gone while it moves. */
-function mayHaveClients({ serves, owner }: EvictablePod): boolean {
-    return serves && isServingOwner(owner);
+function mayHaveClients({ serves, owner, isSpare }: EvictablePod): boolean {
+    return serves && !isSpare && isServingOwner(owner);
 }
 
 function hasState(pod: EvictablePod): boolean {

@@ -5,7 +5,7 @@ import { DeadlineError } from "../../base/until";
 import { awaitNonePending } from "../waits";
 import { workloadOf } from "../workloadRecord";
 import { evictedBefore, remember, type EvictionNote } from "./evictedPods";
-import { evictOneAtATime } from "./evictOneAtATime";
+import { evictOneAtATime, type HeldPod } from "./evictOneAtATime";
 import { refuseLosses } from "./losses";
 import { type DrainScope, terminationTimeout } from "./waitingPods";
 import { evictable } from "../../drain/evictablePods";
@@ -46,7 +46,7 @@ export async function evictPods(
         await refuseLosses(scope, leaving);
         await remember(scope, note, leaving, previous);
         previous.push(...leaving);
-        await evictAll(scope, leaving);
+        refuseHeld(scope, await evictOneAtATime(scope, leaving));
         // Start the overall timeout only now, because each pod has had its own until here.
         end ??= ports.clock.monotonic() + terminationTimeout(scope, leaving).milliseconds;
         await awaitGone(scope, leaving);
@@ -98,8 +98,8 @@ function giveUp(scope: HostScope, pods: readonly EvictablePod[]): void {
     progress.warn(`continuing although ${arrived.join("; ")}`);
 }
 
-async function evictAll(scope: DrainScope, pods: readonly EvictablePod[]): Promise<void> {
-    const held = await evictOneAtATime(scope, pods);
+/** @throws BlockedError if an eviction was still blocked at its timeout */
+export function refuseHeld(scope: HostScope, held: readonly HeldPod[]): void {
     if (held.length === 0) return;
     throw new BlockedError(
         `${scope.action.noun} of ${scope.host.name}`,
@@ -109,7 +109,8 @@ async function evictAll(scope: DrainScope, pods: readonly EvictablePod[]): Promi
     );
 }
 
-async function awaitGone(scope: HostScope, pods: readonly EvictablePod[]): Promise<void> {
+/** Waits until these evicted pods have terminated. @throws BlockedError */
+export async function awaitGone(scope: HostScope, pods: readonly EvictablePod[]): Promise<void> {
     const { host, ports } = scope;
     const uids = new Set(pods.map(({ uid }) => uid));
     await orBlocked(scope, "check why they do not terminate (`kubectl describe pod`), then run again", () =>

@@ -4,6 +4,9 @@ import type { HostScope } from "../hostScope";
 
 const NOTES = ["evicted-storage", "evicted-rest"] as const;
 
+/** The journal note of the pods that are replaced first. Their eviction is no outage. */
+export const SURGED_NOTE = "surged";
+
 /** The journal note in which a drain phase records its evicted pods. */
 export type EvictionNote = (typeof NOTES)[number];
 
@@ -38,4 +41,18 @@ export async function remember(
         .map(({ namespace, name, uid, owner, claims }) => ({ namespace, name, uid, owner, claims }))
         .map((pod) => (replaced.has(ownerKey(pod)) ? { ...pod, isReplacement: true } : pod));
     if (added.length > 0) await scope.notes.write(note, JSON.stringify([...known, ...added]));
+}
+
+/** The pods of this host that this run has set out to replace first. */
+export function surgedBefore({ notes }: HostScope): readonly EvictedPod[] {
+    return JSON.parse(notes.read(SURGED_NOTE) ?? "[]") as EvictedPod[];
+}
+
+/** Records pods before they are released. */
+export async function rememberSurged(scope: HostScope, pods: readonly EvictablePod[]): Promise<void> {
+    const [known, at] = [surgedBefore(scope), scope.ports.clock.now().toISOString()];
+    const added = pods
+        .filter((pod) => !known.some(({ uid }) => uid === pod.uid))
+        .map(({ namespace, name, uid, owner, node, claims }) => ({ namespace, name, uid, owner, node, claims, at }));
+    if (added.length > 0) await scope.notes.write(SURGED_NOTE, JSON.stringify([...known, ...added]));
 }

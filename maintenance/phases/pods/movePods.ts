@@ -8,9 +8,11 @@ import type { HostScope, RollingContext } from "../hostScope";
 import { awaitProxies } from "./awaitProxies";
 import { allLosses } from "../../drain/podVerdict";
 import { SigtermDelay } from "./sigtermDelay";
-import { podRisks } from "../../drain/podRisks";
+import { podRisks, restartsAfterOneTimeout } from "../../drain/podRisks";
 import { tryReplacements } from "../../drain/replacements/tryReplacements";
 import { missingReplicas } from "../../drain/replacements/missingReplicas";
+import { podsOnNodes } from "../../drain/objects/podView";
+import { canReplaceFirst, replaceFirst } from "./replaceFirst";
 
 // Evictions from a node that stays in service. Unlike a drain, they are optional, so any risk rules them out.
 
@@ -38,17 +40,26 @@ export async function unsafeMoves(context: RollingContext, pods: readonly Evicta
     return refusals;
 }
 
+/** What {@link movePods} needs to know, and tells. */
+interface Moving {
+    /** Whether clients may be connected to one of the pods through the node. */
+    readonly isInRotation: boolean;
+    /** Called for each pod that was evicted, also if the move of another throws later. */
+    onEvicted(pod: EvictablePod): void;
+    /** Whether the pod's replacement is wanted on this node. */
+    helps(pod: EvictablePod, node: string): boolean;
+}
+
 /**
- * Evicts these pods of the host, each of another workload, if its PDB allows that and it can have the SIGTERM delay.
- * @param isInRotation whether clients may be connected to one of them through the node
- * @param onEvicted called for each pod that was evicted, also if this throws later
+ * Evicts these pods of the host, each of another workload, if its PDB allows that and it can have the SIGTERM delay. A
+ * Deployment starts the replacement first.
  * @returns the pods that must stay. One that is neither among them nor evicted may be tried again.
  * @throws LockLostError, InterruptedError; the host then resumes kubelet by itself
  */
 export async function movePods(
     scope: HostScope,
     pods: readonly EvictablePod[],
-    { isInRotation, onEvicted }: { readonly isInRotation: boolean; onEvicted(pod: EvictablePod): void },
+    { isInRotation, onEvicted, helps }: Moving,
 ): Promise<Refusals> {
     const { ports } = scope;
     const refusals: Refusals = new Map();
@@ -73,7 +84,9 @@ export async function movePods(
     const [delayed, others]: [EvictablePod[], EvictablePod[]] = [[], []];
     await each(pods, async (pod) => {
         await awaitAllowed(scope, pod);
-        ((await delay.isNeeded(pod)) ? delayed : others).push(pod);
+        const needsDelay = await delay.isNeeded(pod);
+        await replaceBeforeMove(scope, pod, needsDelay, helps);
+        (needsDelay ? delayed : others).push(pod);
     });
     if (delayed.length + others.length > 0) await awaitProxies(scope);
     await each(delayed, (pod) => delay.schedule(pod, { needsDelay: true }, () => evict(pod)));
@@ -83,7 +96,23 @@ export async function movePods(
     });
     // These come last, because a pause would use up the time of their preStop hooks.
     await each(others, evict);
+    await each(pods, (pod) => ports.pods.takeBack(pod));
     return refusals;
+}
+
+/** @throws Error with the reason if the pod must stay */
+async function replaceBeforeMove(scope: HostScope, pod: EvictablePod, needsDelay: boolean, helps: Moving["helps"]) {
+    if (!scope.settings.surge || !(await canReplaceFirst(scope, pod))) return;
+    // Where kubelet cannot be paused, the pod stays, so it needs no replacement.
+    if (needsDelay && (await podsOnNodes(scope.ports.reads, [pod.node])).some(restartsAfterOneTimeout)) return;
+    const why = await replaceFirst(scope, [pod], {
+        onSpare: () => undefined,
+        rejects: ({ spec }) =>
+            spec?.nodeName && !helps(pod, spec.nodeName)
+                ? `got its new pod on ${spec.nodeName}, which does not help`
+                : undefined,
+    });
+    if (why !== undefined) throw new Error(`it ${why}`);
 }
 
 /** @throws Error with the reason if a dry run keeps refusing the eviction */

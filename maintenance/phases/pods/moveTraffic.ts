@@ -5,6 +5,7 @@ import type { EvictionNote } from "./evictedPods";
 import { awaitReplacements, type Choice, evictPods, podsThere } from "./evictPods";
 import {
     CONVERGENCE,
+    type Dependent,
     dependentsOf,
     type EntryPoint,
     isDeferred,
@@ -33,7 +34,7 @@ function deferred(scope: HostScope): EntryPoint[] {
  * Takes the node out of the load balancers and Service addresses for which that was deferred, and is now safe. Sends no
  * query if nothing was deferred.
  */
-export async function retryWithdrawals(scope: HostScope): Promise<void> {
+async function retryWithdrawals(scope: HostScope): Promise<void> {
     for (const entry of deferred(scope)) await withdrawOrDefer(scope, entry);
 }
 
@@ -46,19 +47,33 @@ export async function retryWithdrawals(scope: HostScope): Promise<void> {
 export async function moveTraffic(scope: DrainScope, note: EvictionNote, choose: Choice): Promise<void> {
     await retryWithdrawals(scope);
     if (deferred(scope).length === 0) return;
-    const dependents = async () => (await Promise.all(deferred(scope).map((each) => dependentsOf(scope, each)))).flat();
     const local = await podsThere(scope);
-    const isElsewhere = (uid: string): boolean => !local.some((pod) => pod.uid === uid);
-    const first = (await dependents())
-        .filter(({ pods }) => !pods.some(isElsewhere))
+    const first = (await dependents(scope))
+        .filter(({ pods }) => pods.every((uid) => local.some((pod) => pod.uid === uid)))
         .flatMap(({ pods }) => local.find((pod) => choose(pod) && pods.includes(pod.uid)) ?? []);
     await evictPods(scope, note, ({ uid }) => first.some((pod) => pod.uid === uid));
     await awaitReplacements(scope, first);
+    await followTraffic(scope);
+}
+
+/** What still gets traffic only through this node. */
+export async function dependents(scope: HostScope): Promise<Dependent[]> {
+    return (await Promise.all(deferred(scope).map((each) => dependentsOf(scope, each)))).flat();
+}
+
+/**
+ * Waits until the deferred addresses that have a ready pod on another node send it traffic, and withdraws this node.
+ * @throws BlockedError if the traffic does not follow
+ */
+export async function followTraffic(scope: HostScope): Promise<void> {
+    if (deferred(scope).length === 0) return;
+    const local = await podsThere(scope);
+    const isElsewhere = (uid: string): boolean => !local.some((pod) => pod.uid === uid);
     const givenUp = JSON.parse(scope.notes.read(STUCK_NOTE) ?? "[]") as string[];
     const stuck = await untilOrLast({
         deadline: CONVERGENCE,
         clock: scope.ports.clock,
-        observe: async () => (await dependents()).filter(({ pods }) => pods.some(isElsewhere)),
+        observe: async () => (await dependents(scope)).filter(({ pods }) => pods.some(isElsewhere)),
         satisfied: (found) => found.every(({ name }) => givenUp.includes(name)),
         describe: (found) => `no other node serves ${namesOf(found)} yet`,
         report: (line) => scope.progress.report(line),

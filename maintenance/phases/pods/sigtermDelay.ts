@@ -22,8 +22,6 @@ const JOIN_MILLISECONDS = 4000;
 const REST_MILLISECONDS = 2000;
 /** How long to wait for the dry runs of evictions that started together. */
 const GATHER_MILLISECONDS = 500;
-/** Bounds how long a slow rollout disturbs the other pods of the node. */
-const ROLLOUT_PAUSES = 4;
 
 interface QueuedEviction {
     readonly pod: EvictablePod;
@@ -74,6 +72,8 @@ export class SigtermDelay {
         if (workloadOf(this.scope, pod).guarded?.includes(pod.uid)) return false;
         const services = await this.servicesOf(pod);
         if (services === undefined) return true;
+        // Its replacement may not be an endpoint yet.
+        if (pod.isSpare) return services.length > 0;
         // A primary is the only endpoint of its Service, and its failover must not wait.
         const isPrimary = pod.storage && services.some((endpoints) => endpoints.size === 1);
         return !isPrimary && services.some((endpoints) => endpoints.size > 1);
@@ -99,54 +99,6 @@ export class SigtermDelay {
             this.queue.push({ pod, needsDelay, run, fail });
             this.pausing ??= this.processQueue();
         });
-    }
-
-    /**
-     * Keeps kubelet paused, with rests, until rollouts have deleted these pods. They choose the moment, so a pod can miss its delay,
-     * which is a warning.
-     * @param start lets the rollouts delete the pods
-     * @param poll called while it waits
-     * @param abandoned the UIDs of those pods that no rollout is going to delete
-     */
-    async duringRollouts(
-        pods: readonly EvictablePod[],
-        start: () => Promise<void>,
-        poll: () => Promise<void>,
-        abandoned: () => Promise<readonly string[]>,
-    ): Promise<void> {
-        const {
-            ports: { clock },
-            progress,
-        } = this.scope;
-        let routed = await this.stillRouted(pods.filter((pod) => pod.serves && !sleepsFor(pod, this.delay)));
-        let end = routed.length > 0 ? await this.pause(Infinity, poll) : undefined;
-        await start();
-        const missed = new Set(end === undefined ? [] : routed);
-        for (let pauses = 1; end !== undefined; pauses++) {
-            progress.report("kubelet is paused to delay SIGTERM for the pods that are being replaced");
-            if (pauses > 1) routed = await this.stillRouted(routed);
-            let resumeAt = 0;
-            while (clock.monotonic() < (routed.length > 0 ? end : Math.min(end, resumeAt))) {
-                await clock.pause(POLL.milliseconds);
-                await poll();
-                const staying = await abandoned();
-                for (const pod of missed) if (staying.includes(pod.uid)) missed.delete(pod);
-                const before = routed.filter(({ uid }) => !staying.includes(uid));
-                routed = await this.stillRouted(before);
-                const withdrawn = before.filter((each) => !routed.includes(each));
-                await this.moveUdpFlows(withdrawn);
-                for (const pod of withdrawn) {
-                    resumeAt = clock.monotonic() + this.delay.milliseconds;
-                    if (resumeAt <= end) missed.delete(pod);
-                }
-            }
-            await this.resume(end);
-            end = routed.length > 0 && pauses < ROLLOUT_PAUSES ? await this.pause(Infinity, poll) : undefined;
-        }
-        if (missed.size > 0)
-            progress.warn(
-                `no pause covered the deletion of ${podNames([...missed])} for the full SIGTERM delay; add a preStop hook with the sleep action`,
-            );
     }
 
     /** Waits for the last pause. @throws after a signal or the loss of the lock; the host then resumes kubelet */
@@ -177,13 +129,13 @@ export class SigtermDelay {
     }
 
     /** @returns the earliest time at which the host resumes kubelet; undefined if it is not paused */
-    private async pause(slack = JOIN_MILLISECONDS, poll?: () => Promise<void>): Promise<number | undefined> {
+    private async pause(): Promise<number | undefined> {
         const { host, ports, progress } = this.scope;
         const { clock } = ports;
         await clock.pause(Math.max(0, this.restUntil - clock.monotonic()));
-        await this.awaitTimedPods(poll);
+        await this.awaitTimedPods();
         const shortest = this.delay.milliseconds + WITHDRAWAL_MILLISECONDS;
-        const longest = Math.min(shortest + slack, LONGEST_PAUSE.milliseconds);
+        const longest = Math.min(shortest + JOIN_MILLISECONDS, LONGEST_PAUSE.milliseconds);
         let start = 0;
         const result = await untilOrLast<PauseResult>({
             deadline: PAUSE_TIMEOUT,
@@ -203,7 +155,7 @@ export class SigtermDelay {
         if (this.delay.isLongerThan(this.usualDelay)) {
             progress.warn(`HTTPS requests may fail, because SIGTERM is not delayed by ${this.delay}: ${result.reason}`);
             this.delay = this.usualDelay;
-            return this.pause(slack, poll);
+            return this.pause();
         }
         this.canPause = false;
         progress.warn(`SIGTERM is not delayed, so evicted pods may fail requests: ${result.reason}`);
@@ -214,11 +166,10 @@ export class SigtermDelay {
      * Waits for terminating pods with a preStop hook or a sidecar, which would lose grace period during a pause. Only a
      * pod's deletion shows that its hook has finished. A pod that is past its grace period is not waited for.
      */
-    private async awaitTimedPods(poll?: () => Promise<void>): Promise<void> {
+    private async awaitTimedPods(): Promise<void> {
         const { host, ports, progress } = this.scope;
         let timed: readonly EvictablePod[] = [];
         const observe = async (): Promise<readonly EvictablePod[]> => {
-            await poll?.();
             const pods = await evictable(ports.reads, [host.name]).catch(() => timed);
             return (timed = pods.filter((pod) => pod.ending && pod.isTimedByKubelet && !this.overdue.has(pod.uid)));
         };

@@ -1,121 +1,97 @@
+import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
-import { ownerLabel } from "../../drain/objects/podOwners";
-import type { HostScope } from "../hostScope";
-import type { MovingPod, SinglePod, SurgedPod } from "../../ports/rollouts";
+import { coalesced } from "../../base/coalesced";
+import { readEach } from "../../base/concurrently";
 import { unlessLockLost } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
+import { kindToAwait, ownerKey, ownerLabel, wantedPods } from "../../drain/objects/podOwners";
+import { releasedPods, surgeState } from "../../drain/replacements/surgeState";
+import { type EvictablePod, podNames } from "../../ports/pods";
+import type { HostScope } from "../hostScope";
 import { awaitNonePending, retryUntilAccepted } from "../waits";
-import { retryWithdrawals } from "./moveTraffic";
-import { drainStep } from "./drainStep";
-import { orBlocked, podsThere } from "./evictPods";
-import { refuseLosses } from "./losses";
-import { SigtermDelay } from "./sigtermDelay";
-import { releaseHolds, revertRestart, SurgeFallback } from "./surgeFallback";
-import { type DrainScope, terminationTimeout } from "./waitingPods";
 import { workloadOf } from "../workloadRecord";
-import { evictable } from "../../drain/evictablePods";
+import { drainStep } from "./drainStep";
+import { rememberSurged, surgedBefore } from "./evictedPods";
+import { Evictions } from "./evictOneAtATime";
+import { awaitGone, orBlocked, podsThere, refuseHeld } from "./evictPods";
+import { refuseLosses } from "./losses";
+import { dependents, followTraffic } from "./moveTraffic";
+import { canReplaceFirst, replaceFirst } from "./replaceFirst";
+import { type DrainScope, WaitingPods } from "./waitingPods";
+import { allLosses } from "../../drain/podVerdict";
+import { hasTightQuota } from "../../drain/scheduling/quotas";
+import type { ClusterReads } from "../../ports/clusterReads";
 
-/** The journal note of the rollout restarts. Written before they are requested. */
-export const SURGED_NOTE = "surged";
 /** How long to wait for the batch's other hosts to be cordoned. One that is not by then was rolled back, or is done. */
 const OTHERS_CORDONED = Duration.seconds(60);
+/** For each wait of a rollback. */
+const CLEANUP = Duration.seconds(30);
+const NEXT =
+    "the old pod keeps running; fix the new one, or raise --drain-timeout, then run again. If it fails only while the " +
+    "old pod runs, start a run with --no-surge";
+
+type Group = readonly [EvictablePod, ...EvictablePod[]];
 
 /**
- * Moves the pods of single-replica Deployments with a rollout restart while the node is cordoned. The new pod is ready
- * elsewhere before the old one stops, which an eviction cannot achieve (kubernetes/kubernetes#48307, #66811). A rollout
- * that is already in progress finishes first, because it may move the pod. A pod that cannot move this way is left to
- * the drain.
+ * Moves the ready pods of Deployments off the cordoned node, each after its replacement is available, which an eviction
+ * alone cannot achieve (kubernetes/kubernetes#48307, #66811). A pod that cannot move this way is left to the drain.
  */
 export const surge: Phase<HostScope> = {
     name: "surge",
     purpose: "pods",
-    title: ({ host }) => `start replacements for the single-replica pods on ${host.name}`,
+    title: ({ host }) => `replace the pods of Deployments on ${host.name}, each new one first`,
     shouldRun: ({ settings }) => settings.surge,
 
     run: drainStep(async (scope) => {
-        const known = surgedBefore(scope);
-        // A host removal keeps no journal, so only the Deployments show what a killed one has held.
-        if (known.length === 0) await scope.ports.rollouts.release(scope.host.name).catch(unlessLockLost);
-        const before = (await surgingPods(scope)).filter((pod) => !includes(known, pod));
-        if (before.length === 0 && known.length === 0) return;
+        await endInterrupted(scope);
+        const groups = await surgingPods(scope);
+        if (groups.length === 0) return;
         await awaitOthersCordoned(scope);
-        const fallback = new SurgeFallback(scope);
-        const next = "check why the new pod does not start (`kubectl rollout status`), then run again";
-        await orBlocked(scope, next, async () => {
-            await awaitOtherRollouts(scope, fallback, before);
-            for (const pod of await recordRestarts(scope, fallback.remaining(await surgingPods(scope))))
-                await requestRestart(scope, fallback, pod);
-            await releaseWhenReady(scope, fallback);
-            await awaitReplaced(scope, fallback);
-        });
-        if (known.length > 0) await endPause(scope);
+        await rememberSurged(scope, groups.flat());
+        await awaitGone(scope, await replaceAll(scope, groups));
+        await endSurges(scope);
     }),
 
-    /** Resumes kubelet, and cancels the restarts whose old pod still runs. */
     async undo(scope) {
-        const pods = surgedBefore(scope);
-        if (pods.length === 0) return;
-        await endPause(scope);
-        await Promise.all(pods.map((pod) => revertRestart(scope, pod)));
-        await releaseHolds(scope);
+        await endInterrupted(scope);
+        await endSurges(scope);
     },
 };
 
-/** An interrupted attempt may have left kubelet paused. If this fails, the host ends the pause by itself. */
-async function endPause({ host, ports }: HostScope): Promise<void> {
-    await ports.kubelets.resume(host.name).catch(unlessLockLost);
+/** Removes what an interrupted attempt may have left, other than pods. A pause, and the hold of a surge, also end by themselves. */
+async function endInterrupted(scope: HostScope): Promise<void> {
+    const { host, ports } = scope;
+    if (surgedBefore(scope).length > 0) await ports.kubelets.resume(host.name).catch(unlessLockLost);
+    await ports.pods.removeHolds().catch(unlessLockLost);
 }
 
-async function surgingPods(scope: HostScope): Promise<SinglePod[]> {
-    const movable = (await podsThere(scope)).filter((pod) => {
-        const { bound, readyBefore } = workloadOf(scope, pod);
-        return bound.length === 0 && readyBefore !== 0;
-    });
-    let singles: readonly SinglePod[] = [];
-    const wait = { what: "an API server to list the Deployments", deadline: scope.settings.deadlines.drain };
+/** By Deployment, the pods to replace first. */
+async function surgingPods(scope: HostScope): Promise<Group[]> {
+    const { host, ports, settings } = scope;
+    const ready = (await podsThere(scope)).filter(({ serves, owner }) => serves && kindToAwait(owner) === "Deployment");
+    const all = [...Map.groupBy(ready, ownerKey).values()] as unknown as Group[];
+    let groups: Group[] = [];
+    const wait = { what: "an API server to list the Deployments", deadline: settings.deadlines.drain };
     await retryUntilAccepted(scope, wait, async () => {
-        singles = await scope.ports.rollouts.singles(movable, scope.settings);
+        const begun = new Set((await releasedPods(ports.reads, host.name)).map(ownerKey));
+        const chosen = await readEach(all, async ([pod]) => begun.has(ownerKey(pod)) || canReplaceFirst(scope, pod));
+        groups = await withoutRivals(
+            ports.reads,
+            all.filter((_, index) => chosen[index]),
+        );
     });
-    return singles.filter(({ obstacle }) => obstacle === "");
+    return groups;
 }
 
-function includes(pods: readonly Pick<MovingPod, "uid">[], { uid }: Pick<MovingPod, "uid">): boolean {
-    return pods.some((pod) => pod.uid === uid);
-}
-
-function surgedBefore({ notes }: HostScope): readonly SurgedPod[] {
-    return JSON.parse(notes.read(SURGED_NOTE) ?? "[]") as SurgedPod[];
-}
-
-/** Records restarts before they are requested. @returns the restarts, reusing those that an interrupted run recorded */
-async function recordRestarts(scope: HostScope, pods: readonly SinglePod[]): Promise<readonly SurgedPod[]> {
-    const known = surgedBefore(scope);
-    const at = scope.ports.clock.now().toISOString();
-    const added = pods
-        .filter((pod) => !includes(known, pod))
-        .map(({ namespace, name, uid, owner, node, restartedAt }) => ({
-            namespace,
-            name,
-            uid,
-            owner,
-            node,
-            at,
-            restartedAt,
-        }));
-    if (added.length > 0) await scope.notes.write(SURGED_NOTE, JSON.stringify([...known, ...added]));
-    return [...known, ...added].filter((pod) => includes(pods, pod));
-}
-
-async function requestRestart(scope: HostScope, fallback: SurgeFallback, pod: SurgedPod): Promise<void> {
-    const wait = {
-        what: `the rollout restart of ${ownerLabel(pod)} to be accepted`,
-        deadline: scope.settings.deadlines.drain,
-    };
-    await retryUntilAccepted(scope, wait, async () => {
-        const denial = await scope.ports.rollouts.restart(pod);
-        if (denial !== undefined) await fallback.giveUp(pod, `was denied (${denial})`);
+/** Where a quota is tight, its room is for the only pods, because their eviction would be an outage. */
+async function withoutRivals(reads: ClusterReads, groups: readonly Group[]): Promise<Group[]> {
+    const kept = await readEach([...Map.groupBy(groups, ([pod]) => pod.namespace)], async ([namespace, own]) => {
+        if (own.length === 1 || !(await hasTightQuota(reads, namespace))) return own;
+        const wanted = await readEach(own, ([pod]) => wantedPods(reads, pod));
+        return wanted.includes(1) ? own.filter((_, index) => wanted[index] === 1) : own;
     });
+    return kept.flat();
 }
 
 /** Waits for the batch's other cordons, because a new pod on one of those hosts would have to move again. */
@@ -138,85 +114,72 @@ async function awaitOthersCordoned(scope: HostScope): Promise<void> {
     }
 }
 
-/** Waits for the rollouts that this run has not started. They are not reverted if they time out. */
-async function awaitOtherRollouts(scope: HostScope, fallback: SurgeFallback, all: readonly SinglePod[]): Promise<void> {
-    const { rollouts } = scope.ports;
-    const unfinished = new Map<SinglePod, string>();
-    const timeout = await waitFor(scope, all, async () => {
-        const abandoned = await rollouts.abandoned(all);
-        for (const pod of all) {
-            const [text] = includes(abandoned, pod) ? [] : await rollouts.unfinished([pod]);
-            if (text === undefined) unfinished.delete(pod);
-            else unfinished.set(pod, text);
+/** @returns the pods that were evicted. No eviction is in flight when this returns or throws. */
+async function replaceAll(scope: DrainScope, groups: readonly Group[]): Promise<EvictablePod[]> {
+    const evictions = new Evictions(scope);
+    const follow = coalesced(() => followTraffic(scope));
+    const spare = new Map<EvictablePod, Promise<void>>();
+    // The journal's note of losses takes one writer at a time.
+    const oneByOne = pLimit(1);
+    const evict = async (pod: EvictablePod): Promise<void> => {
+        await follow();
+        await oneByOne(() => refuseLosses(scope, [pod]));
+        await evictions.evict(pod);
+    };
+    const failure = new AbortController();
+    const fail = (error: unknown): void => failure.abort(error);
+    const replacing = {
+        // A poll costs three requests for each Deployment.
+        interval: Duration.milliseconds(Math.max(250, 40 * groups.length)),
+        onSpare: (pod: EvictablePod) => void spare.set(pod, evict(pod).catch(fail)),
+        isStopped: () => failure.signal.aborted || evictions.isOver(),
+    };
+    const replace = async (pods: Group): Promise<void> => {
+        const why = await replaceFirst(scope, pods, replacing);
+        if (why !== undefined) scope.progress.warn(`${ownerLabel(pods[0])} ${why}, so its pods are evicted instead`);
+    };
+    await Promise.all(groups.map((pods) => orBlocked(scope, NEXT, () => replace(pods)).catch(fail)));
+    await Promise.all(spare.values());
+    const held = await evictions.result();
+    failure.signal.throwIfAborted();
+    refuseHeld(scope, held);
+    return [...spare.keys()];
+}
+
+/**
+ * Leaves no released pod on the host. One that is spare is evicted, because its ReplicaSet would otherwise delete the
+ * replacement without the SIGTERM delay. Any other is taken back, as is one with data, or with traffic that has not
+ * moved. A failure is a warning.
+ */
+export async function endSurges(given: HostScope): Promise<void> {
+    const { host, ports, settings, progress } = given;
+    const deadlines = { ...settings.deadlines, drain: CLEANUP };
+    const scope: HostScope = { ...given, settings: { ...settings, policy: "block", deadlines } };
+    let pods: readonly EvictablePod[] = [];
+    const end = async (): Promise<void> => {
+        pods = await releasedPods(ports.reads, host.name);
+        const evictions = new Evictions({ ...scope, waiting: new WaitingPods(scope) });
+        const spare = new Set<string>();
+        for (const pod of pods) {
+            const workload = { ...pod, readyBefore: workloadOf(scope, pod).readyBefore || undefined };
+            const state = await surgeState(ports.reads, workload, [host.name], () => spare);
+            if (state !== undefined && state.availableWithout(pod.uid) >= state.required) spare.add(pod.uid);
         }
-        return [...unfinished.values()];
-    });
-    if (timeout !== undefined)
-        for (const [pod, text] of unfinished) await fallback.giveUp(pod, `did not finish (${text})`);
-}
-
-/** Lets each rollout delete its old pod once the new one is ready, while kubelet is paused for the SIGTERM delay. */
-async function releaseWhenReady(scope: HostScope, fallback: SurgeFallback): Promise<void> {
-    const { rollouts } = scope.ports;
-    const delay = new SigtermDelay(scope);
-    let held = surgedBefore(scope);
-    while (held.length > 0) {
-        let due: readonly SurgedPod[] = [];
-        const timeout = await waitFor(scope, [], async () => {
-            held = await fallback.check(held);
-            const starting = await rollouts.starting(held);
-            due = held.filter(({ uid }) => !starting.includes(uid));
-            return due.length > 0 || held.length === 0
-                ? []
-                : [...(await rollouts.unfinished(held)), "no new pod is ready"];
-        });
-        if (timeout !== undefined) await fallback.afterTimeout(held, timeout);
-        held = timeout === undefined ? held.filter((pod) => !due.includes(pod)) : [];
-        const abandoned = async (): Promise<string[]> => {
-            // The next wait reports a query that keeps failing.
-            await fallback.check(due).catch(unlessLockLost);
-            return due.filter((pod) => !includes(fallback.remaining(due), pod)).map(({ uid }) => uid);
-        };
-        const old = (await podsThere(scope)).filter((pod) => includes(due, pod));
-        await refuseLosses(scope, old);
-        const release = () => releaseHolds(scope, due);
-        if (due.length > 0) await delay.duringRollouts(old, release, () => retryWithdrawals(scope), abandoned);
-    }
-    await releaseHolds(scope);
-}
-
-/** Waits until the rollouts are complete, and the old pods have left the host and their Services. */
-async function awaitReplaced(scope: DrainScope, fallback: SurgeFallback): Promise<void> {
-    const { host, ports } = scope;
-    const all = surgedBefore(scope);
-    const timeout = await waitFor(scope, all, async () => {
-        const pods = await fallback.check(all);
-        const unfinished = await ports.rollouts.unfinished(pods);
-        if (unfinished.length > 0) return unfinished;
-        const left = (await evictable(ports.reads, [host.name])).filter((pod) => includes(pods, pod));
-        if (left.length === 0) return scope.waiting.unsettled(pods);
-        return left.map(({ namespace, name, owner }) => `pod ${namespace}/${name} of ${owner} is still there`);
-    });
-    if (timeout !== undefined) await fallback.afterTimeout(all, timeout);
-}
-
-/** @param terminating the pods whose grace period extends the wait @returns the timeout, if there was one */
-async function waitFor(
-    scope: HostScope,
-    terminating: readonly MovingPod[],
-    missing: () => Promise<readonly string[]>,
-): Promise<DeadlineError | undefined> {
-    const pods = (await podsThere(scope)).filter((pod) => includes(terminating, pod));
+        for (const { pod } of await allLosses(ports, pods)) spare.delete(pod?.uid ?? "");
+        for (const uid of (await dependents(scope)).flatMap((each) => each.pods)) spare.delete(uid);
+        const leaving = pods.filter(({ uid }) => spare.has(uid));
+        await Promise.all(leaving.map((pod) => evictions.evict({ ...pod, isSpare: true })));
+        await evictions.result().catch(unlessLockLost);
+        for (const pod of pods) await ports.pods.takeBack(pod);
+    };
     try {
-        await awaitNonePending(scope, {
-            what: `replacements for the single-replica pods on ${scope.host.name}`,
-            deadline: terminationTimeout(scope, pods),
-            // A rollout may stop the old pod as soon as the new one is ready.
-            missing: () => retryWithdrawals(scope).then(missing),
-        });
-        return undefined;
+        await retryUntilAccepted(
+            scope,
+            { what: "an API server to take back the released pods", deadline: CLEANUP },
+            end,
+        );
     } catch (error) {
-        if (error instanceof DeadlineError) return error;
-        throw error;
+        if (!(error instanceof DeadlineError)) throw error;
+        progress.warn(`${error.message}; \`quorate abort\` takes back ${podNames(pods) || "any that is left"}`);
     }
 }

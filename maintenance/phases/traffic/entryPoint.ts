@@ -7,7 +7,7 @@ import type { HostScope } from "../hostScope";
 export const CONVERGENCE = Duration.seconds(30);
 
 /** Traffic that no other node could receive now. */
-interface Dependent {
+export interface Dependent {
     /** As in `Service shop/web`. */
     readonly name: string;
     /** UIDs of its ready pods, if another node needs one of them to take over. */

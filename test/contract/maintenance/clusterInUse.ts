@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { healthResults } from "../../../maintenance/adapters/kubernetes/healthResults";
 import { openNodeControl } from "../../../maintenance/adapters/kubernetes/nodeControl";
 import { openPodControl } from "../../../maintenance/adapters/kubernetes/podControl";
-import { openRolloutControl } from "../../../maintenance/adapters/kubernetes/rolloutControl";
 import { openFaultStore } from "../../../maintenance/adapters/kubernetes/runRecords";
 import { exitCodeOf } from "../../../maintenance/base/exitCodes";
 import { continueRun } from "../../../maintenance/cli/commands/runResume";
@@ -68,9 +67,12 @@ export class ClusterInUse {
             ...simPorts(this.world, random(1), () => undefined),
             reads: freshReads(api),
             nodes: openNodeControl(api),
-            pods: openPodControl(api),
+            pods: {
+                ...openPodControl(api),
+                release: async ({ uid }, { dryRun }) => void (dryRun || this.release(uid)),
+                takeBack: async ({ uid }) => this.takeBack(uid),
+            },
             faultRecord: openFaultStore(api),
-            rollouts: openRolloutControl(api),
             health: { results: () => healthResults(api, this.world.inventory.healthChecks) },
         };
         return this;
@@ -101,8 +103,22 @@ export class ClusterInUse {
         return pod;
     }
 
-    /** Replaces a pod by a pending one of the same name. */
+    release(uid) {
+        const pod = this.pods.find((each) => each.uid === uid);
+        this.pods.push({ ...pod, name: `${pod.name}-new`, uid: `${uid}+`, node: undefined });
+        pod.isReleased = true;
+    }
+
+    takeBack(uid) {
+        const pod = this.pods.find((each) => each.uid === uid && each.isReleased);
+        if (pod === undefined) return;
+        this.pods = this.pods.filter((each) => each.uid !== `${uid}+`);
+        pod.isReleased = false;
+    }
+
+    /** Replaces a pod by a pending one of the same name, unless it was released. */
     recreate(pod) {
+        if (pod.isReleased) return void (this.pods = this.pods.filter((each) => each !== pod));
         Object.assign(pod, { uid: `${pod.uid}+`, node: undefined });
     }
 
@@ -140,7 +156,6 @@ export class ClusterInUse {
         }
         if (resource === "configmaps") return this.configMap(method, body);
         if (method === "POST" && path.endsWith("/pods")) return this.admission(body);
-        if (method === "PATCH" && resource === "deployments") return { body: {} };
         if (method === "PATCH") this.patchNode(name, body);
         else if (method !== "GET") return this.remove(name, method, body.deleteOptions ?? body);
         const all = resource === "objects" ? custom : this.objects(resource);
@@ -151,6 +166,7 @@ export class ClusterInUse {
             `spec.nodeName=${spec?.nodeName ?? ""}`,
             `metadata.name=${metadata.name}`,
             `app=${metadata.labels?.app}`,
+            ...Object.keys(metadata.labels ?? {}),
         ];
         return list(...all.filter((object) => selectors.every((selector) => terms(object).includes(selector))));
     }
@@ -192,7 +208,8 @@ export class ClusterInUse {
 
     allowed({ selects, maxUnavailable, disruptedPods = {} }) {
         const down = this.pods.filter((pod) => selects(pod) && (!this.isReady(pod) || pod.name in disruptedPods));
-        return Math.max(0, maxUnavailable - down.length);
+        const spare = this.pods.filter((pod) => selects(pod) && pod.isReleased);
+        return Math.max(0, maxUnavailable + spare.length - down.length);
     }
 
     objects(resource) {
@@ -213,7 +230,8 @@ export class ClusterInUse {
         return owners
             .filter((owner) => `${owner.split("/")[0].toLowerCase()}s` === resource)
             .map((owner) => {
-                const [pods, name] = [this.pods.filter((pod) => pod.owner === owner), owner.split("/")[1]];
+                const name = owner.split("/")[1];
+                const pods = this.pods.filter((pod) => pod.owner === owner && !pod.isReleased);
                 const template = {
                     spec: { nodeName: pods[0].pin === "nodeName" ? pods[0].home : undefined, ...selectorOf(pods[0]) },
                 };
@@ -251,6 +269,8 @@ export class ClusterInUse {
         const apiVersion = BUILT_IN.includes(kind) ? "apps/v1" : "example.org/v1";
         const labels = {
             app,
+            ...(!pod.isReleased && { "pod-template-hash": "5d8f7" }),
+            ...(pod.isReleased && { "quorate.dev/released": "5d8f7" }),
             ...Object.fromEntries(this.budgets.map((each) => [each.name, String(each.selects(pod))])),
         };
         return {
@@ -260,7 +280,7 @@ export class ClusterInUse {
                 uid,
                 labels,
                 annotations: pod.annotations,
-                ownerReferences: [{ apiVersion, kind, name: app, uid: owner, controller: true }],
+                ownerReferences: [{ apiVersion, kind, name: app, uid: owner, controller: !pod.isReleased }],
             },
             spec: {
                 nodeName: node,

@@ -18,36 +18,18 @@ describe("external traffic during a drain", function () {
     }
     const assertNoFailure = () => assert.deepEqual([...cluster.failures], []);
 
-    /** A rollout whose old pod exits 6 s after the new one is ready. */
-    function singleReplica() {
-        const [old] = cluster.deploy(["w1"]);
-        let next;
-        cluster.operator = () => {
-            if (next && cluster.world.now >= next.readyAt + 6000)
-                cluster.pods = cluster.pods.filter((pod) => pod !== old);
-        };
-        cluster.ports.rollouts = {
-            singles: async (pods) => pods.map((pod) => ({ ...pod, obstacle: "" })),
-            restart: async () =>
-                void (next = cluster.add(old.owner, "new", "w2", { readyAt: cluster.world.now + 5000 })),
-            unfinished: async () => (next && !cluster.isReady(next) ? ["the new pod is starting"] : []),
-            starting: async () => [],
-            abandoned: async () => [],
-            release: async () => undefined,
-        };
-    }
-
     describe("through HAProxy, to a Deployment behind a NodePort with externalTrafficPolicy: Local", () => {
         beforeEach(async () => (cluster = await new ClusterBehindNodePort().start()));
         const assertInRotation = () => assert.deepEqual(WORKERS.map(cluster.stateOf), ["ready", "ready", "ready"]);
 
         for (const nodes of [WORKERS, ["w2", "w3"], ["w1", "w1"]])
-            it(`fails no request with pods on ${nodes.join(", ")}`, async () => {
-                cluster.deploy(nodes);
-                assert.doesNotMatch(await reboot({}, 0, [1, 1, 1]), /timed out/);
-                assertNoFailure();
-                assertInRotation();
-            });
+            for (const surge of [true, false])
+                it(`fails no request with pods on ${nodes.join(", ")}, and surge ${surge}`, async () => {
+                    cluster.deploy(nodes);
+                    assert.doesNotMatch(await reboot({ surge }, 0, [1, 1, 1]), /timed out/);
+                    assertNoFailure();
+                    assertInRotation();
+                });
 
         it("moves the traffic before it evicts the last pod with a PVC", async () => {
             const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "certificates" } }];
@@ -95,7 +77,7 @@ describe("external traffic during a drain", function () {
         });
 
         it("keeps a single replica in rotation until a surge has replaced it", async () => {
-            singleReplica();
+            cluster.deploy(["w1"]);
             await reboot({ host: ["w1"], surge: true }, 0, [1, 0, 0]);
             assertNoFailure();
         });
@@ -113,6 +95,17 @@ describe("external traffic during a drain", function () {
             assert.match(
                 await reboot({}, 4, [0, 0, 0]),
                 /backend ingress-http has a ready pod on another node, but only w1/,
+            );
+            assertNoFailure();
+        });
+
+        it("takes back the only pod that the load balancers reach, although its replacement is ready", async () => {
+            const pods = cluster.deploy(["w1"]);
+            cluster.firewalled = ["w2"];
+            assert.match(await reboot({ surge: true }, 4, [0, 0, 0]), /has a ready pod on another node, but only w1/);
+            assert.deepEqual(
+                [cluster.pods.filter(({ owner }) => owner === pods[0].owner), cluster.removed],
+                [pods, []],
             );
             assertNoFailure();
         });
@@ -192,7 +185,7 @@ describe("external traffic during a drain", function () {
             });
 
         it("keeps announcing a single replica until a surge has replaced it", async () => {
-            singleReplica();
+            cluster.deploy(["w1"]);
             await reboot({ host: ["w1"], surge: true }, 0, [1, 0, 0]);
             assertNoFailure();
         });

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { freshReads } from "../../../maintenance/adapters/kubernetes/client/freshReads";
-import { openRolloutControl } from "../../../maintenance/adapters/kubernetes/rolloutControl";
 import { sharedReads } from "../../../maintenance/adapters/kubernetes/client/sharedReads";
 import { tryReplacements } from "../../../maintenance/drain/replacements/tryReplacements";
 import { rebootImpact, rebootImpactText } from "../../../maintenance/doctor/rebootImpact";
@@ -201,7 +200,7 @@ describe("a plan's forecast of user impact", () => {
     it("fits one screen for 500 workloads, with the worst first; JSON and doctor have the same", async () => {
         const { api } = cluster.server;
         const reads = sharedReads(freshReads(api), cluster.ports.clock);
-        cluster.ports.survey = () => ({ reads, rollouts: openRolloutControl(api, reads) });
+        cluster.ports.survey = () => ({ reads });
         for (const node of Object.values(cluster.nodes)) node.allocatable.pods = "1000";
         const kinds = [EMPTY_DIR, podWithPort(), { pin: "selector" }, {}];
         for (let index = 0; index < 498; index++)

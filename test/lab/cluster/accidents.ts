@@ -27,7 +27,7 @@ export function accidentCases(lab: ClusterLab): void {
     it("a dead laptop: one abort on another machine ends its run, in the middle of a surge", async () => {
         await startSingleOn(lab, "w1");
         const run = new BackgroundProcess(lab.startQuorate("reboot", "--role", "worker", "--no-probe"));
-        const held = () => lab.kubectl("get", "deployments", "-A", "-l", "quorate.dev/surge-from", "-o", "name");
+        const held = () => lab.kubectl("get", "pods", "-A", "-l", "quorate.dev/released", "-o", "name");
         await untilPrinted("the surge", 180_000, held, /single/).finally(() => crash(run.child));
         const [, id] = /run (\S+) on /.exec(run.output);
         renameSync(path.join(lab.runs, id), path.join(lab.state, `laptop-${id}`));
@@ -37,7 +37,7 @@ export function accidentCases(lab: ClusterLab): void {
 
         const status = (await lab.quorate("status")).stdout.replace(/\s+/g, " ");
         assert.match(status, /reboot-pending/);
-        assert.match(status, /single\/single: .*minReadySeconds/);
+        assert.match(status, /pod single\/single-.*in the middle of a surge/);
         assert.match(status, new RegExp(`quorate abort --run ${id}`));
         const aborted = await succeeds(lab.quorate("abort", "--no-probe"));
         console.log(aborted);
@@ -45,7 +45,7 @@ export function accidentCases(lab: ClusterLab): void {
         renameSync(path.join(lab.state, `laptop-${id}`, "journal.ndjson"), path.join(lab.runs, id, "journal.ndjson"));
         assert.match((await lab.quorate("resume", "--no-probe")).stderr, /was aborted by/);
         const spared = await kubectlOk(lab, "-n", "single", "get", "deployment/single", "-o", "json");
-        assert.equal(JSON.parse(spared).spec.minReadySeconds, undefined);
+        assert.equal(JSON.parse(spared).metadata.generation, 1);
         await assertNoMarks(lab);
         await removeSingle(lab);
     });

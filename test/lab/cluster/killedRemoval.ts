@@ -20,13 +20,13 @@ const SINGLE = { namespace: "single", name: "single", host: "single.lab.test" };
 /** Starts a Deployment whose only pod is on this node, and whose new pods take 5 s to become ready. */
 export async function startSingleOn(lab: ClusterLab, node: string): Promise<void> {
     const readinessProbe = { httpGet: { path: "/healthz", port: "http" }, initialDelaySeconds: 5, periodSeconds: 1 };
-    const [namespace, deployment] = ordinaryObjects(SINGLE, { replicas: 1, container: { readinessProbe } });
+    const [namespace, deployment, service] = ordinaryObjects(SINGLE, { replicas: 1, container: { readinessProbe } });
     await kubectlOk(lab, "-n", "single", "delete", "deployment/single", "--ignore-not-found");
     const preference = { matchFields: [{ key: "metadata.name", operator: "In", values: [node] }] };
     deployment.spec.template.spec.affinity = {
         nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference }] },
     };
-    await applyObjects(lab, [namespace, deployment]);
+    await applyObjects(lab, [namespace, deployment, service]);
     await kubectlOk(lab, "-n", "single", "rollout", "status", "deployment/single", "--timeout=120s");
 }
 
@@ -38,8 +38,9 @@ export async function removeSingle(lab: ClusterLab): Promise<void> {
 /** Asserts that the cluster is healthy, and that no run has left its lock, its status, a cordon, a label or a taint. */
 export async function assertNoMarks(lab: ClusterLab): Promise<void> {
     assert.equal(await lockHolder(lab), "");
-    const objects = await kubectlOk(lab, "get", "nodes,deployments", "-A", "-o", "json");
-    const marks = /"unschedulable": true|cordoned-by-run|reboot-pending|surge-from|excluded-from-remediation/;
+    const objects = await kubectlOk(lab, "get", "nodes,pods", "-A", "-o", "json");
+    const marks =
+        /"unschedulable": true|cordoned-by-run|reboot-pending|quorate.dev\/released|excluded-from-remediation/;
     assert.equal(marks.exec(objects)?.[0], undefined);
     const excluded = "node.kubernetes.io/exclude-from-external-load-balancers,!node-role.kubernetes.io/control-plane";
     assert.equal(await kubectlOk(lab, "get", "nodes", "-l", excluded, "-o", "name"), "");

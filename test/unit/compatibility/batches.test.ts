@@ -3,7 +3,7 @@ import { executePlan, rollBackRun } from "../../../maintenance/engine/execution"
 import { parseEvents } from "../../../maintenance/probe/maintenanceEvents";
 import { assertAllBooted } from "../maintenance/engine/simulation/invariants";
 import { releasedJson, releasedText } from "./released";
-import { afterEachKill, assertNothingRenamed, linesOf, storedRuns, worldAt } from "./releasedRuns";
+import { afterEachKill, assertNothingRenamed, linesOf, storedRuns, worldAt, worldToRepeat } from "./releasedRuns";
 
 describe("a default reboot that version 0.5.0 started, with batches of workers", function () {
     this.timeout(0);
@@ -16,7 +16,7 @@ describe("a default reboot that version 0.5.0 started, with batches of workers",
     const isInBatch = ({ host }) => ["w8", "w9"].includes(host);
 
     it("uses no phase, state or note that has been renamed since @slow", async () => {
-        assertNothingRenamed(lines, await finish(worldAt(cluster, 0), lines.slice(0, 1), executePlan));
+        assertNothingRenamed(lines, await finish(worldToRepeat(cluster), lines.slice(0, 1), executePlan));
     });
 
     it("is resumed after a kill in any phase of a batch, and reboots every host once @simulation", async () => {

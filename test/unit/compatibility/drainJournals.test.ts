@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { executePlan, rollBackRun } from "../../../maintenance/engine/execution";
 import type { World } from "../maintenance/engine/simulation/world";
 import { releasedJson } from "./released";
-import { afterEachKill, assertNothingRenamed, linesOf, storedRuns, worldAt } from "./releasedRuns";
+import { afterEachKill, assertNothingRenamed, linesOf, storedRuns, worldAt, worldToRepeat } from "./releasedRuns";
 
 function serviceState({ hosts, drains = {}, ingress, apiDrained }: World) {
     return {
@@ -37,7 +37,7 @@ describe("a run of a released version that drains, renews or undrains a host", (
         });
 
         it(`uses no phase, state or note that has been renamed since: ${name}`, async () => {
-            assertNothingRenamed(lines, await continueRun(worldAt(cluster, 0), lines.slice(0, 1), executePlan));
+            assertNothingRenamed(lines, await continueRun(worldToRepeat(cluster), lines.slice(0, 1), executePlan));
         });
     }
 

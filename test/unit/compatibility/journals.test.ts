@@ -11,7 +11,7 @@ import { plannedHosts, planSchema, readPlan } from "../../../maintenance/engine/
 import { readSettings } from "../../../maintenance/phases/runSettings";
 import { fakeClock } from "../../fakes/fakeClock";
 import { lostFields, releasedJson, releasedNames } from "./released";
-import { afterEachKill, assertNothingRenamed, linesOf, storedRuns, worldAt } from "./releasedRuns";
+import { afterEachKill, assertNothingRenamed, linesOf, storedRuns, worldToRepeat } from "./releasedRuns";
 
 const SIMULATED = releasedNames("journals").filter((name) => /^(reboot|certs)-/.test(name));
 
@@ -81,7 +81,7 @@ describe("a journal of the released version", () => {
         });
 
         it(`uses no phase, state or note that has been renamed since: ${name}`, async () => {
-            assertNothingRenamed(lines, await finish(worldAt(cluster, 0), lines.slice(0, 1), executePlan));
+            assertNothingRenamed(lines, await finish(worldToRepeat(cluster), lines.slice(0, 1), executePlan));
         });
     }
 

@@ -5,7 +5,7 @@ import { assertNothingBroken, assertNothingLeft } from "../maintenance/engine/si
 import { Operator } from "../maintenance/rolling/preflight/operator";
 import { apiWith } from "./objectStore";
 import { lostFields, releasedJson } from "./released";
-import { afterEachKill, linesOf, storedRuns, vocabulary, worldAt } from "./releasedRuns";
+import { afterEachKill, linesOf, storedRuns, vocabulary, worldAt, worldToRepeat } from "./releasedRuns";
 import { addObjects } from "../../fakes/memoryReads";
 import { podObject } from "../../fakes/podObjects";
 
@@ -27,7 +27,7 @@ describe("a killed run of commit 4e8aa270", () => {
             afterEachKill(`${name}-4e8aa270`, async (world, prefix) => {
                 await finish(world, prefix, executePlan);
                 assert.deepEqual(
-                    world.restarts.map(({ owner }) => owner),
+                    world.surges.map(({ owner }) => owner),
                     restarts,
                 );
             }));
@@ -38,7 +38,7 @@ describe("a killed run of commit 4e8aa270", () => {
         const runs = storedRuns(withLocalService);
 
         it("uses no phase, state or note that has been renamed since", async () => {
-            const world = worldAt(releasedJson(`journals/${name}/cluster.json.br`), 0);
+            const world = worldToRepeat(releasedJson(`journals/${name}/cluster.json.br`));
             const today = vocabulary(await runs.finish(world, linesOf(name).slice(0, 1), executePlan));
             assert.deepEqual(
                 vocabulary(linesOf(name)).filter((word) => !today.includes(word)),

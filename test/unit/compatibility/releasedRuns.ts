@@ -63,6 +63,11 @@ export function worldAt({ inventory, worlds }, entry: number): World {
     };
 }
 
+/** The cluster before a stored run, with Deployments that make the current code evict the same pods as that run did. */
+export function worldToRepeat(cluster): World {
+    return { ...worldAt(cluster, 0), maxSurge: 0 };
+}
+
 /** The names that a journal uses: phases, states, keys of notes and the fields in their values. */
 export function vocabulary(lines: readonly string[]): string[] {
     return lines.flatMap((line) => {

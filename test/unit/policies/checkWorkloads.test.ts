@@ -258,11 +258,10 @@ describe("the advice of workload rules", () => {
             );
         });
 
-    it("says that a run moves the only pod of a stateless Deployment", () => {
-        assert.equal(
-            findingOf("replicas", [workload({ spec: { replicas: 1 } })]).handled,
-            "starts the replacement first",
-        );
+    it("says that a run moves the only pod of a stateless Deployment, if a Service reaches it", () => {
+        const single = workload({ spec: { replicas: 1 } });
+        assert.equal(findingOf("replicas", [single, service()]).handled, "starts the replacement first");
+        assert.equal(findingOf("replicas", [single]).handled, undefined);
     });
 
     it("lengthens a grace period that the advised preStop delay would use up", () => {

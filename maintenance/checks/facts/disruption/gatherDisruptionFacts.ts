@@ -11,7 +11,7 @@ import { baselineOf } from "../../../ports/runBaseline";
 import type { NodeView } from "../../../ports/nodes";
 import { isSingleNode } from "../../../ports/outages";
 import type { Report } from "../../../ports/report";
-import type { SurgeSettings } from "../../../ports/rollouts";
+import type { SurgeSettings } from "../../../ports/pods";
 import { readDownServers } from "./readDownServers";
 import { tryEvictions } from "../../../drain/evictions/tryEvictions";
 import { gatherRisks } from "../../../drain/podRisks";
@@ -21,6 +21,7 @@ import { rookLayout } from "../../../drain/volumes/rookLayout";
 import { podFaults } from "../../../drain/podFaults";
 import { readBudgets } from "../../../drain/evictions/budgets";
 import { podObstacles } from "../../../drain/podObstacles";
+import { singlePods } from "../../../drain/replacements/surgeObstacles";
 
 /** The time allowed for a pod that is being replaced to become ready. */
 const SETTLING = Duration.seconds(30);
@@ -77,9 +78,7 @@ export async function gatherDisruptionFacts(
     const podFacts = await queryPods(pods, evicted, ports, beforePlan !== undefined);
     const mayShareZone = evicted.length > 1 && hostZones({ inventory, nodes }).size > 0;
     const storageLayout = mayShareZone ? await readStorageLayout(podFacts.budgets, ports) : undefined;
-    const singles = beforePlan
-        ? await ports.rollouts.singles(movablePods({ ...podFacts, faults }), beforePlan.surge)
-        : [];
+    const singles = beforePlan ? await singlePods(ports, movablePods({ ...podFacts, faults }), beforePlan.surge) : [];
     const risks = beforePlan && (await gatherRisks(pods, ports));
     const health = beforePlan && drained.length > 0 ? await ports.health.results() : undefined;
     const drainsIngress = inventory.hosts.some(({ name, ingress }) => ingress && drained.includes(name));
@@ -211,6 +210,6 @@ export async function gatherPodFacts(ports: ClusterPorts, host: string, surge: S
         ports.nodes.list({ withRequests: true }),
         evictable(ports.reads, [host]).then((pods) => queryPods(pods, [host], ports, true)),
     ]);
-    const singles = await ports.rollouts.singles(podFacts.pods, surge);
+    const singles = await singlePods(ports, podFacts.pods, surge);
     return { nodes, ...podFacts, singles };
 }

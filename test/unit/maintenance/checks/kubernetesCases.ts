@@ -18,9 +18,9 @@ export const kubernetesCases: readonly Case[] = [
     {
         check: "run-leftovers",
         when: "a run has left a surged Deployment",
-        change: kubernetes(() => ({ held: ["shop/cart"] })),
+        change: kubernetes(() => ({ held: ["Deployment shop/cart"] })),
         severity: "warning",
-        expected: /minReadySeconds.*`quorate abort`/,
+        expected: /in the middle of a surge.*`quorate abort`/,
     },
     {
         check: "excluded-nodes",

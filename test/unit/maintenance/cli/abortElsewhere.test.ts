@@ -35,7 +35,7 @@ describe("quorate abort on a machine without the run's journal @slow", function 
             text,
         );
         assert.deepEqual(
-            [...world.pods.values()].filter((pod) => pod.isHeld),
+            [...world.pods.values()].filter((pod) => pod.isReleased),
             [],
             text,
         );

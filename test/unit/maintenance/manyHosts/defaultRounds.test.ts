@@ -260,12 +260,12 @@ describe("the rounds of workers, with default options", () => {
             };
             hosts.reboot = (host, ...rest) => (host === "w6" && (waiting.readyAt = 0), reboot(host, ...rest));
         });
-        const { code, text } = await operator.quorate("reboot --host w4,w5,w6 --yes --drain-timeout 60s");
+        const { code, text } = await operator.quorate("reboot --host w4,w5,w6 --yes --drain-timeout 60s --no-surge");
         assert.equal(code, 0, text);
         assert.match(text, /db-0 fits on no other node, so it waits for w6/);
     });
 
-    it("never miss more than 10 of 40 replicas with a PDB of 25%", async () => {
+    it("never miss more than 10 of 40 replicas with a PDB of 25% and --no-surge", async () => {
         const world = withWorkers(3);
         place("db", ...Array.from({ length: 40 }, (_, index) => `w${(index % 3) + 1}`));
         world.budgets = [{ owner: "db", minAvailable: 30 }];
@@ -276,7 +276,7 @@ describe("the rounds of workers, with default options", () => {
                 [...world.pods.values()].filter((pod) => pod.owner === "db" && pod.readyAt > world.now);
             pods.evict = (...args) => evict(...args).finally(() => (most = Math.max(most, missing().length)));
         });
-        const { code, text } = await operator.quorate(`${REBOOT} --sigterm-delay 0s`);
+        const { code, text } = await operator.quorate(`${REBOOT} --sigterm-delay 0s --no-surge`);
         assert.equal(code, 0, text);
         assert.deepEqual([most, world.violations], [10, []]);
     });

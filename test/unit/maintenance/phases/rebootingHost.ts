@@ -143,7 +143,7 @@ export class RebootingHost {
     private podObjects({ node, labels }: ListFilter): object[] {
         const failure = node === this.name ? this.podFailures.shift() : undefined;
         if (failure !== undefined) throw failure;
-        if (labels === undefined) return this.pods.map((pod) => podObject(pod));
+        if (labels?.matchLabels === undefined) return this.pods.map((pod) => podObject(pod));
         const own = this.pods.filter(({ owner }) => owner.endsWith(`/${labels.matchLabels.app}`));
         const owner = own[0]?.owner ?? `Deployment/${labels.matchLabels.app}`;
         const ready = Array.from({ length: this.replicas - this.missing(owner) }, (_, index) => own[index]?.name);
@@ -226,19 +226,10 @@ export class RebootingHost {
                     return this.act(`delete ${pod.name}`);
                 },
                 tryCreate: () => Promise.resolve(undefined),
+                removeHolds: () => Promise.resolve(),
             },
             proxies: { list: () => Promise.resolve([]) },
             services: { movableIngress: () => Promise.resolve([]), loadBalanced: () => Promise.resolve([]) },
-            rollouts: {
-                singles: (pods: readonly EvictablePod[]) =>
-                    Promise.resolve(pods.map((pod) => ({ ...pod, obstacle: "" }))),
-                unfinished: () => Promise.resolve([]),
-                abandoned: () => Promise.resolve([]),
-                starting: () => Promise.resolve([]),
-                restart: ({ name }: EvictablePod) => this.act(`restart ${name}`),
-                release: () => Promise.resolve(),
-                revert: ({ name }: EvictablePod) => this.act(`revert ${name}`),
-            },
             etcd: {
                 moveLeaderAway: (host: string) => {
                     const failure = this.etcdFailures.shift();

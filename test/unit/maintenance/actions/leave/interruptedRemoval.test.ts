@@ -85,7 +85,7 @@ class Updates {
             [],
         );
         assert.deepEqual(
-            [...world.pods.values()].filter((pod) => pod.isHeld),
+            [...world.pods.values()].filter((pod) => pod.isReleased),
             [],
         );
         // The timers of a VIP move delete its forwarding rules.

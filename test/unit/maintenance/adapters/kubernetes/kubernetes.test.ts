@@ -53,6 +53,7 @@ const ANSWERS: Responses = {
             ],
         },
     },
+    "/api/v1/pods": { body: { items: [] } },
     "/apis/apps/v1/deployments": { body: { items: [] } },
     "/apis/apps/v1/namespaces/kube-system/deployments": {
         body: {

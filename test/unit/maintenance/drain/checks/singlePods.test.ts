@@ -3,7 +3,7 @@ import type { PlanOptions } from "../../../../../maintenance/actions/reboot/plan
 import { checkedReboot } from "../../../../fakes/checkedPlans";
 import { REBOOT } from "../../../../../maintenance/actions/reboot/reboot";
 import { impactOf } from "../../../../../maintenance/drain/checks/impact";
-import type { SinglePod } from "../../../../../maintenance/ports/rollouts";
+import type { SinglePod } from "../../../../../maintenance/ports/pods";
 import { planSchema } from "../../../../../maintenance/engine/plan";
 import { planText } from "../../../../../maintenance/rolling/planText";
 import { samplePod, sampleDisruptionFacts } from "../../checks/disruption/sampleDisruptionFacts";

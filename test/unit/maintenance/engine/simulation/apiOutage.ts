@@ -2,18 +2,7 @@ import type { ClusterPorts } from "../../../../../maintenance/ports/clusterPorts
 import type { World } from "./world";
 import { isMemberUp, isOnly, isReady, isUp } from "./worldRules";
 
-const API_PORTS = [
-    "reads",
-    "nodes",
-    "pods",
-    "rollouts",
-    "services",
-    "health",
-    "leaders",
-    "lease",
-    "mirror",
-    "faultRecord",
-];
+const API_PORTS = ["reads", "nodes", "pods", "services", "health", "leaders", "lease", "mirror", "faultRecord"];
 
 function hasQuorum(world: World): boolean {
     const members = [...world.hosts.values()].filter(({ isMember }) => isMember);

@@ -29,6 +29,11 @@ export function assertNothingLeft(world: World): void {
     );
     assert.deepEqual(names(hosts.filter(({ host }) => isKeepalivedStopped(world, host.name))), [], "keepalived");
     assert.deepEqual([...world.apiDrained], [], "API server drained");
+    assert.deepEqual(
+        [...world.pods.values()].filter(({ isReleased }) => isReleased),
+        [],
+        "released",
+    );
     assert.ok(!world.isForwarding, "forwarding rule");
     assert.equal(world.mirror, undefined, "mirror");
 }

@@ -99,8 +99,8 @@ describe("a simulated rolling reboot @simulation", () => {
         assertNothingBroken(world);
         assertAllBooted(world, plan);
         for (const owner of world.singles) {
-            // Each host is cordoned once, so hosts that are cordoned at two restarts belong to one batch.
-            const cordoned = world.restarts.filter((restart) => restart.owner === owner).flatMap((one) => one.cordoned);
+            // Each host is cordoned once, so hosts that are cordoned at two releases belong to one batch.
+            const cordoned = world.surges.filter((surge) => surge.owner === owner).flatMap((one) => one.cordoned);
             assert.deepEqual(cordoned, [...new Set(cordoned)], owner);
         }
     });

@@ -1,8 +1,7 @@
 import type { SimHost, SimPod, World } from "./world";
-import { healthyPods, isReady } from "./worldRules";
+import { isReady } from "./worldRules";
 
 const POD_START_MILLISECONDS = 3000;
-const HOLD_MILLISECONDS = 120_000;
 
 /** The UID of a replica's present pod. */
 export function uidOf({ uid, replaced }: SimPod): string {
@@ -21,11 +20,16 @@ export function replicaOf(world: World, uid: string): SimPod | undefined {
 
 /** The replica whose present pod has this UID; undefined if that pod is gone. */
 export function presentPod(world: World, uid: string): SimPod | undefined {
-    const pod = replicaOf(world, uid);
+    const pod = world.pods.get(releasedKey(uid)) ?? replicaOf(world, uid);
     return pod && uidOf(pod) === uid ? pod : undefined;
 }
 
-/** The replicas of a workload. */
+/** Where the world keeps a released pod. */
+export function releasedKey(uid: string): string {
+    return `${uid} released`;
+}
+
+/** The pods of a workload. */
 export function podsOf(world: World, owner: string): SimPod[] {
     return [...world.pods.values()].filter((pod) => pod.owner === owner);
 }
@@ -47,22 +51,18 @@ export function schedule(world: World, pod: SimPod): void {
     pod.readyAt = world.now + POD_START_MILLISECONDS;
 }
 
-/** Deletes a replica's pod. Its ReplicaSet or StatefulSet creates the next one at once. */
+/** Deletes a pod. Unless it was released, its ReplicaSet or StatefulSet creates the next one at once. */
 export function replace(world: World, pod: SimPod): void {
+    if (pod.isReleased) {
+        world.pods.delete(releasedKey(uidOf(pod)));
+        return void Object.assign(world.pods.get(pod.uid) ?? {}, { evictedFrom: pod.node });
+    }
     pod.evictedFrom = pod.node;
     pod.replaced = (pod.replaced ?? 0) + 1;
     schedule(world, pod);
 }
 
-/** Runs the controllers up to now: pending pods are scheduled, and old pods stop once their replacements are ready. */
+/** Runs the scheduler up to now. */
 export function settle(world: World): void {
-    const surged = new Map<string, SimPod[]>();
-    for (const pod of world.pods.values()) {
-        if (pod.node === undefined) schedule(world, pod);
-        if (world.singles.has(pod.owner)) surged.set(pod.owner, [...(surged.get(pod.owner) ?? []), pod]);
-    }
-    for (const [owner, pods] of surged) {
-        const isHeld = pods[0]?.isHeld && world.now < (pods[1]?.readyAt ?? 0) + HOLD_MILLISECONDS;
-        if (pods.length > 1 && healthyPods(world, owner) === pods.length && !isHeld) world.pods.delete(pods[0]!.uid);
-    }
+    for (const pod of world.pods.values()) if (pod.node === undefined) schedule(world, pod);
 }

@@ -15,11 +15,13 @@ export const DAEMON = "daemon";
 export function podObject(world: World, pod: SimPod, isReady: boolean) {
     const { owner, namespace = "default", node, kind } = pod;
     const controller = kind === "StatefulSet" ? ownedBy(kind, owner) : ownedBy("ReplicaSet", `${owner}-${REVISION}`);
-    const revision = kind === "StatefulSet" ? "controller-revision-hash" : "pod-template-hash";
+    const hash = pod.isReleased ? "quorate.dev/released" : "pod-template-hash";
+    const revision = kind === "StatefulSet" ? "controller-revision-hash" : hash;
+    const ownerReferences = pod.isReleased ? [{ ...ownedBy("Deployment", owner)[0], controller: false }] : controller;
     const first = pod.storage && !hasClaim(pod) && { "quorate.dev/drain": "storage-first" };
     const labels = { ...pod.labels, ...first, [WORKLOAD]: owner, [revision]: REVISION };
     return {
-        metadata: { namespace, name: nameOf(pod), uid: uidOf(pod), labels, ownerReferences: controller },
+        metadata: { namespace, name: nameOf(pod), uid: uidOf(pod), labels, ownerReferences },
         spec: { ...podSpec(world, pod), ...(node !== undefined && { nodeName: node }) },
         status: node === undefined ? { phase: "Pending" } : running(isReady),
     };
@@ -92,12 +94,13 @@ function selectorOf(owner: string) {
 export function workloadObject(world: World, pods: readonly SimPod[], ready: number) {
     const { owner, namespace = "default", kind = "Deployment" } = pods[0]!;
     const selector = selectorOf(owner);
-    const strategy = kind === "Deployment" && { strategy: { rollingUpdate: { maxUnavailable: 1 } } };
+    const rollingUpdate = { maxUnavailable: 1, maxSurge: pods.length > 1 ? world.maxSurge : undefined };
+    const strategy = kind === "Deployment" && { strategy: { rollingUpdate } };
     const template = { metadata: { labels: selector.matchLabels }, spec: podSpec(world, pods[0]!) };
     return {
         kind,
         metadata: { namespace, name: owner, uid: `${kind}/${owner}`, generation: 1 },
-        spec: { replicas: world.singles.has(owner) ? 1 : pods.length, selector, template, ...strategy },
+        spec: { replicas: pods.length, selector, template, ...strategy },
         status: { observedGeneration: 1, replicas: pods.length, readyReplicas: ready, availableReplicas: ready },
     };
 }

@@ -1,12 +1,12 @@
 import type { EvictablePod, EvictionResult } from "../../../../../maintenance/ports/pods";
 import type { Random } from "./random";
-import { presentPod, replace } from "./simControllers";
+import { podsOf, presentPod, releasedKey, replace } from "./simControllers";
 import { DAEMON } from "./simObjects";
 import type { Request } from "./simPorts";
 import { isSelected } from "./simReads";
 import type { SimStore } from "./simStore";
 import type { World } from "./world";
-import { brokenByEviction, brokenByLoss, isKubeletOffline } from "./worldRules";
+import { brokenByEviction, brokenByLoss, isKubeletOffline, isServing } from "./worldRules";
 
 /** The simulated changes of pods, as the API server makes them. */
 export function podChanges(world: World, store: SimStore, random: Random, request: Request) {
@@ -20,7 +20,7 @@ export function podChanges(world: World, store: SimStore, random: Random, reques
             if (random.chance(world.denials))
                 return { kind: "blocked", budget: "", reason: "a webhook denied the request" };
             const pod = presentPod(world, uid)!;
-            if (world.surge && world.singles.has(pod.owner))
+            if (world.surge && world.singles.has(pod.owner) && !pod.isReleased)
                 world.violations.push(`the only pod of ${pod.owner} was evicted, though a new one could come first`);
             world.violations.push(...brokenByEviction(world, pod), ...brokenByLoss(world, pod));
             replace(world, pod);
@@ -32,6 +32,29 @@ export function podChanges(world: World, store: SimStore, random: Random, reques
             world.violations.push(...brokenByLoss(world, pod));
             replace(world, pod);
         }),
+        release: request(({ uid }, { dryRun }) => {
+            const pod = presentPod(world, uid);
+            if (dryRun || pod === undefined || pod.isReleased) return;
+            const cordoned = [...world.hosts.values()].filter(({ cordonedBy }) => cordonedBy !== undefined);
+            world.surges.push({ owner: pod.owner, cordoned: cordoned.map(({ host }) => host.name) });
+            world.pods.set(releasedKey(uid), { ...pod, evictedFrom: undefined, isReleased: true });
+            replace(world, pod);
+            delete pod.evictedFrom;
+        }),
+        takeBack: request(({ uid }) => {
+            const { isReleased, ...pod } = presentPod(world, uid) ?? {};
+            if (!isReleased) return;
+            world.pods.delete(releasedKey(uid));
+            // The ReplicaSet deletes a pod that is not ready, or else the replacement.
+            const unready = podsOf(world, pod.owner).filter(
+                ({ node, readyAt, isReleased }) => !isReleased && !isServing(world, node, readyAt),
+            );
+            const own = world.pods.get(pod.uid);
+            if (unready.length > 0 && !unready.includes(own))
+                Object.assign(unready[0], { node: own.node, readyAt: own.readyAt });
+            world.pods.set(pod.uid, pod);
+        }),
+        removeHolds: request(() => undefined),
         tryCreate: request(() => undefined),
         markUnready: request(({ uid, node }, { dryRun }) => {
             const host = world.hosts.get(node)!;

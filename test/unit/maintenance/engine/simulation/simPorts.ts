@@ -14,7 +14,6 @@ import { boot, INGRESS_MILLISECONDS, outOfService, power, READY_MILLISECONDS, tu
 import { simReads } from "./simReads";
 import { withReleases } from "./simReleases";
 import { withRotation } from "./simRotation";
-import { rollouts } from "./simRollouts";
 import { SimStore } from "./simStore";
 import { ALLOCATABLE, POD_REQUESTS, type SimHost, type SimPod, type World } from "./world";
 import {
@@ -101,7 +100,6 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
         nodes: nodes(world, request),
         reads,
         pods: podChanges(world, store, random, request),
-        rollouts: rollouts(world, request),
         proxies: { list: () => Promise.resolve([]) },
         services: { movableIngress: () => Promise.resolve([]), loadBalanced: () => Promise.resolve([]) },
         health: {

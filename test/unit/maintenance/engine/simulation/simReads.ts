@@ -37,8 +37,8 @@ function indexOf(all: readonly object[], key: string): Map<string, object[]> {
     return (indexes.get(all)![key] ??= Map.groupBy(all, FIELDS[key]));
 }
 
-/** Whether a selector matches an object. No simulated selector has expressions. */
-export function isSelected({ matchLabels = {} }, { metadata }): boolean {
+/** Whether a selector matches an object. The only operator of an expression is `Exists`. */
+export function isSelected({ matchLabels = {}, matchExpressions = [] }, { metadata }): boolean {
     for (const key in matchLabels) if (metadata.labels?.[key] !== matchLabels[key]) return false;
-    return true;
+    return matchExpressions.every(({ key }) => metadata.labels?.[key] !== undefined);
 }

@@ -80,7 +80,7 @@ export class SimStore {
     private listBudgets(): readonly object[] {
         const declared = this.world.budgets.map((budget) => {
             const { namespace = "default", states = [], ready = 0 } = this.workloads.get(budget.owner) ?? {};
-            return budgetObject(budget, namespace, states.length, ready);
+            return budgetObject(budget, namespace, states.filter(({ pod }) => !pod?.isReleased).length, ready);
         });
         return [...(this.world.rook?.budgets() ?? []), ...declared];
     }
@@ -120,9 +120,11 @@ function replicaState(world: World, pod: SimPod, known: PodState | undefined): P
 
 function workloadOf(world: World, name: string, states: readonly PodState[]): Workload {
     const { namespace } = states[0]!.object.metadata;
-    const pods = states.flatMap(({ pod }) => pod ?? []);
+    const controlled = states.filter(({ pod }) => pod && !pod.isReleased);
+    const pods = controlled.map(({ pod }) => pod!);
     const ready = states.filter(({ isReady }) => isReady).length;
-    const owners = pods.length > 0 ? [workloadObject(world, pods, ready)] : [];
+    const owners =
+        pods.length > 0 ? [workloadObject(world, pods, controlled.filter(({ isReady }) => isReady).length)] : [];
     const deployments = owners.filter(({ kind }) => kind === "Deployment");
     const objects = {
         "apps/v1/deployments": deployments,

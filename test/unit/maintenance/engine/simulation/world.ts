@@ -98,6 +98,8 @@ export interface SimPod {
     /** The node of its previous pod. */
     evictedFrom?: string;
     readyAt: number;
+    /** It is no replica, but the previous pod of one, which has been released from its ReplicaSet. */
+    readonly isReleased?: true;
 }
 
 export interface SimBudget {
@@ -117,16 +119,18 @@ export interface World {
     readonly budgets: readonly SimBudget[];
     /** The workloads that declare a spread over nodes, each with whether the scheduler follows it. */
     readonly spread?: ReadonlyMap<string, boolean>;
-    /** Whether runs surge single-replica pods. */
+    /** Whether runs start replacements first. */
     readonly surge: boolean;
+    /** Of each Deployment with several replicas; by default 25%. */
+    readonly maxSurge?: number;
     /** Whether each node runs a DaemonSet's pod behind one Service. */
     readonly hasDaemonSet?: boolean;
     /** Makes those pods static pods. */
     readonly areStatic?: boolean;
     /** The workloads that have a single replica. */
     readonly singles: ReadonlySet<string>;
-    /** The rollout restarts of those workloads, in order, each with the hosts that were cordoned at the time. */
-    readonly restarts: { readonly owner: string; readonly cordoned: readonly string[] }[];
+    /** The releases of pods, in order, each with the hosts that were cordoned at the time. */
+    readonly surges: { readonly owner: string; readonly cordoned: readonly string[] }[];
     /** The administrative state of each ingress server, by `balancer/host`. */
     readonly ingress: Map<string, ServerAdminState>;
     /** Hosts whose API server gets no new connections. */
@@ -206,7 +210,7 @@ export function idleWorld(inventory: ClusterInventory): World {
         budgets: [],
         surge: false,
         singles: new Set(),
-        restarts: [],
+        surges: [],
         ingress: new Map(ingress),
         apiDrained: new Set(),
         now: START,

@@ -98,11 +98,12 @@ export function brokenByEviction(world: World, pod: SimPod): string[] {
         degradedCopies(world).find((other) => other.namespace === namespace && (other.domain ?? other.uid) !== domain);
     if (degraded) return [`${uid} evicted while ${degraded.uid} is degraded`];
     if (!isServing(world, node, readyAt)) return [];
-    const all = [...world.pods.values()].filter((other) => other.owner === owner).length;
+    const all = [...world.pods.values()].filter((other) => other.owner === owner && !other.isReleased).length;
     const healthy = healthyPods(world, owner);
+    if (pod.isReleased) return healthy > all ? [] : [`${uid} evicted before its replacement was ready`];
     const budget = pod.storage ? undefined : world.budgets.find((each) => each.owner === owner);
     if (budget !== undefined && healthy > Math.max(1, budget.minAvailable)) return [];
-    return healthy === all ? [] : [`${uid} evicted while ${owner} has ${healthy} of ${all} pods`];
+    return healthy >= all ? [] : [`${uid} evicted while ${owner} has ${healthy} of ${all} pods`];
 }
 
 /**

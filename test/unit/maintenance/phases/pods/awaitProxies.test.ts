@@ -46,7 +46,7 @@ function cluster(...nodes: readonly Proxy[]) {
         host.evictions = leave;
         const { scope } = host;
         scope.ports.proxies = proxies;
-        scope.ports.rollouts.restart = async () => void leave();
+        scope.ports.pods.removeHolds = async () => void leave();
         for (const phase of phases) await phase.run(scope);
         return { waited, warnings: host.warnings.join("\n"), reports: host.reports };
     }

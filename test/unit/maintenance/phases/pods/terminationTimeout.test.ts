@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
 import type { EvictablePod } from "../../../../../maintenance/ports/pods";
 import { evictRest, evictStorage } from "../../../../../maintenance/phases/pods/drainPhases";
-import { surge } from "../../../../../maintenance/phases/pods/surge";
 import { RebootingHost } from "../rebootingHost";
-import { changeObjects } from "../../../../fakes/memoryReads";
 
 /** A host with a drain timeout of 60 s, whose pods all terminate this long after their eviction. */
 function hostWithPods(endAfter: number, ...pods: Partial<EvictablePod>[]): RebootingHost {
@@ -57,23 +55,5 @@ describe("a pod whose grace period is longer than the drain timeout", () => {
         host.missing = () => 1;
         await assert.rejects(evictRest.run(host.scope), /is not safe to evict/);
         assert.equal(host.clock.monotonic(), 60_000);
-    });
-
-    it("may also use it after a rollout has created the new pod", async () => {
-        const host = hostWithPods(100, { graceSeconds: 90, owner: "Deployment/db" });
-        await surge.run(host.scope);
-        assert.equal(host.clock.monotonic(), 100_000);
-    });
-
-    it("is queried again if an API server does not respond", async () => {
-        for (const failing of [1, 2, 3, 4]) {
-            const host = hostWithPods(100, { graceSeconds: 90, owner: "Deployment/db" });
-            let queries = 0;
-            changeObjects(host.reads, "v1/pods", (pods, { node }) =>
-                node === "w1" && ++queries === failing ? Promise.reject(new Error("connection refused")) : pods,
-            );
-            await surge.run(host.scope);
-            assert.ok(queries > failing);
-        }
     });
 });

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
+import { changeObjects, patchPods } from "../../../../fakes/memoryReads";
 import { Operator } from "./operator";
 import { SimProber } from "./simProber";
 
@@ -57,6 +58,28 @@ describe("an outage that the plan has announced @slow", () => {
         assert.match(await exits(0, "reboot --role worker"), /\nAnnounced outage: Deployment default\/db was down/);
     });
 
+    it("covers the reboot if the replacement tolerates the cordon, and is back on the host", async () => {
+        const pod = { uid: "db", owner: "db", storage: false, node: "w1", readyAt: 0 };
+        world.pods.set("db", pod);
+        const isOwn = ({ metadata }) => metadata.name.startsWith("db");
+        const spec = { tolerations: [{ operator: "Exists" }] };
+        operator.inject(({ reads, pods }) => {
+            patchPods(reads, (each) => isOwn(each) && { spec });
+            changeObjects(reads, "v1/services", () => []);
+            const { evict } = pods;
+            pods.evict = (...args) =>
+                evict(...args).finally(async () => {
+                    pod.node = "w1";
+                    mock.timers.tick(1000);
+                    await new Promise(setImmediate);
+                });
+        });
+        before("nodes", "volumesAttached", () => mock.timers.tick(1000));
+        before("hosts", "reboot", () => ((world.now += 1000), prober.send(1), (world.now += 6000)));
+        failDuring("w1");
+        await exits(0, `reboot --host w1 ${APPLICATION}`);
+    });
+
     describe("in case a surge fails", () => {
         beforeEach(() => {
             world.pods.delete("db");
@@ -65,7 +88,9 @@ describe("an outage that the plan has announced @slow", () => {
         });
 
         it("does not stop the run if the pod is evicted", async () => {
-            operator.inject(({ rollouts }) => (rollouts.restart = async () => "denied by a webhook"));
+            operator.inject(
+                ({ pods }) => (pods.release = async (_, { dryRun }) => (dryRun ? undefined : "denied by a webhook")),
+            );
             operator.inject(({ pods }) => {
                 const { evict } = pods;
                 pods.evict = async (pod, options) => {
@@ -84,7 +109,11 @@ describe("an outage that the plan has announced @slow", () => {
         });
 
         it("excuses no failure if the surge succeeds", async () => {
-            before("rollouts", "restart", () => (mock.timers.tick(1000), prober.send(30, { ok: false })));
+            before(
+                "pods",
+                "release",
+                (_, { dryRun }) => dryRun || (mock.timers.tick(1000), prober.send(30, { ok: false })),
+            );
             assert.doesNotMatch(await exits(4, REBOOT), /Announced outage/);
         });
     });

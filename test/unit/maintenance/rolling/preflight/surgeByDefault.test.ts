@@ -1,41 +1,40 @@
 import assert from "node:assert/strict";
 import { Operator } from "./operator";
+import { changeObjects } from "../../../../fakes/memoryReads";
 
 describe("a Deployment's only pod, through the commands", () => {
-    let operator, world, asked;
+    let operator, world;
     beforeEach(() => {
         operator = new Operator();
         world = Object.assign(operator.world, { singles: new Set(["web"]) });
         world.pods.set("web-0", { uid: "web-0", owner: "web", storage: false, node: "w1", readyAt: 0 });
-        asked = [];
-        operator.inject(({ rollouts }) => {
-            const { singles } = rollouts;
-            rollouts.singles = (pods, settings) => (asked.push(settings?.surgeShared ?? false), singles(pods));
-        });
     });
     afterEach(() => operator.close());
+    const isSurged = () => world.surges.some(({ owner }) => owner === "web");
 
     for (const command of ["reboot --role worker", "drain w1", "upgrade --packages all --host w1 --reboot always"]) {
-        it(`is surged by ${command}, and never evicted`, async () => {
+        it(`is surged by ${command}, and never down`, async () => {
             world.surge = true;
             const { code, text } = await operator.quorate(`${command} --yes`);
             assert.equal(code, 0, text);
             assert.match(text, /New pod first: Deployment default\/web on w1/);
             assert.doesNotMatch(text, /Down while/);
-            assert.deepEqual([world.violations, world.pods.has("web-0")], [[], false]);
-            assert.deepEqual([...new Set(asked)], [false]);
+            assert.deepEqual([world.violations, isSurged()], [[], true]);
         });
 
-        it(`may share a volume with its replacement in ${command} --surge`, async () => {
+        it(`may share a volume with its replacement only in ${command} --surge`, async () => {
+            world.pods.get("web-0").volume = { kind: "hostPath", path: "/mnt/nas", files: 0 };
+            const { text } = await operator.quorate(`${command} --dry-run`);
+            assert.match(text, /cannot surge, because it writes to the volume files/);
             assert.equal((await operator.quorate(`${command} --yes --surge`)).code, 0);
-            assert.deepEqual([[...new Set(asked)], world.pods.has("web-0")], [[true], false]);
+            assert.ok(isSurged());
         });
 
         it(`is evicted by ${command} --no-surge, whose plan announces the outage`, async () => {
             const { code, text } = await operator.quorate(`${command} --yes --no-surge`);
             assert.equal(code, 0, text);
             assert.match(text, /Down while its only ready pod moves.*\n.*default\/web/);
-            assert.deepEqual(world.restarts, []);
+            assert.deepEqual(world.surges, []);
         });
     }
 
@@ -49,13 +48,10 @@ describe("a Deployment's only pod, through the commands", () => {
     });
 
     it("moves like any other only pod if it cannot surge, and the plan says why", async () => {
-        operator.inject(({ rollouts }) => {
-            const { singles } = rollouts;
-            rollouts.singles = async (pods) => (await singles(pods)).map((pod) => ({ ...pod, obstacle: "is paused" }));
-        });
+        operator.inject(({ reads }) => changeObjects(reads, "v1/services", () => []));
         const { code, text } = await operator.quorate("reboot --role worker --yes");
         assert.equal(code, 0, text);
-        assert.match(text, /default\/web on w1: cannot surge, because it is paused/);
-        assert.deepEqual(world.restarts, []);
+        assert.match(text, /default\/web on w1: cannot surge, because it is behind no Service/);
+        assert.ok(!isSurged());
     });
 });

@@ -36,16 +36,14 @@ describe("the facts before a reboot", () => {
     });
 
     it("name the single-replica pods before a plan", async () => {
-        const { world, ports, gather, beforePlan } = setUp();
+        const { world, gather, beforePlan } = setUp();
         world.pods.set("a-1", { uid: "a-1", owner: "a", storage: false, node: "w1", readyAt: 0 });
-        ports.rollouts.singles = (pods) =>
-            Promise.resolve(pods.map(({ name, ...pod }) => ({ ...pod, name, obstacle: `is asked for ${name}` })));
         const drained = ["w1"];
         assert.deepEqual((await gather({ drained })).singles, []);
         const { singles } = await gather({ drained, beforePlan });
         assert.deepEqual(
-            singles.map(({ obstacle }) => obstacle),
-            ["is asked for a-1"],
+            singles.map(({ name, obstacle }) => [name, obstacle]),
+            [["a-1", ""]],
         );
     });
 

@@ -1,0 +1,119 @@
+import type { V1Pod } from "@kubernetes/client-node";
+import { Duration } from "../../../model/duration";
+import { DeadlineError } from "../../base/until";
+import { ownerLabel, releasedFrom, wantedPods } from "../../drain/objects/podOwners";
+import { surgeObstacle } from "../../drain/replacements/surgeObstacles";
+import { type SurgeState, surgeState, waitsForLease } from "../../drain/replacements/surgeState";
+import type { EvictablePod } from "../../ports/pods";
+import type { HostScope } from "../hostScope";
+import { awaitNonePending } from "../waits";
+import { workloadOf } from "../workloadRecord";
+
+// A pod that is released from its ReplicaSet keeps serving, because its Services, NetworkPolicies and PDB still select
+// it, while the ReplicaSet starts a replacement. The Deployment is not edited, so no controller has anything to revert.
+
+/** The scheduler's longest back-off. */
+const NO_ROOM_MILLISECONDS = 10_000;
+/** How long a running replacement may be unready before it is taken to wait for the old pod's Lease. */
+const LEASE_MILLISECONDS = 30_000;
+
+/** Whether to release a workload's pods, of which this is one. @throws if the API cannot be read */
+export async function canReplaceFirst(scope: HostScope, pod: EvictablePod): Promise<boolean> {
+    const { ports, settings } = scope;
+    const { bound, readyBefore } = workloadOf(scope, pod);
+    if (bound.length > 0 || readyBefore === 0 || (await surgeObstacle(ports.reads, pod, settings)) !== "") return false;
+    // A PDB that forbids the eviction of one of several replicas is meant to stop the drain.
+    return (
+        (await wantedPods(ports.reads, pod)) === 1 || (await ports.pods.evict(pod, { dryRun: true })).kind === "evicted"
+    );
+}
+
+/** What the caller does with the pods of {@link replaceFirst}. */
+export interface Replacing {
+    /** The pause between two polls. */
+    readonly interval?: Duration;
+    /** The Deployment can do without this released pod. */
+    onSpare(pod: EvictablePod): void;
+    /** Whether to return now, and leave the released pods to a rollback. */
+    isStopped?(): boolean;
+    /** Why a replacement that has not become ready yet is not wanted, as a clause. */
+    rejects?(replacement: V1Pod): string | undefined;
+}
+
+/**
+ * Releases these pods of one Deployment, as many at once as its `maxSurge` allows across the batch, until each is spare.
+ * It acts on what it reads in each poll, so it continues an interrupted attempt, and follows a rollout or an autoscaler.
+ * @returns why the remaining pods were taken back, as a clause about the Deployment; undefined if there are none
+ * @throws DeadlineError if no pod of the Deployment has become spare for the drain timeout; pods stay released then
+ */
+export async function replaceFirst(
+    scope: HostScope,
+    pods: readonly [EvictablePod, ...EvictablePod[]],
+    { interval, onSpare, isStopped, rejects }: Replacing,
+): Promise<string | undefined> {
+    const { ports, settings, batch, spares } = scope;
+    const [first] = pods;
+    const workload = { ...first, readyBefore: workloadOf(scope, first).readyBefore };
+    const leaving = () => spares.leftBefore(first);
+    const stalled = stallWatch(scope);
+    let left: readonly EvictablePod[] = pods;
+    let why: string | undefined;
+    let isEvicting = false;
+
+    /** @returns what the remaining pods wait for */
+    const poll = async (): Promise<string[]> => {
+        const state = await surgeState(ports.reads, workload, batch, leaving);
+        left = left.filter(({ uid }) => state?.pods.has(uid) && !isStopped?.());
+        if (state === undefined) return [];
+        isEvicting = [...leaving()].some((uid) => releasedFrom(state.pods.get(uid) ?? {}));
+        const released = left.filter(({ uid }) => releasedFrom(state.pods.get(uid) ?? {}));
+        for (const pod of released) {
+            if (state.availableWithout(pod.uid) < state.required) continue;
+            spares.noteLeaving(pod);
+            left = left.filter((each) => each !== pod);
+            onSpare({ ...pod, isSpare: true });
+        }
+        const waiting = left.find((pod) => released.includes(pod));
+        if (waiting !== undefined)
+            why ??= (state.starting && rejects?.(state.starting)) ?? (await stalled(state, waiting));
+        for (const pod of left.filter((each) => !released.includes(each)).slice(0, Math.max(0, state.room))) {
+            const denial = why === undefined && (await ports.pods.release(pod, { dryRun: false }));
+            if (denial) why = `denies a patch of its pod (${denial})`;
+        }
+        if (why === undefined) return left.map((pod) => `${ownerLabel(pod)} has no ready replacement for ${pod.name}`);
+        for (const pod of left) await ports.pods.takeBack(pod);
+        left = [];
+        return [];
+    };
+
+    while (left.length > 0) {
+        const before = leaving().size;
+        await awaitNonePending(scope, {
+            what: `the replacements of the pods on ${scope.host.name}`,
+            deadline: settings.deadlines.drain,
+            ...(interval && { interval }),
+            // Progress on any host of the batch restarts the timeout.
+            missing: () => spares.take(first, poll).then((missing) => (leaving().size > before ? [] : missing)),
+        }).catch((error: unknown) => {
+            // A spare pod takes up room until its eviction, which has its own timeouts.
+            if (!(error instanceof DeadlineError && isEvicting)) throw error;
+            isEvicting = false;
+        });
+    }
+    return why;
+}
+
+/** Returns a function that says why waiting for the replacement of a released pod is of no use, once that has lasted. */
+function stallWatch({ ports: { reads, clock } }: HostScope) {
+    let [crowdedSince, startingSince] = [Infinity, Infinity];
+    return async ({ pods, noRoom, starting, required }: SurgeState, old: EvictablePod): Promise<string | undefined> => {
+        const now = clock.monotonic();
+        crowdedSince = noRoom === undefined ? Infinity : Math.min(crowdedSince, now);
+        if (now - crowdedSince >= NO_ROOM_MILLISECONDS) return noRoom;
+        startingSince = starting?.status?.phase === "Running" ? Math.min(startingSince, now) : Infinity;
+        if (starting === undefined || required > 1 || now - startingSince < LEASE_MILLISECONDS) return undefined;
+        startingSince = now;
+        const isWaiting = await waitsForLease(reads, pods.get(old.uid) ?? {}, starting);
+        return isWaiting ? "has a new pod that is not ready while the old one holds a Lease" : undefined;
+    };
+}
