@@ -22,13 +22,13 @@ function withLocalService(world, ports) {
 describe("a killed run of commit 4e8aa270", () => {
     const { finish, lastOutput } = storedRuns();
 
-    for (const [name, restarts] of Object.entries({ "reboot-surge": ["shop"], "reboot-no-surge": [] })) {
+    for (const [name, surged] of Object.entries({ "reboot-surge": ["shop"], "reboot-no-surge": [] })) {
         it(`surges a single replica only if its plan did: ${name} @simulation`, () =>
             afterEachKill(`${name}-4e8aa270`, async (world, prefix) => {
                 await finish(world, prefix, executePlan);
                 assert.deepEqual(
-                    world.surges.map(({ owner }) => owner),
-                    restarts,
+                    world.surges.map(({ owner }) => owner).filter((owner) => world.singles.has(owner)),
+                    surged,
                 );
             }));
     }

@@ -52,6 +52,7 @@ export function worldAt({ inventory, worlds }, entry: number): World {
         hosts: world.hosts,
         pods: new Map(Object.entries(stored.pods)),
         singles: new Set(stored.singles),
+        surges: stored.restarts ?? [],
         ingress: new Map(Object.entries(stored.ingress)),
         apiDrained: new Set(stored.apiDrained),
         lease: stored.lease && {

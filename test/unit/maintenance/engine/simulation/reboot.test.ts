@@ -151,7 +151,7 @@ describe("a simulated rolling reboot @simulation", () => {
             world.now += 200_000;
             const holder = holderText({ user: "bob", machine: "other", pid: 1, runId: "run-2" });
             world.lease = { ...world.lease!, holder, resourceVersion: "thief" };
-            // Controllers have also continued. A rollout that was requested earlier and finishes now is not our change.
+            // Controllers have also continued. A pod that is scheduled now is not our change.
             settle(world);
             before = changeable(world);
         };

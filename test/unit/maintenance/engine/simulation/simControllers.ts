@@ -48,7 +48,7 @@ export function schedule(world: World, pod: SimPod): void {
         podsOf(world, pod.owner).filter((one) => one !== pod && one.node === host.name).length;
     if (world.spread?.get(pod.owner)) open.sort((one, other) => siblings(one) - siblings(other));
     pod.node = (open.find(({ avoided }) => !avoided) ?? open[0])?.host.name;
-    pod.readyAt = world.now + POD_START_MILLISECONDS;
+    if (pod.node !== undefined) pod.readyAt = world.now + POD_START_MILLISECONDS;
 }
 
 /** Deletes a pod. Unless it was released, its ReplicaSet or StatefulSet creates the next one at once. */

@@ -52,7 +52,7 @@ export function podChanges(world: World, store: SimStore, random: Random, reques
             const own = world.pods.get(pod.uid);
             if (unready.length > 0 && !unready.includes(own))
                 Object.assign(unready[0], { node: own.node, readyAt: own.readyAt });
-            world.pods.set(pod.uid, pod);
+            Object.assign(own, { replaced: undefined }, pod);
         }),
         removeHolds: request(() => undefined),
         tryCreate: request(() => undefined),
