@@ -33,8 +33,9 @@ const observations = new WeakMap<ProxyControl, Observations>();
 /**
  * Waits until every kube-proxy follows changes of endpoints. After an API outage it reconnects with a backoff, and routes to evicted
  * pods until then, although it is ready. A proxy that cannot be queried, or never syncs, is a warning.
+ * @param isIdle whether no pod is left to evict, so that a check of any age will do
  */
-export async function awaitProxies(scope: HostScope): Promise<void> {
+export async function awaitProxies(scope: HostScope, isIdle?: () => Promise<boolean>): Promise<void> {
     const { proxies, clock } = scope.ports;
     const seen: Observations = observations.get(proxies) ?? {
         checkedAt: new Map(),
@@ -43,6 +44,7 @@ export async function awaitProxies(scope: HostScope): Promise<void> {
     };
     observations.set(proxies, seen);
     if (clock.monotonic() - (seen.checkedAt.get(scope.host.name) ?? -Infinity) < GATE_VALIDITY.milliseconds) return;
+    if (seen.checkedAt.has(scope.host.name) && (await isIdle?.())) return;
     await (seen.check ??= check(scope, seen).finally(() => (seen.check = undefined)));
     seen.checkedAt.set(scope.host.name, clock.monotonic());
 }

@@ -6,6 +6,7 @@ import { refusePreemptions } from "./preemptions";
 import { namedIn, replacementCauses } from "./replacementCauses";
 import { WaitingPods, type DrainScope } from "./waitingPods";
 import { parseWorkloads, WORKLOADS_NOTE } from "../workloadRecord";
+import { podsThere } from "./evictPods";
 
 /**
  * Wraps a phase that moves pods, so that pods which can only run on this node do not count as missing. If a workload
@@ -13,7 +14,7 @@ import { parseWorkloads, WORKLOADS_NOTE } from "../workloadRecord";
  */
 export function drainStep(run: (scope: DrainScope) => Promise<void>): (scope: HostScope) => Promise<void> {
     return async (scope) => {
-        await awaitProxies(scope);
+        await awaitProxies(scope, async () => (await podsThere(scope)).length === 0);
         const waiting = new WaitingPods(scope);
         try {
             await run({ ...scope, waiting });

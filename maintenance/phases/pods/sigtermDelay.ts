@@ -135,7 +135,9 @@ export class SigtermDelay {
         await clock.pause(Math.max(0, this.restUntil - clock.monotonic()));
         await this.awaitTimedPods();
         const shortest = this.delay.milliseconds + WITHDRAWAL_MILLISECONDS;
-        const longest = Math.min(shortest + JOIN_MILLISECONDS, LONGEST_PAUSE.milliseconds);
+        // Pods become spare one by one, and another pause would cost each latecomer the rest of this one.
+        const slack = this.queue.some(({ pod }) => pod.isSpare) ? Infinity : JOIN_MILLISECONDS;
+        const longest = Math.min(shortest + slack, LONGEST_PAUSE.milliseconds);
         let start = 0;
         const result = await untilOrLast<PauseResult>({
             deadline: PAUSE_TIMEOUT,
