@@ -20,6 +20,7 @@ const podMounting = (source, mountPath = "/data", mount = {}) => ({
 const podWithPort = (more = {}) => ({
     spec: { containers: [{ name: "app", ports: [{ containerPort: 80 }], ...more }] },
 });
+const ON_HOST_PORT = podWithPort({ ports: [{ containerPort: 80, hostPort: 80 }], readinessProbe: {} });
 const ACCEPTING = { disposable: ["shop/*"], policy: "force" };
 const EMPTY_DIR = podMounting({ emptyDir: {} });
 const HOST_PATH = podMounting({ hostPath: { path: "/srv/db" } });
@@ -106,9 +107,10 @@ describe("a plan's forecast of user impact", () => {
             "one replica",
             "Deployment",
             ["w1"],
-            {},
+            ON_HOST_PORT,
             /^down: is evicted; quorate starts the replacement first, except with --no-surge$/,
         ],
+        ["one replica without clients", "Deployment", ["w1"], {}, /^down: cannot surge, .* is behind no Service/],
         ["a custom resource's only pod", "Database", ["w1"], {}, /^down: has no other ready pod$/],
         ["all replicas bound to one node", "Deployment", ["w1", "w1"], { pin: "selector" }, /^down: .*$/],
         ["a node that is not drained", "StatefulSet", ["w3"], EMPTY_DIR, /^$/],
@@ -128,7 +130,7 @@ describe("a plan's forecast of user impact", () => {
 
     it("names a workload whose other replica is broken, and none that is surged", async () => {
         add("Deployment/web", TWO)[1].isBroken = true;
-        add("Deployment/single", ["w1"]);
+        add("Deployment/single", ["w1"], ON_HOST_PORT);
         assert.equal(await effects({ surge: true }), "down: has no other ready pod");
     });
 
