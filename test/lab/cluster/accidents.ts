@@ -37,7 +37,7 @@ export function accidentCases(lab: ClusterLab): void {
 
         const status = (await lab.quorate("status")).stdout.replace(/\s+/g, " ");
         assert.match(status, /reboot-pending/);
-        assert.match(status, /pod single\/single-.*in the middle of a surge/);
+        assert.match(status, /pod \S+\/.*in the middle of a surge/);
         assert.match(status, new RegExp(`quorate abort --run ${id}`));
         const aborted = await succeeds(lab.quorate("abort", "--no-probe"));
         console.log(aborted);

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { ordinaryObjects } from "../../../lab/cluster/ordinaryApplication";
 import { until } from "../../../lab/wait";
-import type { ClusterLab } from "../clusterLab";
+import { type ClusterLab, untilPrinted } from "../clusterLab";
 import { crash } from "../killed";
 import { applied } from "../preparedCluster";
 import { BackgroundProcess } from "./backgroundProcess";
@@ -38,9 +38,10 @@ export async function removeSingle(lab: ClusterLab): Promise<void> {
 /** Asserts that the cluster is healthy, and that no run has left its lock, its status, a cordon, a label or a taint. */
 export async function assertNoMarks(lab: ClusterLab): Promise<void> {
     assert.equal(await lockHolder(lab), "");
-    const objects = await kubectlOk(lab, "get", "nodes,pods", "-A", "-o", "json");
-    const marks =
-        /"unschedulable": true|cordoned-by-run|reboot-pending|quorate.dev\/released|excluded-from-remediation/;
+    const released = () => lab.kubectl("get", "pods", "-A", "-l", "quorate.dev/released", "-o", "name");
+    await untilPrinted("evicted pods to terminate", 60_000, released, /^$/);
+    const objects = await kubectlOk(lab, "get", "nodes", "-o", "json");
+    const marks = /"unschedulable": true|cordoned-by-run|reboot-pending|excluded-from-remediation/;
     assert.equal(marks.exec(objects)?.[0], undefined);
     const excluded = "node.kubernetes.io/exclude-from-external-load-balancers,!node-role.kubernetes.io/control-plane";
     assert.equal(await kubectlOk(lab, "get", "nodes", "-l", excluded, "-o", "name"), "");

@@ -117,7 +117,7 @@ cp /var/tmp/quorate .
         const rebooted = await rebootedBy(async () => {
             await host.root(`systemctl reset-failed; systemctl start --no-block ${PATCH}`);
             // The stopped process stays in its drain while the test checks that and sets the pause.
-            await host.until(`grep -qs '"phase":"evict-rest"' ${RUNS}/journal.ndjson && ${signal("STOP")}`);
+            await host.until(`grep -qs '"phase":"surge"' ${RUNS}/journal.ndjson && ${signal("STOP")}`);
             assert.equal(await cordonedNodes(), `node/${node}`);
             await host.user("quorate pause --for 1h --reason freeze");
             await host.root(signal("KILL"));
