@@ -1,5 +1,6 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import { Duration } from "../../../model/duration";
+import { shortList } from "../../base/shortList";
 import { DeadlineError } from "../../base/until";
 import { ownerLabel, releasedFrom, wantedPods } from "../../drain/objects/podOwners";
 import { surgeObstacle } from "../../drain/replacements/surgeObstacles";
@@ -80,7 +81,8 @@ export async function replaceFirst(
             const denial = why === undefined && (await ports.pods.release(pod, { dryRun: false }));
             if (denial) why = `denies a patch of its pod (${denial})`;
         }
-        if (why === undefined) return left.map((pod) => `${ownerLabel(pod)} has no ready replacement for ${pod.name}`);
+        if (left.length > 0 && why === undefined)
+            return [`${ownerLabel(first)} has no ready replacement for ${shortList(left.map(({ name }) => name))}`];
         for (const pod of left) await ports.pods.takeBack(pod);
         left = [];
         return [];

@@ -85,9 +85,20 @@ describe("the spread of pods after a run, through the commands @simulation", () 
         assert.deepEqual([nodesOf("web").join(), nodesOf("other").join()], ["w1,w2,w3", "w2,w2"]);
     });
 
-    it("gets one move if the scheduler does not follow it", async () => {
+    it("keeps its pod if the scheduler does not follow it", async () => {
         world.spread.set("web", false);
+        let before;
+        afterLastHost(() => (before = nodesOf("web")));
         const { code, text } = await reboot();
+        assert.equal(code, 0, text);
+        assert.match(text, /spread of Deployment default\/web is not restored: .*on w\d, which does not help/);
+        assert.deepEqual(nodesOf("web"), before);
+        assertNothingLeft(world);
+    });
+
+    it("gets one move with --no-surge if the scheduler does not follow it", async () => {
+        world.spread.set("web", false);
+        const { code, text } = await operator.quorate("reboot --role worker --yes --no-surge");
         assert.equal(code, 0, text);
         assert.match(text, /spread of Deployment default\/web is not restored: .*did not choose an emptier node/);
         assert.match(text, /moved 1 pod; 1 workload not spread as declared\n/);
