@@ -27,7 +27,7 @@ import { freshReads } from "../../maintenance/adapters/kubernetes/client/freshRe
 const VIEW = [
     ...["pods", "services", "persistentvolumeclaims", "resourcequotas", "namespaces", "replicationcontrollers"],
     ...["deployments", "replicasets", "statefulsets", "jobs", "endpointslices", "poddisruptionbudgets", "configmaps"],
-    ...["daemonsets", "cronjobs", "horizontalpodautoscalers", "ingresses", "serviceaccounts"],
+    ...["daemonsets", "cronjobs", "horizontalpodautoscalers", "ingresses", "networkpolicies", "serviceaccounts"],
 ];
 const PLANTED = [
     "blocks-drain shop/PodDisruptionBudget/checkout",

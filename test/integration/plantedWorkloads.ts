@@ -69,6 +69,10 @@ export function planter(api) {
         for (const [index, node] of nodes.entries()) {
             const own = {
                 ...spec.template.metadata,
+                labels: {
+                    ...spec.template.metadata?.labels,
+                    ...(kind === "Deployment" && { "pod-template-hash": "1" }),
+                },
                 namespace,
                 name: `${name}-${index}`,
                 ownerReferences: ownedBy(owner),
@@ -119,7 +123,7 @@ export function planter(api) {
         const { namespace, labels } = pods[0].metadata;
         await create(`/api/v1/namespaces/${namespace}/services`, {
             metadata: { name: labels.app },
-            spec: { selector: labels, ports: [{ name: "http", port: 80 }], ...spec },
+            spec: { selector: { app: labels.app }, ports: [{ name: "http", port: 80 }], ...spec },
         });
         return create(`/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices`, {
             metadata: { name: labels.app, labels: { "kubernetes.io/service-name": labels.app } },
