@@ -25,8 +25,6 @@ import { missingReplicas, unsettled } from "../drain/replacements/missingReplica
 
 /** No round starts after this time. */
 const TIME_LIMIT = Duration.seconds(600);
-/** The most workloads that lack a pod at once. */
-const PER_ROUND = 50;
 /** Nodes whose pods are evicted concurrently, and concurrent queries. */
 const PARALLEL = 10;
 const PHASE = { host: "cluster", phase: "restore-spread", purpose: "pods" } as const;
@@ -94,11 +92,12 @@ class Rounds {
 
     /** @param end on the monotonic clock @returns why it has stopped early; empty if no further move can help */
     async run(end: number): Promise<string> {
-        const { ports } = this.context;
+        const { inventory, ports } = this.context;
+        const inService = new Set(inventory.hosts.map(({ name }) => name));
         const workloads = recordedWorkloads(this.context).map(({ record }) => record);
         for (let progress = -1; workloads.length > 0;) {
             const surveyed = { ...this.context, ports: withCachedReads(ports) };
-            const open = this.observe(await spreadWorkloads(surveyed.ports.reads, workloads));
+            const open = this.observe(await spreadWorkloads(surveyed.ports.reads, workloads, inService));
             if (open.length === 0 || progress === this.moved + this.givenUp.size) break;
             progress = this.moved + this.givenUp.size;
             const pods = this.choose(spreadMoves(open, await surveyed.ports.nodes.list({ withRequests: true })));
@@ -123,10 +122,7 @@ class Rounds {
 
     /** @returns the workloads that another move may help */
     private observe(all: readonly SpreadWorkload[]): SpreadWorkload[] {
-        const inService = new Set(this.context.inventory.hosts.map(({ name }) => name));
-        this.violated = all
-            .map((each) => ({ ...each, nodes: each.nodes.filter((node) => inService.has(node)) }))
-            .filter((each) => excessOf(each) > 0);
+        this.violated = all.filter((each) => excessOf(each) > 0);
         for (const each of this.violated)
             if (excessOf(each) >= (this.excessBefore.get(ownerKey(each)) ?? Infinity))
                 this.giveUp(each, "a pod was moved, but the scheduler did not choose an emptier node");
@@ -138,7 +134,7 @@ class Rounds {
         for (const { workload, pod } of moves)
             if (typeof pod === "string") this.reasons.set(ownerKey(workload), pod);
             else this.reasons.delete(ownerKey(workload));
-        return moves.flatMap(({ pod }) => (typeof pod === "string" ? [] : [pod])).slice(0, PER_ROUND);
+        return moves.flatMap(({ pod }) => (typeof pod === "string" ? [] : [pod]));
     }
 
     private giveUp({ namespace, owner }: Workload, why: string | undefined): void {

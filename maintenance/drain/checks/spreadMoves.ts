@@ -7,6 +7,9 @@ import { amount, freeOn } from "./capacity";
 // Decides which pod to evict so that a workload's spread improves. The scheduler chooses the new node; this only
 // establishes that a better one exists.
 
+/** The most workloads that move a pod at once. */
+const PER_ROUND = 50;
+
 /** The next step for a workload whose spread is violated. */
 export interface SpreadMove {
     readonly workload: SpreadWorkload;
@@ -37,17 +40,20 @@ export function afterMove(workload: SpreadWorkload, from: string, to: string): S
 }
 
 /**
- * One move for each of these workloads, whose spread is violated. They can be made concurrently: no two count on the
- * same capacity. A workload is left out if its spread also counts the pods of an earlier one that moves. Pure.
+ * One move for each of these workloads, whose spread is violated, until a round is full. They can be made concurrently: no
+ * two count on the same capacity. A workload is left out if its spread also counts the pods of an earlier one that moves. Pure.
  * @param nodes with their requests
  */
 export function spreadMoves(workloads: readonly SpreadWorkload[], nodes: readonly NodeView[]): SpreadMove[] {
     const room = new Room(nodes);
     const changing = new Set<string>();
+    let moving = 0;
     return workloads.flatMap((workload) => {
-        if (workload.spreads.some(({ id }) => changing.has(id))) return [];
+        if (moving === PER_ROUND || workload.spreads.some(({ id }) => changing.has(id))) return [];
         const pod = obstacleOf(workload) ?? podToMove(workload, room);
-        if (typeof pod !== "string") for (const { id } of workload.spreads) changing.add(id);
+        if (typeof pod === "string") return { workload, pod };
+        moving++;
+        for (const { id } of workload.spreads) changing.add(id);
         return { workload, pod };
     });
 }
@@ -62,7 +68,7 @@ function obstacleOf({ owner, pods, obstacle }: SpreadWorkload): string | undefin
 function podToMove(workload: SpreadWorkload, room: Room): EvictablePod | string {
     const tallies = talliesOf(workload);
     const load = (node: string): number => tallies.reduce((sum, tally) => sum + tally.at(node), 0);
-    const nodes = openNodes(workload).sort((one, other) => load(one) - load(other));
+    const nodes = workload.nodes.toSorted((one, other) => load(one) - load(other));
     const podsOn = Map.groupBy(workload.pods, ({ node }) => node);
     let why = "no node satisfies all of its spread constraints";
     for (const from of nodes.toReversed()) {
@@ -89,28 +95,22 @@ function allows({ domains, at, least, floor, maxSkew, strict }: Tally, from: str
     return isWithin || after <= at(from) || after - Math.min(least, at(from) - 1) <= maxSkew;
 }
 
-/** The scheduler skips a node that lacks a topology key. */
-function openNodes({ nodes, spreads }: SpreadWorkload): string[] {
-    return nodes.filter((node) => spreads.every(({ domains }) => domains.size === 0 || domains.has(node)));
-}
-
-function talliesOf(workload: SpreadWorkload): Tally[] {
-    const nodes = openNodes(workload);
-    // A preferred spread over zones has no domain in a cluster without zone labels.
-    const spreads = workload.spreads.filter(({ domains }) => domains.size > 0);
+function talliesOf({ spreads }: SpreadWorkload): Tally[] {
     return spreads.map((spread) => {
-        const { domains, placed, maxSkew, strict } = spread;
+        const { domains, all, open, placed, maxSkew, strict } = spread;
         const pods = Map.groupBy(placed, (node) => domains.get(node));
-        const count = (domain: string | undefined): number => pods.get(domain)?.length ?? 0;
-        const open = [...new Set(nodes.map((node) => domains.get(node)))].map(count);
-        const all = [...new Set(domains.values())].map(count);
-        const least = Math.min(...open);
+        // Only the domains with pods are visited, because a cluster has many more.
+        const occupied = (among: Spread["all"]): number[] =>
+            [...pods].flatMap(([domain, { length }]) => (among.has(domain) ? length : []));
+        const fewest = (among: Spread["all"]): number =>
+            occupied(among).length < among.size ? 0 : Math.min(...occupied(among));
+        const least = fewest(open);
         return {
             ...spread,
-            at: (node) => count(domains.get(node)),
+            at: (node) => pods.get(domains.get(node))?.length ?? 0,
             least,
-            floor: all.length < (strict?.minDomains ?? 0) ? 0 : Math.min(...all),
-            excess: open.reduce((sum, each) => sum + Math.max(0, each - least - maxSkew), 0),
+            floor: all.size < (strict?.minDomains ?? 0) ? 0 : fewest(all),
+            excess: occupied(open).reduce((sum, each) => sum + Math.max(0, each - least - maxSkew), 0),
         };
     });
 }

@@ -11,16 +11,29 @@ import { evictablePod } from "../evictablePods";
 
 /** What all workloads are evaluated against. */
 interface Cluster {
-    readonly nodes: readonly V1Node[];
-    readonly eligible: (pod: V1Pod) => ReadonlySet<string>;
-    readonly selected: (selector: V1LabelSelector) => readonly V1Pod[];
+    readonly layout: (pod: V1Pod) => Layout;
+    /** By namespace. */
+    readonly selected: ReadonlyMap<string | undefined, (selector: V1LabelSelector) => readonly V1Pod[]>;
     readonly localServices: readonly V1Service[];
     /** The selectors of all pods' required anti-affinity, in any namespace. */
-    readonly repelled: readonly V1LabelSelector[];
+    readonly repelled: readonly ((labels: Readonly<Record<string, string>>) => boolean)[];
 }
 
-/** Those of these workloads that declare a spread, and where their pods run. Lists all pods of the cluster. */
-export async function spreadWorkloads(reads: ClusterReads, wanted: readonly Workload[]): Promise<SpreadWorkload[]> {
+/** The nodes that can take a pod, and the domains of each of its constraints. */
+interface Layout {
+    readonly nodes: readonly string[];
+    readonly topologies: readonly Pick<Spread, "domains" | "all" | "open">[];
+}
+
+/**
+ * Those of these workloads that declare a spread, and where their pods run. Lists all pods of the cluster.
+ * @param inService the nodes to which pods may be moved; by default, all
+ */
+export async function spreadWorkloads(
+    reads: ClusterReads,
+    wanted: readonly Workload[],
+    inService?: ReadonlySet<string>,
+): Promise<SpreadWorkload[]> {
     const keys = new Set(wanted.map(ownerKey));
     const active = (await reads.list("v1/pods")).filter(isActive);
     const declaring = active.filter((pod) => !belongsToNode(pod) && constraintsOf(pod).length > 0);
@@ -31,14 +44,16 @@ export async function spreadWorkloads(reads: ClusterReads, wanted: readonly Work
         orEmpty(reads.list("v1/services")),
     ]);
     const repelled = active.flatMap((pod) => requiredAntiAffinity(pod).flatMap((term) => term.labelSelector ?? []));
+    const byNamespace = Map.groupBy(active, ({ metadata }) => metadata?.namespace);
     const cluster: Cluster = {
-        nodes,
-        eligible: eligibleNodes(nodes),
-        selected: labelSearch(active),
+        layout: layouts(nodes, inService),
+        selected: new Map([...byNamespace].map(([namespace, pods]) => [namespace, labelSearch(pods)])),
         localServices: services.filter(
             ({ spec }) => spec?.externalTrafficPolicy === "Local" || spec?.internalTrafficPolicy === "Local",
         ),
-        repelled: [...new Map(repelled.map((selector) => [JSON.stringify(selector), selector])).values()],
+        repelled: [...new Map(repelled.map((selector) => [JSON.stringify(selector), selector])).values()].map(
+            labelTest,
+        ),
     };
     const owned = declaring.map((object, index) => ({ object, pod: evictablePod(object, owners[index] ?? "") }));
     return [...Map.groupBy(owned, ({ pod }) => ownerKey(pod))].flatMap(([key, own]) => {
@@ -58,13 +73,16 @@ export async function spreadWorkloads(reads: ClusterReads, wanted: readonly Work
 
 function placementOf(pod: V1Pod, cluster: Cluster): Omit<SpreadWorkload, keyof Workload | "pods"> {
     const { namespace, labels = {} } = pod.metadata ?? {};
-    const eligible = cluster.eligible(pod);
-    const nodes = cluster.nodes.filter((node) => isOpen(node) && eligible.has(nameOf(node))).map(nameOf);
-    const spreads = constraintsOf(pod).map((constraint) => spreadOf(constraint, pod, nodes, cluster));
+    const { nodes, topologies } = cluster.layout(pod);
+    const spreads = constraintsOf(pod).flatMap((constraint, index) => {
+        const topology = topologies[index];
+        // A preferred spread over zones has no domain in a cluster without zone labels.
+        return topology?.all.size ? { ...topology, ...spreadOf(constraint, pod, cluster) } : [];
+    });
     const isLocal = ({ metadata, spec }: V1Service): boolean =>
         metadata?.namespace === namespace && !!spec?.selector && labelTest({ matchLabels: spec.selector })(labels);
     // With a preferred spread, a pod that fits nowhere else returns to its node. A strict one forbids that.
-    const mayStayPending = spreads.some(({ strict }) => strict) && hasOtherRules(pod, cluster);
+    const mayStayPending = constraintsOf(pod).some(isStrict) && hasOtherRules(pod, cluster);
     return {
         spreads,
         nodes,
@@ -80,7 +98,7 @@ function hasOtherRules(pod: V1Pod, { repelled }: Cluster): boolean {
     const ofOthers = topologySpreadConstraints.filter((each) => isStrict(each) && !selectsOwn(each, pod));
     return (
         [together, requiredAntiAffinity(pod), resourceClaims, hostPorts(pod), ofOthers].some(({ length }) => length) ||
-        repelled.some((selector) => labelTest(selector)(pod.metadata?.labels ?? {}))
+        repelled.some((isRepelled) => isRepelled(pod.metadata?.labels ?? {}))
     );
 }
 
@@ -109,37 +127,64 @@ function isStrict({ whenUnsatisfiable }: V1TopologySpreadConstraint): boolean {
     return whenUnsatisfiable === "DoNotSchedule";
 }
 
-/** As in kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints. @param open the nodes that can take the pod */
-function spreadOf(
-    constraint: V1TopologySpreadConstraint,
-    pod: V1Pod,
-    open: readonly string[],
-    cluster: Cluster,
-): Spread {
-    const { topologyKey, maxSkew, minDomains = 1, labelSelector, matchLabelKeys = [] } = constraint;
-    const { namespace, labels = {} } = pod.metadata ?? {};
+function spreadOf(constraint: V1TopologySpreadConstraint, { metadata }: V1Pod, { selected }: Cluster) {
+    const { maxSkew, minDomains = 1, labelSelector, matchLabelKeys = [] } = constraint;
+    const { namespace, labels = {} } = metadata ?? {};
     const own = Object.entries(labels).filter(([key]) => matchLabelKeys.includes(key));
     const selector = { ...labelSelector, matchLabels: { ...labelSelector?.matchLabels, ...Object.fromEntries(own) } };
-    const honorsTaints = constraint.nodeTaintsPolicy === "Honor";
-    const spec = {
-        containers: [],
-        ...(constraint.nodeAffinityPolicy !== "Ignore" && pod.spec),
-        tolerations: honorsTaints ? (pod.spec?.tolerations ?? []) : [{ operator: "Exists" }],
-    };
-    const counted = isStrict(constraint) ? cluster.eligible({ spec }) : new Set(open);
-    const domains = cluster.nodes.flatMap((node) => {
-        const domain = node.metadata?.labels?.[topologyKey];
-        const isCounted = counted.has(nameOf(node)) && (isOpen(node) || !honorsTaints || toleratesCordon(pod));
-        return domain !== undefined && isCounted ? [[nameOf(node), domain] as const] : [];
-    });
     return {
         id: JSON.stringify([namespace, selector]),
         maxSkew,
         strict: isStrict(constraint) ? { minDomains } : undefined,
-        domains: new Map(domains),
-        placed: cluster
-            .selected(selector)
-            .flatMap(({ metadata, spec }) => (metadata?.namespace === namespace ? (spec?.nodeName ?? []) : [])),
+        placed: (selected.get(namespace)?.(selector) ?? []).flatMap(({ spec }) => spec?.nodeName ?? []),
+    };
+}
+
+/**
+ * Returns each pod's layout, as in kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints. Pods that
+ * are alike share one, so that the work does not grow with nodes times workloads.
+ */
+function layouts(nodes: readonly V1Node[], inService: ReadonlySet<string> | undefined): (pod: V1Pod) => Layout {
+    const eligible = eligibleNodes(nodes);
+    const domainsOf = (constraint: V1TopologySpreadConstraint, pod: V1Pod): Map<string, string> => {
+        const honorsTaints = constraint.nodeTaintsPolicy === "Honor";
+        const spec = {
+            containers: [],
+            ...(constraint.nodeAffinityPolicy !== "Ignore" && pod.spec),
+            tolerations: honorsTaints ? (pod.spec?.tolerations ?? []) : [{ operator: "Exists" }],
+        };
+        const counted = eligible(isStrict(constraint) ? { spec } : pod);
+        const countsClosed = isStrict(constraint) && (!honorsTaints || toleratesCordon(pod));
+        const entries = nodes.flatMap((node) => {
+            const domain = node.metadata?.labels?.[constraint.topologyKey];
+            const isCounted = counted.has(nameOf(node)) && (isOpen(node) || countsClosed);
+            return domain !== undefined && isCounted ? [[nameOf(node), domain] as const] : [];
+        });
+        return new Map(entries);
+    };
+    const layoutOf = (pod: V1Pod): Layout => {
+        const [allowed, maps] = [eligible(pod), constraintsOf(pod).map((constraint) => domainsOf(constraint, pod))];
+        // The scheduler skips a node that lacks a topology key.
+        const hasKeys = (name: string): boolean => maps.every((domains) => domains.size === 0 || domains.has(name));
+        const usable = nodes
+            .filter(isOpen)
+            .map(nameOf)
+            .filter((name) => allowed.has(name) && hasKeys(name) && (inService?.has(name) ?? true));
+        const topologies = maps.map((domains) => ({
+            domains,
+            all: new Set(domains.values()),
+            open: new Set(usable.map((name) => domains.get(name))),
+        }));
+        return { nodes: usable, topologies };
+    };
+    const known = new Map<string, Layout>();
+    return (pod) => {
+        const { nodeSelector, affinity, tolerations } = pod.spec ?? {};
+        const rules = constraintsOf(pod).map((each) => ({ ...each, labelSelector: undefined }));
+        const key = JSON.stringify([nodeSelector, affinity?.nodeAffinity, tolerations, rules]);
+        const layout = known.get(key) ?? layoutOf(pod);
+        known.set(key, layout);
+        return layout;
     };
 }
 
