@@ -50,6 +50,7 @@ export function podChanges(world: World, store: SimStore, random: Random, reques
                 ({ node, readyAt, isReleased }) => !isReleased && !isServing(world, node, readyAt),
             );
             const own = world.pods.get(pod.uid);
+            if (own === undefined) return;
             if (unready.length > 0 && !unready.includes(own))
                 Object.assign(unready[0], { node: own.node, readyAt: own.readyAt });
             Object.assign(own, { replaced: undefined }, pod);
