@@ -15,7 +15,7 @@ const CLUSTERS = [
 
 /** Each worker has two pods on average, of Deployments. @param hasBudgets each has a PDB that allows one disruption */
 async function reboot({ workers, hasZones }: (typeof CLUSTERS)[number], limit: BatchLimit, hasBudgets = false) {
-    const world = Object.assign(zonedWorld(workers), { bootMilliseconds: BOOT_MILLISECONDS });
+    const world = Object.assign(zonedWorld(workers), { bootMilliseconds: BOOT_MILLISECONDS, surge: true });
     if (!hasZones) for (const host of world.hosts.values()) delete host.zone;
     const rng = random(1);
     const owners = Array.from({ length: (2 * workers) / REPLICAS }, (_, index) => `app${index}`);

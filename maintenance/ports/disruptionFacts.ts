@@ -78,6 +78,8 @@ export interface DisruptionFacts {
     readonly gaps?: readonly AvailabilityGap[];
     /** The pods of all nodes that get requests from a Service. Read only for the choice of batches. */
     readonly serving?: readonly ServingPod[];
+    /** The UIDs of the pods that get their replacement first. Read only for the choice of batches. */
+    readonly replacedFirst?: ReadonlySet<string>;
     /** What the choice of batches uses in place of these facts. A string is the error if it could not be read. */
     readonly forBatches?: BatchFacts | string;
 }

@@ -14,7 +14,8 @@ import { withCachedReads } from "../ports/clusterPorts";
 export async function nextBatch(run: PlanRun, left: readonly string[], isInPlace: boolean): Promise<readonly string[]> {
     if (needsFirstWorker(run, left)) return left.slice(0, 1);
     const { inventory, ports, runId } = run;
-    const options = { maxParallelWorkers: left.length, runId, isInPlace };
+    const { surge, surgeShared } = run.settings;
+    const options = { maxParallelWorkers: left.length, runId, isInPlace, surge: surge && !isInPlace, surgeShared };
     const surveyed = withCachedReads(ports);
     try {
         const wanted = { drained: left, rebootRequiredOf: [], inProgress: [] };

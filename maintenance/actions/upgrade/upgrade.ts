@@ -270,11 +270,11 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         const beforePlan = { report, strict: request.strict, surge: request, restarted };
         const wanted = { drained: drainedBy(upgrades), rebootRequiredOf: [], inProgress: [], beforePlan };
         const gather = () => gatherDisruptionFacts(inventory, withCachedReads(ports), wanted);
-        const facts = await settleBefore(gather, ports, report);
         const inPlace = upgrades
             .filter(({ host, sequence }) => host.role === "worker" && sequence !== host.role)
             .map(({ host }) => host.name);
-        const planned = plan(await withBatchFacts(facts, ports, { ...request, inPlace }));
+        const facts = await withBatchFacts(await settleBefore(gather, ports, report), ports, { ...request, inPlace });
+        const planned = plan(facts);
         const { edits = [] } = planned.plan;
         // A refused plan is not printed, so print the manual edits here: they may be the reason for the refusal.
         if (edits.length > 0 && planned.findings.some(({ severity }) => severity === "problem"))

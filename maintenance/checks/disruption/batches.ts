@@ -31,7 +31,7 @@ export interface Batch {
 
 /**
  * The steps for a plan's workers. The first worker goes alone, so that a bad kernel or package reaches only one host.
- * Pure.
+ * Its pods have to move twice, so it is one whose drain takes no workload down, if possible. Pure.
  */
 export function workerSteps(
     workers: readonly string[],
@@ -39,8 +39,13 @@ export function workerSteps(
     options: BatchOptions,
 ): (Batch & { readonly role: "worker" })[] {
     const zones = hostZones(facts);
-    const [first, ...others] = byZone(workers, (host) => zones.get(host)).flat();
+    const [firstZone = [], ...otherZones] = byZone(workers, (host) => zones.get(host));
+    const primaries = primariesLast(facts);
+    const hasNoOutage = (host: string): boolean =>
+        primaries(host, undefined) === 0 && !facts.singles.some(({ node }) => node === host);
+    const first = firstZone.find(hasNoOutage) ?? firstZone[0];
     if (first === undefined) return [];
+    const others = [firstZone, ...otherZones].flat().filter((host) => host !== first);
     return [{ hosts: [first] }, ...batches(others, facts, options)].map((batch) => ({ role: "worker", ...batch }));
 }
 

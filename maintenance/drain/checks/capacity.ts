@@ -13,7 +13,7 @@ const SAMPLE_NODES = 16;
 
 /**
  * A batch evicts no more pods than their PDB allows. The pods of one failure domain count as one. Pods that share one
- * host would leave it just the same without the batch.
+ * host would leave it just the same without the batch. A pod that is replaced first is a spare, and does not count.
  */
 export const batchFitsBudgets: Check<DisruptionFacts> = {
     name: "budgets-together",
@@ -21,7 +21,7 @@ export const batchFitsBudgets: Check<DisruptionFacts> = {
 
     findings(view) {
         if (view.goingDown.length < 2) return [];
-        const pods = leavingPods(view);
+        const pods = leavingPods(view).filter(({ uid }) => !view.replacedFirst?.has(uid));
         const leaving = new Map(pods.map(({ uid, node }) => [uid, node]));
         const namespaces = new Set(pods.map(({ namespace }) => namespace));
         const disruptions = (uids: readonly string[]): number =>

@@ -7,9 +7,14 @@ import { podRisks } from "../../../drain/podRisks";
 import { evictable } from "../../../drain/evictablePods";
 import { readBudgets } from "../../../drain/evictions/budgets";
 import { podObstacles } from "../../../drain/podObstacles";
+import { readEach } from "../../../base/concurrently";
+import { ownerKey } from "../../../drain/objects/podOwners";
+import { surgeObstacle } from "../../../drain/replacements/surgeObstacles";
+import type { ClusterReads } from "../../../ports/clusterReads";
+import type { SurgeSettings } from "../../../ports/pods";
 
 /** The workers that a run is going to group into batches. */
-interface BatchesWanted {
+interface BatchesWanted extends Partial<SurgeSettings> {
     readonly maxParallelWorkers: BatchLimit;
     /** Workers whose pods keep running, and so are not among the facts. */
     readonly inPlace?: readonly string[];
@@ -19,11 +24,24 @@ interface BatchesWanted {
 export async function withBatchFacts<Facts extends DisruptionFacts>(
     facts: Facts,
     ports: ClusterPorts,
-    { maxParallelWorkers, inPlace = [] }: BatchesWanted,
+    { maxParallelWorkers, inPlace = [], surge = false, surgeShared }: BatchesWanted,
 ): Promise<Facts> {
     if (batchSize(maxParallelWorkers, facts.inventory) === 1) return facts;
     const surveyed = withCachedReads(ports);
-    return { ...facts, forBatches: await gather(facts, surveyed, inPlace).catch(errorLine) };
+    const forBatches = await gather(facts, surveyed, inPlace).catch(errorLine);
+    // After a failure, every pod counts against its PDB.
+    const replaced = surge ? await replacedFirst(surveyed.reads, facts, { surge, surgeShared }).catch(() => []) : [];
+    return { ...facts, forBatches, replacedFirst: new Set(replaced.map(({ uid }) => uid)) };
+}
+
+/** The ready pods under a PDB that get their replacement first. One pod stands for its Deployment, as in the drain. */
+async function replacedFirst(reads: ClusterReads, { pods, budgets }: DisruptionFacts, settings: SurgeSettings) {
+    const covered = new Set(budgets.flatMap((budget) => budget.pods));
+    const ready = pods.filter(({ uid, serves }) => serves && covered.has(uid));
+    const found = await readEach([...Map.groupBy(ready, ownerKey).values()], async (own) =>
+        own[0] && (await surgeObstacle(reads, own[0], settings)) === "" ? own : [],
+    );
+    return found.flat();
 }
 
 async function gather(facts: DisruptionFacts, ports: ClusterPorts, inPlace: readonly string[]): Promise<BatchFacts> {

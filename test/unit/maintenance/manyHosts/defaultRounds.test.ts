@@ -192,11 +192,37 @@ describe("the rounds of workers, with default options", () => {
         assert.ok((await plan()).share("w4", "w5"));
     });
 
+    for (const command of [REBOOT, "upgrade --packages all --reboot always --role worker --yes"])
+        it(`are not made smaller by the PDB of pods that are replaced first, in \`${command}\``, async () => {
+            const world = withWorkers(15);
+            place("shop", "w4", "w5", "w1", "w2");
+            Object.assign(world, { surge: true, budgets: [{ owner: "shop", minAvailable: 3 }] });
+            assert.ok(!(await plan(`${command} --no-surge`)).share("w4", "w5"));
+            assert.ok((await plan(command)).share("w4", "w5"));
+            const { code, text } = await operator.quorate(`${command} --host w3,w4,w5`);
+            assert.deepEqual([code, world.violations], [0, []], text);
+            assert.match(text, /^w5: cordon: [^]*^w4: done$/m);
+        });
+
+    it("start with a worker whose drain takes nothing down, so that a single pod moves once", async () => {
+        const world = withWorkers(4);
+        world.pods.set("db-0", {
+            uid: "db-0",
+            owner: "db",
+            kind: "StatefulSet",
+            storage: true,
+            node: "w1",
+            readyAt: 0,
+        });
+        const { code, text } = await operator.quorate(REBOOT);
+        assert.deepEqual([code, world.pods.get("db-0").replaced], [0, 1], text);
+    });
+
     it("say why a batch is small", async () => {
         const world = withWorkers(10);
         place("db", ...[...world.hosts.keys()].filter((name) => name.startsWith("w")));
         world.budgets = [{ owner: "db", minAvailable: 9 }];
-        const { text } = await plan();
+        const { text } = await plan(`${REBOOT} --no-surge`);
         assert.match(text, /^10 workers in 10 rounds: one at a time/m);
         assert.match(text, /Small batch in step 2: hosts with ingress go one at a time$/m);
         assert.match(

@@ -17,6 +17,7 @@ import { Duration } from "../../../../../model/duration";
 import type { Random } from "./random";
 import { simPorts } from "./simPorts";
 import type { World } from "./world";
+import { withBatchFacts } from "../../../../../maintenance/checks/facts/disruption/gatherBatchFacts";
 
 /** The simulated quorate process was killed. */
 export class Killed extends Error {}
@@ -133,12 +134,13 @@ export async function openSession(
 export async function planAll(world: World, random: Random, maxParallelWorkers: number): Promise<RunPlan> {
     const ports = simPorts(world, random, () => undefined);
     const nodes = world.inventory.hosts.filter(({ role }) => role !== "load-balancer").map(({ name }) => name);
-    const facts = await gatherDisruptionFacts(world.inventory, ports, {
+    const gathered = await gatherDisruptionFacts(world.inventory, ports, {
         drained: nodes,
         rebootRequiredOf: [],
         inProgress: [],
         beforePlan: { report: () => undefined },
     });
+    const facts = world.surge ? await withBatchFacts(gathered, ports, { maxParallelWorkers, surge: true }) : gathered;
     const planned = checkedReboot(facts, {
         selection: { hosts: [], roles: [], onlyRequired: false },
         maxParallelWorkers,
