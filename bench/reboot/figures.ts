@@ -4,6 +4,7 @@ import type { ProbeReport } from "../../maintenance/probe/reportShape";
 import { phaseSpans } from "../../maintenance/probe/spans";
 import { type Overhead, type Window, overhead } from "./overhead";
 import { movedTwice } from "./podMoves";
+import type { PodCounts } from "./podCensus";
 
 /** The raw measurement of one run of a method. */
 export interface RunMeasurement {
@@ -13,7 +14,9 @@ export interface RunMeasurement {
     readonly phases: readonly PhaseEvent[];
     /** From the start of the work to its end. The prober ran longer. */
     readonly window: Window;
-    readonly pods: { readonly created: number; readonly byNode: readonly number[] };
+    readonly pods: PodCounts;
+    /** Those of the application that starts slowly; a stateful profile has none. */
+    readonly slowPods?: PodCounts | undefined;
     /** Hosts that are load balancers. */
     readonly balancers: readonly string[];
 }
@@ -40,6 +43,7 @@ export interface Figures {
     readonly restoringSpread: number;
     /** Includes those moves. */
     readonly podsMovedTwice: number;
+    readonly fewestReady: { readonly web: number; readonly slow: number | null };
     /** Only in a stateful profile. */
     readonly stateful?: StatefulFigures;
     /** Why the measurement is inconclusive; empty if it is valid. */
@@ -60,7 +64,7 @@ type Group = "ingress" | "api";
 const groupOf = (target: string): Group => (target.startsWith("ingress") ? "ingress" : "api");
 
 /** Combines the prober's report with the run's events. Only counted targets are included. */
-export function figures({ report, ordinary, phases, window, pods, balancers }: RunMeasurement): Figures {
+export function figures({ report, ordinary, phases, window, pods, slowPods, balancers }: RunMeasurement): Figures {
     const counted = [...report.targets, ...ordinary.targets].filter(({ counted: counts }) => counts);
     const closed = report.closedLoop.filter(({ target }) => target === "ingress/new");
     const spans = phaseSpans(phases, window.end);
@@ -75,6 +79,7 @@ export function figures({ report, ordinary, phases, window, pods, balancers }: R
         time: inSeconds(overhead(spans, window)),
         restoringSpread: sum(moves.map(({ start, end }) => end - start)) / 1000,
         podsMovedTwice: movedTwice(pods.created, pods.byNode),
+        fewestReady: { web: pods.fewestReady, slow: slowPods?.fewestReady ?? null },
         invalid: [...report.invalid, ...ordinary.invalid],
         ...(balancersFrom !== undefined && {
             withoutBalancers: {

@@ -29,19 +29,19 @@ import { putBack } from "./putBack";
 import { quorate, quorateReboot } from "./quorateProgram";
 import { WAYS, type WayName, handHosts, withDatabase } from "./ways";
 import { awaitApplication, awaitHealthy, awaitNodes } from "./whole";
+import { kubectl } from "../../lab/cluster/kubectl";
+import { applyMany, MANY, SLOW_PODS } from "../../lab/cluster/manyReplicas";
+import { serves } from "../../maintenance/drain/objects/podView";
 
 // Measures one "way", that is, one method of rebooting the lab's hosts, while a prober counts failed requests.
 
 const INGRESS_RATE = 100;
 /** Requests a second to each application. Half of them need a TLS handshake. */
 const HTTPS_RATE = 32;
+const SLOW_REPLICAS = 6;
 const PROBE_TIMEOUT = Duration.seconds(5);
 
 const WEB: Application = { namespace: "default", name: "web", host: applicationHost };
-const WEB_PODS = {
-    path: `/api/v1/namespaces/${WEB.namespace}/pods`,
-    query: { labelSelector: "quorate.dev/workload=web" },
-};
 const PROBED_URL = applicationUrl("https");
 
 export interface WayRun {
@@ -70,13 +70,23 @@ export async function measureWay(run: WayRun): Promise<Figures> {
         await resetDaemonSetBackoff(cluster);
         await awaitHealthy(clock);
         for (const application of [WEB, ORDINARY]) await awaitApplication(cluster, application, clock);
-        if (!run.stateful) return await underLoad(run);
+        if (!run.stateful) return await withSlowApplication(() => underLoad(run));
         await movePrimary(handHosts(cluster.inventory)[0] ?? "");
         const { result, stateful } = await underWrites(() => underLoad(run));
         return { ...result, stateful };
     } finally {
         run.detail("putting everything back");
         await putBack(cluster, systemClock);
+    }
+}
+
+/** Reinstalls the application for each method, so that each starts with its pods on all workers. */
+async function withSlowApplication(measure: () => Promise<Figures>): Promise<Figures> {
+    try {
+        await applyMany(kubectl, { replicas: SLOW_REPLICAS, maxUnavailable: 1, startSeconds: SLOW_PODS.startSeconds });
+        return await measure();
+    } finally {
+        await kubectl(["delete", "namespace", MANY.namespace, "--ignore-not-found", "--timeout=300s"]);
     }
 }
 
@@ -101,7 +111,10 @@ async function underLoad(run: WayRun): Promise<Figures> {
     const { inventory } = cluster;
     mkdirSync(folder, { recursive: true });
     const workers = inventoryHosts(inventory, "worker").map(({ name }) => name);
-    const census = await startCensus(() => podsOf(cluster), workers, systemClock);
+    const count = (namespace: string, labels: string) =>
+        startCensus(() => podsOf(cluster, namespace, labels), workers, systemClock);
+    const census = await count(WEB.namespace, "quorate.dev/workload=web");
+    const slowCensus = run.stateful ? undefined : await count(MANY.namespace, `app=${MANY.name}`);
     let prober: Prober | undefined;
     const finished = new AbortController();
     const probeRate = run.stateful ? STATEFUL_RATE / 2 : HTTPS_RATE;
@@ -121,11 +134,12 @@ async function underLoad(run: WayRun): Promise<Figures> {
             phases: parseEvents(readFileSync(eventsFile(folder), "utf8")).phases,
             window,
             pods: await census.stop(),
+            slowPods: await slowCensus?.stop(),
             balancers: inventoryBalancers(inventory).map(({ name }) => name),
         });
     } finally {
         finished.abort();
-        await Promise.all([prober?.stop(), census.stop()]);
+        await Promise.all([prober?.stop(), census.stop(), slowCensus?.stop()]);
     }
 }
 
@@ -198,9 +212,12 @@ export function proberOptions(host: string): RunOptions {
     };
 }
 
-async function podsOf({ api }: LabCluster): Promise<SeenPod[]> {
-    const items = await listPages<V1Pod>(api, WEB_PODS);
-    return items.map(({ metadata, spec }) => ({ uid: metadata?.uid ?? "", node: spec?.nodeName ?? "" }));
+async function podsOf({ api }: LabCluster, namespace: string, labelSelector: string): Promise<SeenPod[]> {
+    const items = await listPages<V1Pod>(api, {
+        path: `/api/v1/namespaces/${namespace}/pods`,
+        query: { labelSelector },
+    });
+    return items.map((pod) => ({ uid: pod.metadata?.uid ?? "", node: pod.spec?.nodeName ?? "", isReady: serves(pod) }));
 }
 
 function readReport(directory: string): ProbeReport {

@@ -5,12 +5,21 @@ import { Duration } from "../../model/duration";
 export interface SeenPod {
     readonly uid: string;
     readonly node: string;
+    readonly isReady: boolean;
+}
+
+/** What a census has seen. */
+export interface PodCounts {
+    /** The pods created since the start. */
+    readonly created: number;
+    /** How many each node had at the start. */
+    readonly byNode: readonly number[];
+    readonly fewestReady: number;
 }
 
 /** Counts an application's pods during maintenance of their nodes. */
 export interface PodCensus {
-    /** Stops counting. @returns the pods created since the start, and how many each node had at the start */
-    stop(): Promise<{ readonly created: number; readonly byNode: readonly number[] }>;
+    stop(): Promise<PodCounts>;
 }
 
 /** A pod that lives shorter than this is missed, but even a failing one lives longer. */
@@ -30,8 +39,12 @@ export async function startCensus(
     const first = await list();
     const uids = new Set(first.map(({ uid }) => uid));
     let stopped = false;
+    let fewestReady = Infinity;
     const poll = async (): Promise<void> => {
-        for (const { uid } of await list().catch(() => [])) uids.add(uid);
+        const pods = await list().catch(() => undefined);
+        if (pods === undefined) return;
+        for (const { uid } of pods) uids.add(uid);
+        fewestReady = Math.min(fewestReady, pods.filter(({ isReady }) => isReady).length);
     };
     const watching = (async () => {
         while (!stopped) {
@@ -45,7 +58,7 @@ export async function startCensus(
             await watching;
             await poll();
             const byNode = nodes.map((node) => first.filter((pod) => pod.node === node).length);
-            return { created: uids.size - first.length, byNode };
+            return { created: uids.size - first.length, byNode, fewestReady };
         },
     };
 }

@@ -41,19 +41,31 @@ export interface Placement {
     readonly onNode?: readonly object[];
 }
 
-/** Installs {@link MANY} with some pods on one node and the rest on the others, and waits for every workload of its namespace. */
-export async function placeMany(client: typeof kubectl, placement: Placement): Promise<void> {
-    const { node, others, maxUnavailable, pods, onNode = [] } = placement;
+/** The size of {@link MANY}, and further objects to apply with it. */
+interface Size extends Pick<Placement, "maxUnavailable">, Pick<Replicas, "startSeconds"> {
+    readonly replicas: number;
+    readonly more?: readonly object[];
+}
+
+/** Installs or scales {@link MANY}, and waits for every workload of its namespace. */
+export async function applyMany(client: typeof kubectl, size: Size): Promise<void> {
+    const { replicas, maxUnavailable, startSeconds, more = [] } = size;
     const { namespace, name } = MANY;
-    const container = { readinessProbe: { ...PROBE, initialDelaySeconds: pods.startSeconds }, resources: RESOURCES };
+    const container = { readinessProbe: { ...PROBE, initialDelaySeconds: startSeconds }, resources: RESOURCES };
     const spec = { maxUnavailable, selector: { matchLabels: { app: name } } };
     const budget = { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { namespace, name }, spec };
+    await applyObjects([...ordinaryObjects(MANY, { replicas, container }), budget, ...more], client);
+    for (const kind of ["deployments", ...(more.length > 0 ? ["statefulsets"] : [])])
+        await client(["--namespace", namespace, "rollout", "status", kind, "--timeout=300s"]);
+}
+
+/** Installs {@link MANY} with some pods on one node and the rest on the others. */
+export async function placeMany(client: typeof kubectl, placement: Placement): Promise<void> {
+    const { node, others, maxUnavailable, pods, onNode = [] } = placement;
     const scaleWithout = async (nodes: readonly string[], replicas: number, more: readonly object[]): Promise<void> => {
         await client(["cordon", ...nodes]);
         try {
-            await applyObjects([...ordinaryObjects(MANY, { replicas, container }), budget, ...more], client);
-            for (const kind of ["deployments", ...(more.length > 0 ? ["statefulsets"] : [])])
-                await client(["--namespace", namespace, "rollout", "status", kind, "--timeout=300s"]);
+            await applyMany(client, { replicas, maxUnavailable, startSeconds: pods.startSeconds, more });
         } finally {
             await client(["uncordon", ...nodes]);
         }

@@ -12,7 +12,7 @@ import { FakeHosts } from "./rebootHosts";
 describe("the reboot benchmark's pod counter", () => {
     const clock = () => new FakeHosts({ bootSeconds: 0, readySeconds: 0 }).clock;
     const pods = (...uids: string[]): SeenPod[] =>
-        uids.map((uid) => ({ uid, node: uid.startsWith("x") ? "w2" : "w1" }));
+        uids.map((uid) => ({ uid, node: uid.startsWith("x") ? "w2" : "w1", isReady: uid !== "c" }));
 
     it("counts pods created after its start, including deleted ones, and records the initial nodes", async () => {
         const seen = [pods("a", "b", "x"), pods("a", "c"), pods("a", "d")];
@@ -20,7 +20,7 @@ describe("the reboot benchmark's pod counter", () => {
         const watch = clock();
         const census = await startCensus(list, ["w1", "w2", "w3"], watch);
         await watch.pause(2000);
-        assert.deepEqual(await census.stop(), { created: 2, byNode: [2, 1, 0] });
+        assert.deepEqual(await census.stop(), { created: 2, byNode: [2, 1, 0], fewestReady: 1 });
     });
 
     it("continues when the API is unreachable for a while", async () => {
@@ -34,7 +34,7 @@ describe("the reboot benchmark's pod counter", () => {
         const watch = clock();
         const census = await startCensus(list, ["w1"], watch);
         await watch.pause(2000);
-        assert.deepEqual(await census.stop(), { created: 1, byNode: [1] });
+        assert.deepEqual(await census.stop(), { created: 1, byNode: [1], fewestReady: 1 });
     });
 });
 

@@ -25,7 +25,7 @@ function measured(failing: readonly number[], extra: Partial<RunMeasurement> = {
             ...phase("lb1", "reboot", 6000, 8000),
         ],
         window: { start: 0, end: 10_000 },
-        pods: { created: 7, byNode: [2, 2, 1] },
+        pods: { created: 7, byNode: [2, 2, 1], fewestReady: 5 },
         balancers: ["lb1", "lb2"],
         ...extra,
     };
