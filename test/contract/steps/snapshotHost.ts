@@ -75,6 +75,8 @@ export function ageKeys(): { readonly identity: string; readonly recipient: stri
 /** A control plane in a directory, with a real etcd. */
 export class SnapshotHost {
     private member: ChildProcess | undefined;
+    /** Intervals are counted from 1970, so the second one of this length begins now, and no other during a test. */
+    private readonly intervalSeconds = Math.floor(Date.now() / 1000);
 
     private constructor(
         readonly host: BashHost,
@@ -152,11 +154,11 @@ export class SnapshotHost {
         return killAndWait(this.member);
     }
 
-    /** Adapts a script to the member's port, which is not the default because test hosts share one address. */
+    /** Adapts a script to the test's interval, and to the member's port, since test hosts share one address. */
     private atMember(script: HostScript): HostScript {
         const files = (script.files ?? []).map((file) => ({
             ...file,
-            content: this.forMember(file.content),
+            content: this.forMember(file.content).replace(/^interval=.*$/m, `interval=${this.intervalSeconds}`),
         }));
         return { ...script, files };
     }
