@@ -15,7 +15,7 @@ export { EFFECTS, type Effect } from "./rules/finding";
 /** One violation of one rule by one object. */
 export interface WorkloadFinding extends ObjectName {
     readonly rule: string;
-    /** The kind of problem, which several rules may share: `single-pods` for the rule `replicas`. */
+    /** The same as `rule`, under the key that the findings of plans and of `status` have. */
     readonly check: string;
     readonly level: "mandatory" | "advisory";
     readonly effect: Effect;
@@ -77,7 +77,7 @@ export function checkWorkloads(objects: readonly object[], options: WorkloadOpti
         const entry = entryOf(rule.name, configuration);
         const { findings, exempted, skipped } = evaluate(rule, resources, entry);
         // Also if the rule is disabled or the object exempt: a live rule must not report the same problem instead.
-        if (rule.alias !== undefined) explain(explained, rule.alias, [...findings, ...exempted]);
+        if (rule.supersedes !== undefined) explain(explained, rule.supersedes, [...findings, ...exempted]);
         if (entry.enforcementLevel === "disabled") return [];
         const level = (entry.enforcementLevel ?? rule.level) === "advisory" ? "advisory" : "mandatory";
         const describe = (all: readonly Finding[]): WorkloadFinding[] =>
@@ -137,7 +137,7 @@ function merged(rule: WorkloadRule, findings: readonly Finding[]): WorkloadFindi
             const { namespace, workload } = objectNameOf(resource);
             return {
                 rule: rule.name,
-                check: rule.alias ?? rule.name,
+                check: rule.name,
                 level: rule.level,
                 effect: consequence.effect,
                 heading: consequence.heading,

@@ -42,7 +42,7 @@ export async function serviceCause(
             evidence: [`selector: ${selector.join(",")}`],
             next:
                 `correct the selector, or scale the workload up; run ${kubectl(service, "get pods --show-labels")}. ` +
-                `If this is intended, run ${kubectl(service, `annotate service ${service.metadata?.name} ${IGNORE_ANNOTATION}=selector`)}`,
+                `If this is intended, run ${kubectl(service, `annotate service ${service.metadata?.name} ${IGNORE_ANNOTATION}=selector,selector-matches`)}`,
         };
     }
     for (const port of service.spec?.ports ?? []) {

@@ -25,7 +25,7 @@ export const budgetAllowsEviction = stackRule({
     level: "mandatory",
     severity: "high",
     settings: {},
-    alias: "blocking-budget",
+    supersedes: "blocking-budget",
     consequence: { effect: "blocks-drain", heading: "Blocks a drain" },
     concerns: (resource) => isBudget(resource) || replacesPods(resource) || mayScale(resource),
     check: (resources) => {

@@ -19,7 +19,7 @@ export const budgetOverlap = stackRule({
     level: "mandatory",
     severity: "high",
     settings: {},
-    alias: "blocking-budget",
+    supersedes: "blocking-budget",
     consequence: { effect: "blocks-drain", heading: "Blocks a drain" },
     concerns: (resource) => isBudget(resource) || (makesPods(resource) && kindOf(resource) !== "DaemonSet"),
     check: (resources) => {

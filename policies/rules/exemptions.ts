@@ -8,20 +8,16 @@ export const IGNORE_ANNOTATION = "quorate.dev/doctor-ignore";
 
 /**
  * Returns a test for whether a resource is exempt from a rule, by its annotation or by its name.
- * @param names of the rule
  * @param entries `namespace/name`, or the Pulumi name of a resource that is no Kubernetes object; `*` matches any characters
  */
-export function exemptionTest(
-    names: readonly string[],
-    entries: readonly string[],
-): (resource: GraphResource) => boolean {
+export function exemptionTest(rule: string, entries: readonly string[]): (resource: GraphResource) => boolean {
     const exact = new Set(entries);
     const patterns = entries.filter((entry) => entry.includes("*"));
     const isListed = (name: string): boolean => exact.has(name) || patterns.some((each) => matchesWildcard(name, each));
     return (resource) => {
         const annotations = [at(resource.properties, "metadata", "annotations"), workloadOf(resource)?.annotations];
         const ignored = annotations.flatMap((each) => text(at(each, IGNORE_ANNOTATION))?.split(/[\s,]+/) ?? []);
-        return ignored.some((name) => names.includes(name)) || (entries.length > 0 && namesOf(resource).some(isListed));
+        return ignored.includes(rule) || (entries.length > 0 && namesOf(resource).some(isListed));
     };
 }
 

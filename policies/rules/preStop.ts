@@ -32,7 +32,6 @@ export const preStop = stackRule({
     level: "mandatory",
     severity: "high",
     settings: { seconds: { default: 5, minimum: 1, means: "minimum delay in seconds" } },
-    alias: "early-sigterm",
     consequence: { effect: "fails-requests", heading: "Can fail requests when it is evicted" },
     concerns: carriesTraffic,
     check: (resources, { seconds }) => servedOf(resources).flatMap((workload) => verdictsOn(workload, seconds)),

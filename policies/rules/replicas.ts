@@ -25,7 +25,7 @@ export const replicas = stackRule({
     level: "advisory",
     severity: "medium",
     settings: { minimum: { default: 2, minimum: 1, means: "replicas" } },
-    alias: "single-pods",
+    supersedes: "single-pods",
     consequence: ONLY_POD_MOVES,
     concerns: (resource) => replacesPods(resource) || mayScale(resource) || leadsToPods(resource),
     check: (resources, { minimum }) => [

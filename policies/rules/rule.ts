@@ -34,8 +34,8 @@ export interface RuleOptions {
 interface CheckBase<S extends Settings> {
     /** The name in the policy configuration and in findings. It never changes. */
     readonly name: string;
-    /** The kind of problem, which several rules may share. An annotation can name it instead of the rule. */
-    readonly alias?: string;
+    /** The live rule that would report the same problem again, and so skips the objects that this rule finds. */
+    readonly supersedes?: string;
     /**
      * The default level: mandatory if a violation can lose the cluster or drop requests during planned maintenance, and
      * advisory if it only makes that more likely.
@@ -120,7 +120,7 @@ export function evaluate(rule: Check, resources: readonly GraphResource[], optio
         rule.scope === "stack"
             ? rule.check(concerned, settings)
             : concerned.flatMap((resource) => rule.check(resource, settings));
-    const isExempt = exemptionTest([rule.name, rule.alias ?? rule.name], options.exempt ?? []);
+    const isExempt = exemptionTest(rule.name, options.exempt ?? []);
     const found = Map.groupBy(
         verdicts.filter((each) => "message" in each),
         ({ resource }) => isExempt(resource),

@@ -29,7 +29,6 @@ export const selectorMatches = stackRule({
     level: "advisory",
     severity: "medium",
     settings: {},
-    alias: "selector",
     consequence: { effect: "risk", heading: "Selects no pods" },
     concerns: (resource) => isService(resource) || isBudget(resource) || makesPods(resource) || hidesPods(resource),
     check: (resources) => {

@@ -27,7 +27,7 @@ export const spreadAllowsDrain = stackRule({
     level: "mandatory",
     severity: "high",
     settings: { nodes: { default: 3, minimum: 2, means: "the fewest nodes that a workload can run on" } },
-    alias: "pods-can-move",
+    supersedes: "pods-can-move",
     consequence: { effect: "blocks-drain", heading: "Blocks a drain" },
     concerns: (resource) => replacesPods(resource) || mayScale(resource) || isBudget(resource),
     check: (resources, { nodes }) => {

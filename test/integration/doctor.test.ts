@@ -270,7 +270,7 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
         for (const expected of [
             "pods-can-move Deployment/big",
             "capacity Node/w1",
-            "early-sigterm Deployment/web",
+            "pre-stop Deployment/web",
             "no-cpu-request DaemonSet/kube-proxy",
         ])
             assert.ok(checks.includes(expected), `${expected} in ${checks}`);
@@ -341,8 +341,8 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
         assert.deepEqual(impact.map(({ check, workload }) => `${check} ${workload}`).sort(), [
             "bound-pods StatefulSet/local",
             "local-data StatefulSet/host",
-            "single-pods StatefulSet/host",
-            "single-pods StatefulSet/network",
+            "replicas StatefulSet/host",
+            "replicas StatefulSet/network",
         ]);
         for (const { fix } of impact) assert.doesNotMatch(fix, /^run (two|a) (ready )?replica|replicas: 2/);
     });

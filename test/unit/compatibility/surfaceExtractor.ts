@@ -102,7 +102,7 @@ export function extractSurface(root: string): Surface {
     addNames(surface.names, source);
     const workloadRules = path.join(root, "policies/rules/workloadRules.ts");
     const { WORKLOAD_RULES = [], LIVE_RULES = [] } = existsSync(workloadRules) ? load(workloadRules) : {};
-    for (const { name, alias } of [...WORKLOAD_RULES, ...LIVE_RULES]) add(surface.names, `check ${alias ?? name}`);
+    for (const { name } of [...WORKLOAD_RULES, ...LIVE_RULES]) add(surface.names, `check ${name}`);
     addMonitoring(surface.names, path.join(root, "steps"));
     return surface;
 }

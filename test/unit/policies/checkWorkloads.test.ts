@@ -292,7 +292,6 @@ describe("an exemption", () => {
     for (const [where, shape, configuration] of [
         ["on the object", { annotations: IGNORE }],
         ["on its pod template", { podAnnotations: IGNORE }],
-        ["by the name of the check", { annotations: { "quorate.dev/doctor-ignore": "early-sigterm" } }],
         ["by name", {}, { "pre-stop": { exempt: ["shop/web"] } }],
         ["by pattern", {}, { "pre-stop": { exempt: ["*/w*"] } }],
     ])

@@ -389,6 +389,9 @@ describe("the annotation quorate.dev/doctor-ignore", () => {
 
     it("is advised for a Service without pods", async () => {
         const [, { next }] = await diagnose(diagnoseAnnotated(""), [], probes);
-        assert.match(next, /`kubectl -n shop annotate service db-ro quorate.dev\/doctor-ignore=selector`/);
+        assert.match(
+            next,
+            /`kubectl -n shop annotate service db-ro quorate.dev\/doctor-ignore=selector,selector-matches`/,
+        );
     });
 });
