@@ -24,16 +24,15 @@ function cel(): Environment {
     ));
 }
 
-/** CEL's patterns are RE2. Lookarounds and backreferences are not, but quorate 0.2.0 accepted them as JavaScript. */
+/** CEL's patterns are RE2. An invalid pattern throws, which fails the condition. */
 function matches(text: string, pattern: string): boolean {
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const { RE2JS } = require("re2js") as typeof import("re2js");
     try {
         return RE2JS.compile(pattern).matcher(text).find();
     } catch (error) {
-        // JavaScript would silently read RE2's named classes as plain characters.
-        if (!/\[:\^?\w+:\]|\\[pP]/.test(pattern)) return new RegExp(pattern).test(text);
-        throw new Error(`Invalid regular expression: ${(error as Error).message}`, { cause: error });
+        const advice = "write RE2, which has no lookarounds or backreferences";
+        throw new Error(`Invalid regular expression: ${(error as Error).message}; ${advice}`, { cause: error });
     }
 }
 

@@ -23,8 +23,10 @@ describe("matches() in a CEL condition", () => {
         assert.equal(condition({ status: { zones: ["a", "b"] }, spec: { pattern: "^[[:lower:]]$" } }), undefined);
     });
 
-    it("keeps accepting a lookahead, which RE2 lacks", () => {
-        assert.equal(failureOf("^(?!Failed)", "Ready"), undefined);
+    it("fails for a lookahead, which RE2 lacks, also if the match is negated", () => {
+        assert.match(failureOf("^(?!Failed)", "Ready"), /Invalid regular expression: .*no lookarounds/);
+        const negated = compileCondition('!status.phase.matches("^(?=Failed)")');
+        assert.match(negated({ status: { phase: "Ready" } }), /no lookarounds/);
     });
 
     it("names an invalid pattern, and a value that is not text", () => {
