@@ -145,8 +145,8 @@ function update(scope: HostScope, change: (entry: Entry | undefined) => Promise<
     return retryUntilAccepted(scope, wait, async () => {
         const { [host.name]: before, ...others } = await ports.drains.read();
         const after = await change(before);
-        // Also drop the entries of fenced hosts that were removed, which would keep older versions from reading the
-        // record. Keep one while its node exists: the inventory may only be outdated, and `quorate undrain` needs the
+        // Also drop the entries of fenced hosts that were removed, or a new host with the same name would count as
+        // fenced. Keep one while its node exists: the inventory may only be outdated, and `quorate undrain` needs the
         // entry to remove the taint.
         const unknown = Object.keys(others).filter((name) => others[name]?.fence && !known.includes(name));
         const nodes = unknown.length === 0 ? [] : await ports.nodes.list({ withRequests: false });
