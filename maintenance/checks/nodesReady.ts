@@ -4,7 +4,6 @@ import type { NodeFacts, SharedFacts } from "./facts/sharedFacts";
 import type { DisruptionFacts } from "../ports/disruptionFacts";
 import { problem, staysUp, type Check, type Finding, type PlannedDisruption } from "../base/check";
 import { groupedOnce } from "../base/groupedOnce";
-import { lastResult } from "./lastResult";
 
 const READ_LOG = "read `journalctl -u kubelet` on the host";
 const nodesByName = groupedOnce(({ name }: NodeFacts) => name);
@@ -118,4 +117,19 @@ export function bootIdMismatch(
               `${READ_LOG}, and check that SSH reaches the right host`,
           ];
     return [problem({ subject: name, found, expected: "Ready, with the host's boot ID", next })];
+}
+
+/**
+ * Memoizes the last call of a pure function, by the identity of its arguments. Facts never change, and a plan evaluates
+ * the same ones for each of hundreds of hosts.
+ */
+function lastResult<Args extends readonly unknown[], Result>(
+    compute: (...given: Args) => Result,
+): (...given: Args) => Result {
+    let last: { readonly given: Args; readonly result: Result } | undefined;
+    return (...given) => {
+        if (last?.given.every((one, index) => one === given[index]) !== true)
+            last = { given, result: compute(...given) };
+        return last.result;
+    };
 }

@@ -2,9 +2,10 @@ import { nodeTimes } from "../../model/cluster/failureDetection";
 import { hasOwnCni } from "../../model/cluster/network";
 import { optionalAddons } from "../../model/cluster/security";
 import { type ClusterConfig, type PoolConfig, balancerHosts } from "../../model/clusterConfig";
+import type { Duration } from "../../model/duration";
 import { type NodeRole, pauseImage } from "../artifacts/catalogue";
 import { type PinnedImage, pinnedImages } from "../artifacts/digests";
-import { type HostScript, loadScript } from "../hostScript";
+import { type HostFile, type HostScript, loadScript } from "../hostScript";
 import { POD_NETWORK_UNITS, podNetworkFiles } from "../network/podNetworkFiles";
 import { balancingNodeRules, nodeRules, packetFilterBody, packetFilterFiles } from "../packetFilter/packetFilter";
 import { proxyDropIn, proxyDropInPath, proxyEnvironment } from "../proxy";
@@ -12,7 +13,6 @@ import { declaredRelease, releaseLines } from "../release/declaredRelease";
 import { CONTAINERD_UNIT, KUBELET_DROP_IN, KUBELET_UNIT, renderContainerdConfig } from "./containerdConfig";
 import { dropIns } from "./dropIns";
 import { hasRegistries, REMOVE_REGISTRIES } from "./registries";
-import { shutdownDelay } from "./shutdownDelay";
 
 /** kubelet's default nodeStatusUpdateFrequency. */
 const KUBELET_STATUS_SECONDS = 10;
@@ -100,4 +100,18 @@ function imageLine({ name, reference, digest }: Pick<PinnedImage, "name" | "refe
 function ofNode(role: NodeRole, config: ClusterConfig): readonly PinnedImage[] {
     const images = pinnedImages(config, role);
     return config.etcd.topology === "external" ? images.filter(({ name }) => name !== "etcd") : images;
+}
+
+/**
+ * The last file by name wins, in any directory. Ubuntu's unattended-upgrades has one that allows only 30 s, and sorts
+ * after the 99-kubelet.conf that kubelet writes (kubernetes#102818).
+ */
+const LOGIND_DROP_IN = "/etc/systemd/logind.conf.d/zz-quorate.conf";
+
+/**
+ * Lets kubelet delay a host's shutdown until its pods have terminated. Without this, it would not stop them at all
+ * (TRAPS 40).
+ */
+function shutdownDelay(gracePeriod: Duration): HostFile {
+    return { path: LOGIND_DROP_IN, mode: "0644", content: `[Login]\nInhibitDelayMaxSec=${gracePeriod.wholeSeconds}\n` };
 }

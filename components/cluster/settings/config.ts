@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type ClusterConfig, parseKnownConfig } from "../../../model/clusterConfig";
-import { ConfigError } from "../../../model/configError";
+import { ConfigError, type ConfigProblem } from "../../../model/configError";
 import { SECRET_FILES } from "../../../model/cluster/extraSettings";
 import { parseRegistryPasswords, REGISTRY_PASSWORDS, type RegistryPasswords } from "../../../model/cluster/registries";
 import { parseSecretFiles, parseWithSecretFiles, type SecretFiles } from "../../../model/cluster/secretFiles";
@@ -13,7 +13,6 @@ import { parses } from "../../../model/storedValues";
 import { releaseProblems } from "../../../steps/artifacts/catalogue";
 import { digestProblems } from "../../../steps/artifacts/digests";
 import type { ClusterAccess } from "../../command/hostCommand";
-import { rsaHostKeyProblems } from "./hostKeyTypes";
 import { checkedPrivateKey, type GivenKey, readPrivateKey } from "./sshKey";
 import { refuseDroppedTags } from "./stackFileTags";
 
@@ -134,4 +133,23 @@ function parseWithRecordedDomain(
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
     return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+const RSA_MESSAGE =
+    "is an RSA key, which Pulumi's command plugin can verify only with SHA-1 (ssh-rsa), disabled since OpenSSH 8.8; " +
+    "pin the key that `ssh-keyscan -t ed25519 HOST` or `ssh-keyscan -t ecdsa HOST` prints";
+
+const isRsa = (hostKey: unknown): boolean => typeof hostKey === "string" && hostKey.startsWith("ssh-rsa ");
+
+/**
+ * Reports pinned RSA host keys, with which `pulumi up` could not connect. A cluster that already has one may keep it
+ * and add more.
+ */
+function rsaHostKeyProblems(config: ClusterConfig, recorded: ClusterInventory | undefined): ConfigProblem[] {
+    if (isRsa(recorded?.proxy?.hostKey) || recorded?.hosts.some(({ ssh }) => isRsa(ssh.hostKey))) return [];
+    const pins = [
+        ...config.hosts.map(({ hostKey }, index) => ({ path: `hosts[${index}].hostKey`, hostKey })),
+        { path: "ssh.proxy.hostKey", hostKey: config.ssh.proxy?.hostKey },
+    ];
+    return pins.filter(({ hostKey }) => isRsa(hostKey)).map(({ path }) => ({ path, message: RSA_MESSAGE }));
 }
