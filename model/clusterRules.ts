@@ -1,4 +1,4 @@
-import type { ClusterConfig } from "./clusterConfig";
+import type { ClusterConfig } from "./clusterFields";
 import { Duration } from "./duration";
 import { evictionOutlastsReturn, graceOutlastsReports, leaseTimes } from "./failureRules";
 import {
@@ -13,8 +13,7 @@ import {
 } from "./networkRules";
 import { frontendNames, freePorts } from "./portRules";
 import { repeated } from "./repeated";
-import { type Rule, problem } from "./rule";
-import { type ConfigProblem, pathsDownTo } from "./configError";
+import { type ConfigProblem, pathsDownTo, problem } from "./configError";
 import { noticesWithin } from "./healthCheck";
 import { ingressHosts, isInService, nodeHosts } from "./hosts";
 import { POD_GRACE } from "./podEnd";
@@ -56,7 +55,7 @@ export function crossFieldProblems(config: ClusterConfig, wrongPaths: readonly s
     return problems.filter(({ path }) => !aboveWrong.has(path) && !pathsDownTo(path).some((above) => wrong.has(above)));
 }
 
-const RULES: readonly Rule[] = [
+const RULES: readonly ((config: ClusterConfig) => ConfigProblem[])[] = [
     oddVoters,
     rolesInUse,
     uniqueHosts,

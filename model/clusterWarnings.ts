@@ -4,15 +4,14 @@ import { flagWarnings } from "./cluster/extraSettings";
 import { kubeletFieldWarnings } from "./cluster/kubeletFields";
 import { hasOwnCni } from "./cluster/network";
 import { cloudProviderWarnings } from "./cluster/nodeSettings";
-import { claimWarnings } from "./cluster/oidcClaims";
+import { claimWarnings } from "./cluster/oidc";
 import { registryWarnings } from "./cluster/registries";
 import { audienceWarnings } from "./cluster/serviceAccounts";
 import type { ClusterConfig } from "./clusterConfig";
-import type { ConfigProblem } from "./configError";
+import { type ConfigProblem, problem } from "./configError";
 import { NODE_PREFIX } from "./networkRules";
-import { type Rule, problem } from "./rule";
 
-const WARNINGS: readonly Rule[] = [
+const WARNINGS: readonly ((config: ClusterConfig) => ConfigProblem[])[] = [
     kubeletSettings,
     poolsInUse,
     cloudProviderWarnings,

@@ -5,6 +5,11 @@ export interface ConfigProblem {
     readonly message: string;
 }
 
+/** One finding of a rule. */
+export function problem(path: string, message: string): ConfigProblem {
+    return { path, message };
+}
+
 /** A message lists at most this many problems, each with at most this many characters. */
 const LISTED = 30;
 const LONGEST_LINE = 1000;

@@ -1,8 +1,7 @@
 import { type NodeTimes, leaderTimes, nodeTimes } from "./cluster/failureDetection";
-import type { ClusterConfig } from "./clusterConfig";
-import type { ConfigProblem } from "./configError";
+import type { ClusterConfig } from "./clusterFields";
+import { type ConfigProblem, problem } from "./configError";
 import { Duration } from "./duration";
-import { problem } from "./rule";
 
 /**
  * Checks the constraints of client-go's leader election. A violation would stop the component on every control plane.

@@ -1,4 +1,4 @@
-import type { HealthCheck } from "./clusterConfig";
+import type { HealthCheck } from "./clusterFields";
 import type { Duration } from "./duration";
 
 /**

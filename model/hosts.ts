@@ -1,5 +1,5 @@
 import type { Cidr } from "./address";
-import type { ClusterConfig, HostConfig, Role } from "./clusterConfig";
+import type { ClusterConfig, HostConfig, Role } from "./clusterFields";
 
 /** Hosts of one role, in the order of the configuration. */
 export function hostsWithRole(config: ClusterConfig, role: Role): readonly HostConfig[] {

@@ -1,8 +1,7 @@
 import { Cidr } from "./address";
-import type { ClusterConfig, HostConfig } from "./clusterConfig";
-import type { ConfigProblem } from "./configError";
+import type { ClusterConfig, HostConfig } from "./clusterFields";
+import { type ConfigProblem, problem } from "./configError";
 import { balancerHosts, hostNetworks, nodeHosts, sshAddressOf, sshLogin } from "./hosts";
-import { problem } from "./rule";
 
 /** A configured network, with its key. */
 interface NamedNetwork {

@@ -1,8 +1,7 @@
-import type { ClusterConfig, HostConfig } from "./clusterConfig";
-import type { ConfigProblem } from "./configError";
+import type { ClusterConfig, HostConfig } from "./clusterFields";
+import { type ConfigProblem, problem } from "./configError";
 import { balancerHosts, balancerRole, ingressHosts, isNode, nodeHosts, sshLogin } from "./hosts";
 import { STATUS_PORT, programPorts } from "./ports";
-import { problem } from "./rule";
 
 /**
  * Names that quorate's HAProxy configuration already uses: for the API, the status page and the hosts' health checks.

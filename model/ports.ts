@@ -1,4 +1,4 @@
-import type { ClusterConfig, HostConfig } from "./clusterConfig";
+import type { ClusterConfig, HostConfig } from "./clusterFields";
 import { balancerRole, etcdRole, isNode } from "./hosts";
 
 /** The fixed ports of the Kubernetes components and etcd. HAProxy's frontend ports are configurable. */

@@ -1,8 +1,7 @@
 import { alarmAge, takesSnapshots } from "./cluster/snapshots";
-import type { ClusterConfig } from "./clusterConfig";
-import type { ConfigProblem } from "./configError";
+import type { ClusterConfig } from "./clusterFields";
+import { type ConfigProblem, problem } from "./configError";
 import { repeated } from "./repeated";
-import { problem } from "./rule";
 
 /** Store names must be unique, because secrets and listings refer to a store by name. */
 export function uniqueStores({ snapshots: { stores } }: ClusterConfig): ConfigProblem[] {

@@ -1,7 +1,6 @@
-import type { ClusterConfig } from "./clusterConfig";
-import type { ConfigProblem } from "./configError";
+import type { ClusterConfig } from "./clusterFields";
+import { type ConfigProblem, problem } from "./configError";
 import { balancerHosts, etcdHosts, hostsWithRole } from "./hosts";
-import { problem } from "./rule";
 
 /**
  * etcd needs an odd number of voting members. An even number adds a member that can fail, but tolerates no more

@@ -1,9 +1,7 @@
 import { parse, type TomlError } from "smol-toml";
 import { z } from "zod";
-import type { ClusterConfig } from "../clusterConfig";
-import type { ConfigProblem } from "../configError";
+import { type ConfigProblem, problem } from "../configError";
 import { nameSchema } from "../fields";
-import { problem } from "../rule";
 
 const NO_TEXT = /[\0\p{Cs}]/u;
 
@@ -70,8 +68,13 @@ export const containerdSchema = z.strictObject({
 /** The section `containerd`. */
 export type ContainerdConfig = z.output<typeof containerdSchema>;
 
+interface ContainerdSections {
+    readonly containerd?: ContainerdConfig | undefined;
+    readonly pools: readonly { readonly containerd?: ContainerdConfig | undefined }[];
+}
+
 /** A default runtime that no key declares, fields that containerd ignores, and drop-ins that it cannot use. */
-export function containerdWarnings({ containerd: cluster = {}, pools }: ClusterConfig): ConfigProblem[] {
+export function containerdWarnings({ containerd: cluster = {}, pools }: ContainerdSections): ConfigProblem[] {
     const sections = [
         ["containerd", cluster] as const,
         ...pools.map(({ containerd = {} }, index) => [`pools[${index}].containerd`, containerd] as const),

@@ -1,10 +1,9 @@
 import { isIP } from "node:net";
 import { z } from "zod";
-import type { ClusterConfig } from "../clusterConfig";
-import type { ConfigProblem } from "../configError";
+import { type ConfigProblem, problem } from "../configError";
 import { isDomain } from "../fields";
 import { repeated } from "../repeated";
-import { problem } from "../rule";
+import type { networkSchema } from "./network";
 
 /** The limit of CoreDNS's forward plugin. */
 const MAX_NAMESERVERS = 15;
@@ -71,8 +70,13 @@ export const dnsSchema = z.strictObject({
     }),
 });
 
+interface DnsConfig {
+    readonly dns?: z.output<typeof dnsSchema> | undefined;
+    readonly network: z.output<typeof networkSchema>;
+}
+
 /** Duplicate zones, names in the cluster's own domain, and nameservers that would make CoreDNS query itself. */
-export function dnsProblems({ dns, network }: ClusterConfig): ConfigProblem[] {
+export function dnsProblems({ dns, network }: DnsConfig): ConfigProblem[] {
     const { forwardZones = [], hosts = [] } = dns ?? {};
     const inClusterDomain = (path: string, name: string) =>
         `.${name}`.endsWith(`.${network.domain}`)
@@ -95,7 +99,7 @@ export function dnsProblems({ dns, network }: ClusterConfig): ConfigProblem[] {
 }
 
 /** Warns about a single CoreDNS replica. Its PDB lets a drain evict even the only one. */
-export function dnsWarnings({ dns }: ClusterConfig): ConfigProblem[] {
+export function dnsWarnings({ dns }: DnsConfig): ConfigProblem[] {
     if (dns?.replicas !== 1) return [];
     const message = "with one replica, DNS queries fail while its node is down; write 2 or more";
     return [problem("dns.replicas", message)];

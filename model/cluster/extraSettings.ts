@@ -1,9 +1,7 @@
 import { z } from "zod";
-import type { ClusterConfig } from "../clusterConfig";
-import type { ConfigProblem } from "../configError";
+import { type ConfigProblem, problem } from "../configError";
 import { withoutCredentials } from "../credentials";
 import { Duration, isGoDuration } from "../duration";
-import { problem } from "../rule";
 import { parses } from "../storedValues";
 import { similarKubeletField, typedKubeletFields } from "./kubeletFields";
 
@@ -254,8 +252,11 @@ export const kubeletFieldsSchema = z
         ),
     );
 
+type ExtraSettings = z.output<z.ZodObject<ReturnType<typeof extraSettingsFields>>>;
+type ComponentSections = Readonly<Partial<Record<Extensible, ExtraSettings | undefined>>>;
+
 /** Reports flags that refer to a file that is missing from their component's `files`. */
-export function extraFilesExist(config: ClusterConfig): ConfigProblem[] {
+export function extraFilesExist(config: ComponentSections): ConfigProblem[] {
     return EXTENSIBLE.flatMap((component) => {
         const { extraArgs = {}, files = {} } = config[component] ?? {};
         return Object.entries(extraArgs).flatMap(([flag, value]) => {
@@ -269,7 +270,7 @@ export function extraFilesExist(config: ClusterConfig): ConfigProblem[] {
 }
 
 /** Flag values that are probably wrong. They are passed on as written, because quorate does not know the flags' types. */
-export function flagWarnings(config: ClusterConfig): ConfigProblem[] {
+export function flagWarnings(config: ComponentSections): ConfigProblem[] {
     return EXTENSIBLE.flatMap((component) =>
         Object.entries(config[component]?.extraArgs ?? {}).flatMap(([flag, value]) => {
             const message = valueWarning(String(value));

@@ -1,8 +1,6 @@
 import { isIP } from "node:net";
 import { z } from "zod";
-import type { ClusterConfig } from "../clusterConfig";
-import type { ConfigProblem } from "../configError";
-import { problem } from "../rule";
+import { type ConfigProblem, problem } from "../configError";
 import {
     BOOLEAN,
     converted,
@@ -97,7 +95,9 @@ export const kubeProxySchema = z.strictObject({
         }),
 });
 
-type ProxyConfig = Pick<ClusterConfig, "kubeProxy">;
+interface ProxyConfig {
+    readonly kubeProxy?: z.output<typeof kubeProxySchema> | undefined;
+}
 
 /** Whether the cluster is created with kube-proxy. */
 export function hasKubeProxy({ kubeProxy }: ProxyConfig): boolean {
@@ -113,7 +113,9 @@ export function hasKubeProxyFields({ kubeProxy }: ProxyConfig): boolean {
  * Reports problems of a cluster without kube-proxy: flannel needs it for Services, and its settings would have no
  * effect.
  */
-export function kubeProxyProblems(config: ClusterConfig): ConfigProblem[] {
+export function kubeProxyProblems(
+    config: ProxyConfig & { readonly network: { readonly mode: string } },
+): ConfigProblem[] {
     if (hasKubeProxy(config)) return [];
     const needsCni =
         "false, but flannel needs kube-proxy; remove it, or set network.mode: none and install a CNI plugin that replaces kube-proxy";

@@ -1,9 +1,8 @@
 import { z } from "zod";
-import type { ClusterConfig, HostConfig } from "../clusterConfig";
-import type { ConfigProblem } from "../configError";
-import { problem } from "../rule";
+import { type ConfigProblem, problem } from "../configError";
 import { eachEntry, kubeletFlagProblem } from "./extraSettings";
-import { securityOf } from "./security";
+import type { hostSchema } from "./hosts";
+import { type SecurityConfig, securityOf } from "./security";
 
 /** On a Node that has registered with `cloud-provider: external`, until a cloud controller manager has initialized it. */
 export const UNINITIALIZED_TAINT = "node.cloudprovider.kubernetes.io/uninitialized";
@@ -103,15 +102,23 @@ export const nodeSettingsSchema = z.strictObject({
 });
 export type NodeSettings = z.output<typeof nodeSettingsSchema>;
 
+interface NodeSections {
+    readonly controlPlanes?: NodeSettings | undefined;
+    readonly pools: readonly (NodeSettings & { readonly name: string })[];
+}
+
 /** The settings of a host's pool, or of the control planes; none for a host that is not a node. */
-export function nodeSettingsOf({ controlPlanes, pools }: ClusterConfig, host: HostConfig): NodeSettings {
+export function nodeSettingsOf(
+    { controlPlanes, pools }: NodeSections,
+    host: z.output<typeof hostSchema>,
+): NodeSettings {
     if (host.role === "control-plane") return controlPlanes ?? {};
     if (host.role !== "worker") return {};
     return pools.find(({ name }) => name === (host.pool ?? "default")) ?? {};
 }
 
 /** The paths of the keys that hand nodes to a cloud controller manager. */
-export function cloudProviderKeys({ controlPlanes, pools }: ClusterConfig): string[] {
+export function cloudProviderKeys({ controlPlanes, pools }: NodeSections): string[] {
     const sections = [
         ["controlPlanes", controlPlanes] as const,
         ...pools.map((pool, index) => [`pools[${index}]`, pool] as const),
@@ -125,7 +132,7 @@ export function cloudProviderKeys({ controlPlanes, pools }: ClusterConfig): stri
  * Warns about a cloud provider together with verified kubelets. kubelet requests its serving certificate for all
  * addresses of its Node, and the approver accepts only the configured one.
  */
-export function cloudProviderWarnings(config: ClusterConfig): ConfigProblem[] {
+export function cloudProviderWarnings(config: NodeSections & SecurityConfig): ConfigProblem[] {
     if (!securityOf(config).verifyKubelets) return [];
     const message =
         "quorate approves a kubelet's serving certificate only for the host's name and address; if your cloud " +

@@ -1,12 +1,10 @@
 import { z } from "zod";
 import { caSchema } from "../caCertificates";
-import type { ClusterConfig } from "../clusterConfig";
-import { ConfigError, type ConfigProblem } from "../configError";
+import { ConfigError, type ConfigProblem, problem } from "../configError";
 import { urlLike } from "../fields";
 import { registryHostSchema } from "../image";
 import { parseConfig } from "../parseConfig";
 import { repeated } from "../repeated";
-import { problem } from "../rule";
 
 /** The stack's secret with the registries' passwords. */
 export const REGISTRY_PASSWORDS = "quorate:registryPasswords";
@@ -46,6 +44,10 @@ const registrySchema = z.strictObject({
 
 export const registriesSchema = z.array(registrySchema);
 
+interface RegistriesConfig {
+    readonly registries?: z.output<typeof registriesSchema> | undefined;
+}
+
 /** One entry of `registries`. */
 export type RegistryConfig = z.output<typeof registrySchema>;
 
@@ -74,7 +76,7 @@ export function parseMirror(url: string): { readonly host: string; readonly api:
 }
 
 /** Entries under another name of Docker Hub, which do not apply, or not completely, to its images. */
-export function registryWarnings({ registries = [] }: ClusterConfig): ConfigProblem[] {
+export function registryWarnings({ registries = [] }: RegistriesConfig): ConfigProblem[] {
     const hasHub = registries.some(({ host }) => host === DOCKER_HUB);
     return registries.flatMap(({ host }, index) => {
         const path = `registries[${index}].host`;
@@ -91,7 +93,7 @@ export function registryWarnings({ registries = [] }: ClusterConfig): ConfigProb
 }
 
 /** Reports duplicate registries, and mirrors that would receive a password over plain HTTP. */
-export function registryProblems({ registries = [] }: ClusterConfig): ConfigProblem[] {
+export function registryProblems({ registries = [] }: RegistriesConfig): ConfigProblem[] {
     const hasPassword = (url: string): boolean =>
         registries.some(({ host, username }) => username !== undefined && host === parseMirror(url).host);
     const inClear = registries.flatMap(({ mirrors }, entry) =>

@@ -1,9 +1,7 @@
 import { z } from "zod";
 import { sourceSchema } from "../address";
-import type { ClusterConfig } from "../clusterConfig";
-import type { ConfigProblem } from "../configError";
+import { type ConfigProblem, problem } from "../configError";
 import { nameSchema } from "../fields";
-import { problem } from "../rule";
 import { hasOwnCni } from "./network";
 
 const POD_SECURITY_LEVELS = ["privileged", "baseline", "restricted"] as const;
@@ -148,30 +146,32 @@ export const securitySchema = z.strictObject({
 });
 
 /** Whether the hosts close the cluster's own ports. No preset changes it. */
-export function hasFirewall({ security }: Pick<ClusterConfig, "security">): boolean {
+export function hasFirewall({ security }: Pick<SecurityConfig, "security">): boolean {
     return security?.firewall !== false;
 }
 
 /** The keys that decide the security settings and the optional add-ons. */
-export type SecurityConfig = Pick<ClusterConfig, "security" | "metricsServer"> & {
-    readonly network: Pick<ClusterConfig["network"], "mode">;
-};
+export interface SecurityConfig {
+    readonly security?: z.output<typeof securitySchema> | undefined;
+    readonly metricsServer?: boolean | undefined;
+    readonly network: { readonly mode: string };
+}
 
 /** The effective preset. The default is that of a new cluster; {@link withPresetOf} keeps an existing cluster's. */
-export function securityPreset({ security }: Pick<ClusterConfig, "security">): SecurityPreset {
+export function securityPreset({ security }: Pick<SecurityConfig, "security">): SecurityPreset {
     return security?.preset ?? "hardened";
 }
 
 /** The generation of keys that the configuration expects on the hosts. */
-export function keyGenerationOf({ security }: Pick<ClusterConfig, "security">): number {
+export function keyGenerationOf({ security }: Pick<SecurityConfig, "security">): number {
     return security?.keyGeneration ?? 0;
 }
 
 /** An existing cluster keeps its preset unless its configuration names another one. */
-export function withPresetOf(
+export function withPresetOf<Config extends SecurityConfig>(
     recorded: { readonly securityPreset?: SecurityPreset | undefined } | undefined,
-    config: ClusterConfig,
-): ClusterConfig {
+    config: Config,
+): Config {
     if (recorded === undefined || config.security?.preset !== undefined) return config;
     return { ...config, security: { ...config.security, preset: recorded.securityPreset ?? "none" } };
 }
@@ -223,7 +223,7 @@ export function optionalAddons(config: SecurityConfig): readonly OptionalAddon[]
 }
 
 /** quorate never runs metrics-server with `--kubelet-insecure-tls`. */
-export function metricsFromVerifiedKubelets({ metricsServer, security }: ClusterConfig): ConfigProblem[] {
+export function metricsFromVerifiedKubelets({ metricsServer, security }: SecurityConfig): ConfigProblem[] {
     if (metricsServer !== true || security?.verifyKubelets !== false) return [];
     return [problem("metricsServer", "needs verified kubelet certificates; remove security.verifyKubelets: false")];
 }

@@ -1,8 +1,7 @@
 import { z } from "zod";
-import type { ClusterConfig } from "../clusterConfig";
-import type { ConfigProblem } from "../configError";
+import { type ConfigProblem, problem } from "../configError";
 import { issuerUrlSchema } from "../fields";
-import { problem } from "../rule";
+import type { OidcConfig } from "./oidc";
 
 /** The keys of `apiServer` for service account tokens. */
 export const serviceAccountFields = {
@@ -36,7 +35,10 @@ export const serviceAccountFields = {
         }),
 };
 
-type TokenConfig = Pick<ClusterConfig, "apiServer" | "network">;
+interface TokenConfig {
+    readonly apiServer: z.output<z.ZodObject<typeof serviceAccountFields>> & OidcConfig["apiServer"];
+    readonly network: { readonly domain: string };
+}
 
 /** What the inventory of a running cluster has of {@link issuersOf}. */
 interface RecordedIssuers {
@@ -59,7 +61,7 @@ export function audiencesOf(config: TokenConfig): readonly string[] {
 }
 
 /** Warns about the audience of AWS STS, which pods can request without `apiAudiences`. */
-export function audienceWarnings({ apiServer }: ClusterConfig): ConfigProblem[] {
+export function audienceWarnings({ apiServer }: TokenConfig): ConfigProblem[] {
     const message =
         "makes the API accept the tokens that pods send to AWS, and pods can request that audience without it; remove it";
     return (apiServer.apiAudiences ?? []).flatMap((audience, index) =>
@@ -68,7 +70,7 @@ export function audienceWarnings({ apiServer }: ClusterConfig): ConfigProblem[] 
 }
 
 /** The API server does not start if an OIDC issuer is also a service account issuer. */
-export function separateIssuers(config: ClusterConfig): ConfigProblem[] {
+export function separateIssuers(config: TokenConfig): ConfigProblem[] {
     const own = issuersOf(config);
     const message = "is also an issuer of this cluster's service account tokens; use another URL for one of them";
     return (config.apiServer.oidc ?? []).flatMap(({ issuer }, index) =>
