@@ -5,10 +5,10 @@ import { memorySchema } from "../../model/quantity";
 import { repeated } from "../../model/repeated";
 import { spreadSchema } from "../../model/spread";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
-import { volumeProblems } from "./containerRules";
 import { requiredBecause, objectName, otherObject, type WithoutName } from "./fields";
 import { type KubernetesArgs, misplacedKeyAdvice } from "./kubernetesFields";
-import { PLAIN_IF_OMITTED, REPLICATED_RULES, replicatedFields } from "./replicated";
+import { PLAIN_IF_OMITTED, replicatedFields } from "./replicated";
+import { REPLICATED_RULES, volumeProblems } from "./replicatedRules";
 import { type Rule, withRules } from "./rules";
 
 const volumeSchema = z.strictObject({

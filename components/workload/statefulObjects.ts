@@ -4,7 +4,7 @@ import { DEFAULT_REPLICAS, disruptionBudget } from "./disruptionBudget";
 import { metadataOf, selectorOf } from "./labels";
 import { clientService, servicePorts } from "./ports";
 import { ownPriorityClass } from "./priority";
-import { ownServiceAccount, replicatedPod } from "./replicated";
+import { ownServiceAccount, replicatedPod } from "./replicatedPod";
 import type { StatefulWorkload } from "./statefulArgs";
 
 /** The Kubernetes manifests of a stateful workload. Optional ones are undefined unless requested. */

@@ -4,10 +4,10 @@ import { parseConfig } from "../../model/parseConfig";
 import { spreadSchema } from "../../model/spread";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import { type AutoscalingArgs, autoscalingSchema, metricsHaveSources, needsRequests } from "./autoscaling";
-import { volumeProblems } from "./containerRules";
 import { annotationsSchema, requiredBecause, objectName, otherObject, portName, type WithoutName } from "./fields";
 import { type KubernetesArgs, misplacedKeyAdvice } from "./kubernetesFields";
-import { PLAIN_IF_OMITTED, REPLICATED_RULES, replicatedFields } from "./replicated";
+import { PLAIN_IF_OMITTED, replicatedFields } from "./replicated";
+import { REPLICATED_RULES, volumeProblems } from "./replicatedRules";
 import { type Rule, problemIf, withRules } from "./rules";
 
 const ingressSchema = z.strictObject({
@@ -48,7 +48,7 @@ const fields = z.strictObject({
     ingress: ingressSchema.optional(),
 });
 
-const RULES: readonly Rule<Workload>[] = [
+const RULES: readonly Rule<ParsedWorkloadArgs>[] = [
     ...REPLICATED_RULES,
     replicasOrAutoscaling,
     autoscalerCanWork,
@@ -58,7 +58,7 @@ const RULES: readonly Rule<Workload>[] = [
 ];
 
 /** The validated arguments of a workload, with defaults. */
-export type Workload = z.output<typeof fields>;
+export type ParsedWorkloadArgs = z.output<typeof fields>;
 
 /** The arguments of {@link HaWorkload} without Outputs. */
 export interface PlainWorkloadArgs extends WithoutName<z.input<typeof fields>> {
@@ -78,7 +78,7 @@ export type HaWorkloadArgs = ArgsWithInputs<
     };
 
 /** How {@link HaWorkload} reads its arguments. */
-export const WORKLOAD_READER: ArgsReader<PlainWorkloadArgs, Workload> = {
+export const WORKLOAD_READER: ArgsReader<PlainWorkloadArgs, ParsedWorkloadArgs> = {
     component: "HaWorkload",
     fields,
     rules: RULES,
@@ -91,12 +91,12 @@ export const WORKLOAD_READER: ArgsReader<PlainWorkloadArgs, Workload> = {
  * Validates the arguments of a workload and fills in the defaults.
  * @throws ConfigError with every problem at once, each with its key path, the reason and the fix
  */
-export function parseWorkload(componentName: string, args: PlainWorkloadArgs, rules = RULES): Workload {
+export function parseWorkload(componentName: string, args: PlainWorkloadArgs, rules = RULES): ParsedWorkloadArgs {
     const subject = `HaWorkload ${componentName}`;
     return parseConfig(withRules(fields, rules), { name: componentName, ...args }, subject, misplacedKeyAdvice);
 }
 
-function replicasOrAutoscaling({ replicas, autoscaling }: Workload) {
+function replicasOrAutoscaling({ replicas, autoscaling }: ParsedWorkloadArgs) {
     return problemIf(
         replicas !== undefined && autoscaling !== undefined,
         "replicas",
@@ -104,7 +104,7 @@ function replicasOrAutoscaling({ replicas, autoscaling }: Workload) {
     );
 }
 
-function autoscalerCanWork({ autoscaling, resources }: Workload) {
+function autoscalerCanWork({ autoscaling, resources }: ParsedWorkloadArgs) {
     if (autoscaling === undefined) return [];
     const { min, max } = autoscaling;
     return [
@@ -118,7 +118,7 @@ function autoscalerCanWork({ autoscaling, resources }: Workload) {
     ];
 }
 
-function ingressPortExists({ ingress, ports }: Workload) {
+function ingressPortExists({ ingress, ports }: ParsedWorkloadArgs) {
     if (ports === undefined)
         return problemIf(ingress !== undefined, "ports", "is missing; write the port that the Ingress routes to");
     const names = ports.map(({ name }) => name);

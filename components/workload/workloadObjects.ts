@@ -4,14 +4,14 @@ import { DEFAULT_REPLICAS, disruptionBudget } from "./disruptionBudget";
 import { metadataOf, selectorOf } from "./labels";
 import { clientService } from "./ports";
 import { ownPriorityClass } from "./priority";
-import { ownServiceAccount, replicatedPod } from "./replicated";
-import type { Workload } from "./workloadArgs";
+import { ownServiceAccount, replicatedPod } from "./replicatedPod";
+import type { ParsedWorkloadArgs } from "./workloadArgs";
 
 /** The label that Kubernetes sets to tell the pods of ReplicaSets apart. */
 const REVISION_LABEL = "pod-template-hash";
 
 /** The Kubernetes manifests of a workload. Optional ones are undefined unless requested. */
-export function workloadObjects(args: Workload) {
+export function workloadObjects(args: ParsedWorkloadArgs) {
     return {
         serviceAccount: ownServiceAccount(args),
         priorityClass: ownPriorityClass(args),
@@ -24,7 +24,7 @@ export function workloadObjects(args: Workload) {
 }
 
 /** A rollout never goes below the desired replicas. With an autoscaler, `replicas` is omitted. */
-function deployment(args: Workload) {
+function deployment(args: ParsedWorkloadArgs) {
     return {
         metadata: metadataOf(args),
         spec: {
@@ -37,7 +37,7 @@ function deployment(args: Workload) {
     } satisfies types.input.apps.v1.Deployment;
 }
 
-function autoscaler(args: Workload) {
+function autoscaler(args: ParsedWorkloadArgs) {
     if (args.autoscaling === undefined) return undefined;
     const { min, max, behavior } = args.autoscaling;
     return {
@@ -57,7 +57,7 @@ function withoutUndefined<T extends object>(value: T): T {
     return JSON.parse(JSON.stringify(value)) as T;
 }
 
-function ingress(args: Workload) {
+function ingress(args: ParsedWorkloadArgs) {
     if (args.ingress === undefined) return undefined;
     const { host, path, className, port, tlsSecret, annotations, awaitAddress } = args.ingress;
     const metadata = metadataOf(args);

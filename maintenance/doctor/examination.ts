@@ -30,7 +30,7 @@ export interface HostState {
 }
 
 /** A ReplicaSet, StatefulSet or DaemonSet. */
-export interface Workload {
+export interface PodController {
     readonly kind: string;
     readonly metadata: { readonly namespace: string; readonly name: string; readonly uid: string };
     readonly podLabels: Readonly<Record<string, string>>;
@@ -44,7 +44,7 @@ export interface ApiObjects {
     readonly nodes: readonly V1Node[];
     readonly pods: readonly V1Pod[];
     readonly services: readonly V1Service[];
-    readonly workloads: readonly Workload[];
+    readonly workloads: readonly PodController[];
     readonly networkPolicies: readonly V1NetworkPolicy[];
     /** Warnings, the newest first. */
     readonly events: readonly CoreV1Event[];
@@ -93,7 +93,7 @@ export async function examine(inventory: ClusterInventory, remote: Remote, api: 
 }
 
 interface Controller {
-    readonly metadata: Workload["metadata"];
+    readonly metadata: PodController["metadata"];
     readonly spec: { readonly replicas?: number; readonly template?: V1PodTemplateSpec };
     readonly status: Partial<Record<"replicas" | "currentNumberScheduled" | "desiredNumberScheduled", number>>;
 }
@@ -110,7 +110,7 @@ async function readObjects(api: ApiCaller): Promise<ApiObjects> {
     return { nodes, pods, services, workloads: controllers.flat(), networkPolicies, events };
 }
 
-async function readWorkloads(api: ApiCaller, kind: string): Promise<Workload[]> {
+async function readWorkloads(api: ApiCaller, kind: string): Promise<PodController[]> {
     const all = await listPages<Controller>(api, { path: `/apis/apps/v1/${kind}s` });
     return all.map(({ metadata: { namespace, name, uid }, spec, status }) => ({
         kind,

@@ -1,4 +1,4 @@
-import type { LocalVolume } from "../../policies/graph/localState";
+import type { LocalVolume } from "../../policies/graph/live";
 import type { VolumePlace } from "../../steps/reboot/rebootScripts";
 
 /** What a pod's running containers have written to a volume. */

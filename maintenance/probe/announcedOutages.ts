@@ -1,27 +1,9 @@
-import { z } from "zod";
 import { ownerLabel } from "../drain/objects/podOwners";
 import type { Span } from "./impact";
 import type { OutageEvent } from "./maintenanceEvents";
 import type { Measurement } from "./measurement";
-
-/** As report.json stores it. */
-export const announcedOutageSchema = z.object({
-    /** As in `StatefulSet shop/db`. */
-    workload: z.string(),
-    host: z.string(),
-    /** How long it had no ready pod. */
-    milliseconds: z.number(),
-    /** `down`: the run has ended without waiting for it, as a drain does. `overdue`: it did not end in time. */
-    state: z.enum(["over", "down", "overdue"]),
-});
-/** An outage that the plan has announced, as it has happened. */
-export type AnnouncedOutage = z.output<typeof announcedOutageSchema>;
-
-/**
- * Milliseconds for which a route may still fail once the workload is ready: until its first success and a little
- * longer, because proxies learn of a pod one by one and clients have to reconnect.
- */
-export const RECOVERY = { afterSuccess: 5000, atMost: 60_000 };
+import type { AnnouncedOutage } from "./reportShape";
+import { RECOVERY } from "./targetTally";
 
 /** The outages in which a workload was down during this span. */
 export function announcedOutages(events: readonly OutageEvent[] = [], span: Span): AnnouncedOutage[] {

@@ -1,29 +1,11 @@
 import * as http from "node:http";
 import * as https from "node:https";
-import { exchange, type Exchange, failoverCaller, type HttpRequest } from "./httpExchange";
+import { type Caller, exchange, type Exchange, failoverCaller, type HttpRequest } from "./httpExchange";
 import { Http2Connection } from "./http2Connection";
 import { NaiveClient } from "./naiveClient";
 import type { Moment } from "./stallTracker";
 import type { Target } from "./target";
 import { webSocketCaller } from "./webSocketClient";
-
-/** An exchange, and whether it was retried on a new connection. */
-export interface Call extends Exchange {
-    readonly retriedOnFreshConnection: boolean;
-    /** HTTP/2 was intended, but the server offers only HTTP/1.1. */
-    readonly fellBack?: boolean;
-}
-
-/** Sends the requests of one target over its connections. */
-export interface Caller {
-    /**
-     * @param channel the index of the keep-alive connection
-     * @param timeoutMs not counting stalls of this process
-     */
-    call(request: HttpRequest, channel: number, timeoutMs: number): Promise<Call>;
-    /** Closes the keep-alive connections. */
-    close(): void;
-}
 
 /**
  * Opens the client for a target's protocol. With HTTP/1.1, each keep-alive connection has its own agent. A request

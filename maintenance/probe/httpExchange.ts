@@ -2,7 +2,6 @@ import * as http from "node:http";
 import * as https from "node:https";
 import type { Socket } from "node:net";
 import { errorLine } from "../base/errors";
-import type { Caller } from "./caller";
 import { failureClass, type FailureClass } from "./failureClass";
 import type { Method } from "./ingressRequests";
 import { awakeTimeout, type Moment } from "./stallTracker";
@@ -88,6 +87,24 @@ function send(outgoing: HttpRequest, agent: http.Agent | false): http.ClientRequ
     const found = lookup !== undefined && { lookup };
     const common = { host, port, path, method, headers: { ...headers, ...length }, agent, ...found };
     return secure ? https.request({ ...tlsOptions(outgoing), ...common }) : http.request(common);
+}
+
+/** An exchange, and whether it was retried on a new connection. */
+export interface Call extends Exchange {
+    readonly retriedOnFreshConnection: boolean;
+    /** HTTP/2 was intended, but the server offers only HTTP/1.1. */
+    readonly fellBack?: boolean;
+}
+
+/** Sends the requests of one target over its connections. */
+export interface Caller {
+    /**
+     * @param channel the index of the keep-alive connection
+     * @param timeoutMs not counting stalls of this process
+     */
+    call(request: HttpRequest, channel: number, timeoutMs: number): Promise<Call>;
+    /** Closes the keep-alive connections. */
+    close(): void;
 }
 
 /**

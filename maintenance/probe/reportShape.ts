@@ -1,10 +1,21 @@
 import { z } from "zod";
 import { refuseNewerFormat, STORED_FORMATS } from "../../model/storedFormat";
-import { announcedOutageSchema } from "./announcedOutages";
 import { suspectSchema } from "./suspectPhases";
 import { sampleSchema } from "./sample";
 import { laneSpanSchema, phaseSpanSchema } from "./spans";
 import { PROTOCOLS } from "./target";
+
+const announcedOutageSchema = z.object({
+    /** As in `StatefulSet shop/db`. */
+    workload: z.string(),
+    host: z.string(),
+    /** How long it had no ready pod. */
+    milliseconds: z.number(),
+    /** `down`: the run has ended without waiting for it, as a drain does. `overdue`: it did not end in time. */
+    state: z.enum(["over", "down", "overdue"]),
+});
+/** An outage that the plan has announced, as it has happened. */
+export type AnnouncedOutage = z.output<typeof announcedOutageSchema>;
 
 /** The schema version of report.json. Raise it when a field changes its meaning or is removed. */
 export const PROBE_SCHEMA_VERSION = STORED_FORMATS.probeReport.version;

@@ -1,7 +1,7 @@
 import type { ApiSession } from "./apiSession";
 import type { Canary } from "./canary";
-import { openCaller, type Call } from "./caller";
-import type { HttpRequest } from "./httpExchange";
+import { openCaller } from "./caller";
+import type { Call, HttpRequest } from "./httpExchange";
 import { type KeptWrites, type State, writtenData } from "./keptWrites";
 import type { Lane } from "./openLoop";
 import type { Sample } from "./sample";

@@ -1,9 +1,8 @@
-import { RECOVERY } from "./announcedOutages";
 import { Histogram } from "./percentiles";
 import type { ProbeReport, TimelineSeries } from "./reportShape";
 import { isFailure, latencyOf, type Sample } from "./sample";
 import type { Target } from "./target";
-import { TargetTally } from "./targetTally";
+import { RECOVERY, TargetTally } from "./targetTally";
 
 /** A conclusive request can be sent late, wait out a stall and time out, each within one timeout. One more is a margin. */
 const TIMEOUTS_IN_FLIGHT = 4;

@@ -1,7 +1,12 @@
-import { RECOVERY } from "./announcedOutages";
 import { LOCAL_FAILURES } from "./failureClass";
 import { Histogram } from "./percentiles";
 import { isFailure, latencyOf, type Sample } from "./sample";
+
+/**
+ * Milliseconds for which a route may still fail once the workload of an announced outage is ready: until its first
+ * success and a little longer, because proxies learn of a pod one by one and clients have to reconnect.
+ */
+export const RECOVERY = { afterSuccess: 5000, atMost: 60_000 };
 
 /** How often old samples are dropped, in milliseconds of planned time. */
 const PRUNE_EVERY_MS = 10_000;

@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from "node:http";
-import type { Call } from "./caller";
+import type { Call } from "./httpExchange";
 import { isConclusive, type Sample } from "./sample";
 import { SUCCESS } from "./servedStatuses";
 import { stalledBetween } from "./stallTracker";

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { errorLine } from "../base/errors";
 import { awakeTimeout, type Moment } from "./stallTracker";
-import type { Call, Caller } from "./caller";
+import type { Call, Caller } from "./httpExchange";
 import { failureClass } from "./failureClass";
 import { hostHeader, type HttpEndpoint } from "./target";
 import { tlsOptions } from "./tlsConnection";

@@ -1,7 +1,6 @@
 import { printable } from "../base/printable";
 import { MAX_LISTED } from "../base/shortList";
-import type { AnnouncedOutage } from "../probe/announcedOutages";
-import type { ProbeReport, TargetReport } from "../probe/reportShape";
+import type { AnnouncedOutage, ProbeReport, TargetReport } from "../probe/reportShape";
 import { protocolFigures, formatRequests } from "./applicationWords";
 import { formatLength, plural } from "./availability/words";
 

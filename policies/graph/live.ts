@@ -1,4 +1,20 @@
-import type { LocalVolume } from "./localState";
+/** Files of a pod that its replacement on another node does not get. */
+export interface LocalVolume {
+    /** `container:NAME` for a container's own file system. */
+    readonly name: string;
+    readonly kind: "emptyDir" | "ephemeral" | "hostPath" | "container";
+    /** For example `emptyDir data at /data`. */
+    readonly text: string;
+    /** Why it holds no data; undefined if only its files can tell. */
+    readonly scratch?: string | undefined;
+    /** It is a temporary volume of a StatefulSet without a claim, so it holds data only if it is large. */
+    readonly isTemporary?: boolean;
+    /** An annotation of the pod accepts its loss. A chart may set one by default, so the volume may still hold data. */
+    readonly isGivenUp?: boolean;
+    /** The running containers that may write to it. */
+    readonly writers: readonly string[];
+    readonly hostPath?: string | undefined;
+}
 
 /** An observation, with what to do about it. */
 export interface Cause {

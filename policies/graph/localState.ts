@@ -1,5 +1,6 @@
 import { posix } from "node:path";
 import { wildcardSource } from "../../model/matchesWildcard";
+import type { LocalVolume } from "./live";
 import { UNKNOWN, type Value, at, isAbsent, items, text } from "./value";
 import WELL_KNOWN from "./wellKnownVolumes.json";
 import { type Container, allContainersOf, containersOf } from "./workloads";
@@ -30,24 +31,6 @@ const ROWS = WELL_KNOWN.map(({ application, why, images, paths, labels = {} }) =
     path: new RegExp(`^(${anyOf(paths)})$`),
     labels: Object.entries(labels),
 }));
-
-/** Files of a pod that its replacement on another node does not get. */
-export interface LocalVolume {
-    /** `container:NAME` for a container's own file system. */
-    readonly name: string;
-    readonly kind: "emptyDir" | "ephemeral" | "hostPath" | "container";
-    /** For example `emptyDir data at /data`. */
-    readonly text: string;
-    /** Why it holds no data; undefined if only its files can tell. */
-    readonly scratch?: string | undefined;
-    /** It is a temporary volume of a StatefulSet without a claim, so it holds data only if it is large. */
-    readonly isTemporary?: boolean;
-    /** An annotation of the pod accepts its loss. A chart may set one by default, so the volume may still hold data. */
-    readonly isGivenUp?: boolean;
-    /** The running containers that may write to it. */
-    readonly writers: readonly string[];
-    readonly hostPath?: string | undefined;
-}
 
 /** The annotation of a pod that asks not to evict it, with its value. */
 export function doNotEvictMark(annotations: Value): string | undefined {

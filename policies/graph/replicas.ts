@@ -1,7 +1,7 @@
 import { KIND, type Matches, NAME, NAMESPACE, type Relation, equals, relate } from "./matching";
 import { type GraphResource, type Typed, kindOf, nameOf, sharedByRules } from "./resource";
 import { UNKNOWN, type Value, at, count, isAbsent, text } from "./value";
-import { type Workload, namespaceOf, replacesPods, workloadsOf } from "./workloads";
+import { type PodSource, namespaceOf, replacesPods, workloadsOf } from "./workloads";
 
 const AUTOSCALER = /^kubernetes:autoscaling\/v\d\w*:HorizontalPodAutoscaler$/;
 const KEDA = /^kubernetes:keda\.sh\/\w+:ScaledObject$/;
@@ -14,7 +14,7 @@ const SCALERS = ["HorizontalPodAutoscaler", "ScaledObject", "Canary", "Rollout"]
 const REFERENCES = ["scaleTargetRef", "targetRef", "workloadRef"];
 
 /** A workload with the range of its replicas. */
-export interface Counted extends Workload {
+export interface Counted extends PodSource {
     /** Undefined while unknown. */
     readonly least: number | undefined;
     readonly most: number | undefined;
@@ -58,8 +58,8 @@ function withReplicas(resources: readonly GraphResource[]): readonly Counted[] {
 /** Which of these autoscalers, of any kind, name which workloads. */
 export function referencesOf(
     scalers: readonly GraphResource[],
-    workloads: readonly Workload[],
-): Relation<GraphResource, Workload> {
+    workloads: readonly PodSource[],
+): Relation<GraphResource, PodSource> {
     return relate(
         scalers.flatMap((scaler) => {
             const reference = referenceOf(scaler);

@@ -1,7 +1,7 @@
 import { localVolumes, mountsOf } from "./localState";
 import { kindOf } from "./resource";
 import { UNKNOWN, type Value, at, fields, isAbsent, items, text } from "./value";
-import { type Workload, allContainersOf } from "./workloads";
+import { type PodSource, allContainersOf } from "./workloads";
 
 type Obstacle = readonly [why: string, applies: (spec: Value, podSpec: Value) => boolean];
 
@@ -40,7 +40,7 @@ export function rolloutLimit(spec: Value, key: "maxSurge" | "maxUnavailable", re
 }
 
 /** Whether its pods mount a PVC that they can write to, or may. */
-export function hasClaims({ podSpec }: Workload): boolean {
+export function hasClaims({ podSpec }: PodSource): boolean {
     const volumes = at(podSpec, "volumes");
     const claims = items(volumes).map((volume) => at(volume, "persistentVolumeClaim"));
     return volumes === UNKNOWN || claims.some((claim) => !isAbsent(claim) && at(claim, "readOnly") !== true);
@@ -64,7 +64,7 @@ export function writableSharedVolumes(podSpec: Value): string[] {
 }
 
 /** Whether a second pod would be an instance of its own, or could corrupt the data of the first. */
-export function keepsState(workload: Workload): boolean {
+export function keepsState(workload: PodSource): boolean {
     const { resource } = workload;
     if (!["Deployment", "ReplicaSet", "ReplicationController"].includes(kindOf(resource))) return true;
     const pods = resource.live?.pods ?? [];

@@ -12,7 +12,7 @@ import {
 } from "./matching";
 import { type GraphResource, type Typed, kindOf } from "./resource";
 import { UNKNOWN, type Value, at, fields, isAbsent, isRecord, items, text } from "./value";
-import { type Workload, makesPods, namespaceOf } from "./workloads";
+import { type PodSource, makesPods, namespaceOf } from "./workloads";
 
 const SERVICE = "kubernetes:core/v1:Service";
 /** Without a cluster to ask for its APIs, many charts render the beta version. */
@@ -57,7 +57,7 @@ export function selectsNothing(resource: GraphResource): boolean {
 /**
  * Which of the Services or PDBs select all pods of which workloads. A selector for one pod of a StatefulSet does not.
  */
-export function selectionsOf<W extends Workload>(
+export function selectionsOf<W extends PodSource>(
     selectors: readonly GraphResource[],
     workloads: readonly W[],
 ): Relation<GraphResource, W> {
@@ -70,8 +70,8 @@ export function selectionsOf<W extends Workload>(
 /** Which of them select any pod of which workloads, also by the labels that a pod gets after its template. */
 export function partialSelectionsOf(
     selectors: readonly GraphResource[],
-    workloads: readonly Workload[],
-): Relation<GraphResource, Workload> {
+    workloads: readonly PodSource[],
+): Relation<GraphResource, PodSource> {
     return relate(
         selectors.flatMap((each) => (selectsNothing(each) ? [] : [[each, requirementsOf(each).flatMap(byOwner)]])),
         workloads.flatMap((each) => {

@@ -23,7 +23,7 @@ const TYPES_BY_KIND = new Map(Object.keys(TEMPLATES).map((type) => [kindOf({ typ
 const OPERATED = "kubernetes:operated/v1:";
 
 /** The pods that a resource creates. */
-export interface Workload {
+export interface PodSource {
     readonly resource: GraphResource;
     readonly namespace: Value;
     readonly name: Value;
@@ -81,7 +81,7 @@ function templatePath(type: string): readonly string[] | undefined {
 }
 
 /** The pods of a resource; undefined if it creates none. */
-export function workloadOf(resource: GraphResource): Workload | undefined {
+export function workloadOf(resource: GraphResource): PodSource | undefined {
     const place = templatePath(resource.type);
     if (place === undefined) return undefined;
     const template = at(resource.properties, ...place);
@@ -96,7 +96,7 @@ export function workloadOf(resource: GraphResource): Workload | undefined {
 }
 
 /** The pods of all resources that create any. */
-export function workloadsOf(resources: readonly GraphResource[]): readonly Workload[] {
+export function workloadsOf(resources: readonly GraphResource[]): readonly PodSource[] {
     return resources.map(workloadOf).filter((workload) => workload !== undefined);
 }
 

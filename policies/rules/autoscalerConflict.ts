@@ -2,7 +2,7 @@ import { isAutoscaler, referencesOf } from "../graph/replicas";
 import { type GraphResource, nameOf, type Typed } from "../graph/resource";
 import { isEqual } from "../graph/selectors";
 import { at, hasUnknown, isAbsent, items, text, UNKNOWN, type Value } from "../graph/value";
-import { isReplicated, namespaceOf, type Workload, workloadsOf } from "../graph/workloads";
+import { isReplicated, namespaceOf, type PodSource, workloadsOf } from "../graph/workloads";
 import { type Finding, UNKNOWN_VALUES, skipIf, violation } from "./finding";
 import { stackRule } from "./rule";
 
@@ -68,7 +68,7 @@ function targetKey(autoscaler: GraphResource, field: string): string | undefined
     return hasUnknown(parts) ? undefined : JSON.stringify(parts);
 }
 
-function conflict(vertical: GraphResource, horizontal: GraphResource, workload: Workload | undefined): Finding[] {
+function conflict(vertical: GraphResource, horizontal: GraphResource, workload: PodSource | undefined): Finding[] {
     const target = at(vertical.properties, "spec", "targetRef");
     const policies = at(vertical.properties, "spec", "resourcePolicy", "containerPolicies");
     if (policies === UNKNOWN || items(policies).some((policy) => at(policy, "containerName") === UNKNOWN)) return [];
@@ -87,7 +87,7 @@ function conflict(vertical: GraphResource, horizontal: GraphResource, workload: 
 }
 
 /** Of a workload outside the stack, only the containers that policies name are known to exist. */
-function containerNames(workload: Workload | undefined, policies: readonly Value[]): readonly Value[] {
+function containerNames(workload: PodSource | undefined, policies: readonly Value[]): readonly Value[] {
     const declared = items(at(workload?.resource.properties, "spec", "template", "spec", "containers"));
     if (declared.length > 0) return declared.map((container) => at(container, "name"));
     const named = policies.map((policy) => at(policy, "containerName")).filter((name) => name !== "*");

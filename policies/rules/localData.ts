@@ -1,4 +1,5 @@
-import { evictionAnnotations, lacksClaim, type LocalVolume, localVolumes } from "../graph/localState";
+import type { LocalVolume } from "../graph/live";
+import { evictionAnnotations, lacksClaim, localVolumes } from "../graph/localState";
 import { type GraphResource, kindOf } from "../graph/resource";
 import { at, hasUnknown, isAbsent, possibleItems } from "../graph/value";
 import { containerFields, keepsPods, makesPods, workloadOf } from "../graph/workloads";

@@ -4,7 +4,7 @@ import { type GraphResource, kindOf, unknownIn } from "../graph/resource";
 import { hasClaims, keepsState, specSurgeObstacle, usesRecreate, writableSharedVolumes } from "../graph/rollouts";
 import { isService, selectionsOf } from "../graph/selectors";
 import { at, hasUnknown } from "../graph/value";
-import { type Workload, isOperated } from "../graph/workloads";
+import { type PodSource, isOperated } from "../graph/workloads";
 import { type Consequence, type Finding, UNKNOWN_VALUES, violation } from "./finding";
 
 /** What a drain does to a workload with one pod. */
@@ -62,7 +62,7 @@ export function uncounted({ scaler }: Counted): string {
 }
 
 /** More replicas of a database or of anything with a volume would be separate instances, or corrupt the data. */
-export function singleReplicaFix(workload: Workload, minimum: number): string {
+export function singleReplicaFix(workload: PodSource, minimum: number): string {
     return keepsState(workload)
         ? "do not just add replicas: set up replication, or plan an outage"
         : `write ${minimum} or more replicas, if the application supports that`;

@@ -1,6 +1,6 @@
 import type { HealthCheck } from "../../model/clusterConfig";
+import type { Server } from "./aliveHosts";
 import { checkTimes } from "./checkTimes";
-import type { Backend } from "./haproxyConfig";
 
 // The parts of HAProxy's configuration for load balancers on which Pound, a reverse proxy, terminates TLS in front of
 // it.
@@ -65,7 +65,7 @@ export function statusBehindPound(): string {
  * when only the server hangs. A change of that file would reload every HAProxy, also one whose reload is deferred
  * (loadBalancer.sh).
  */
-export function apiBehindPound({ name, servers }: Backend, check: HealthCheck): readonly string[] {
+export function apiBehindPound(name: string, servers: readonly Server[], check: HealthCheck): readonly string[] {
     const certified = certifiedName(name);
     const verified = `ssl verify required ca-file ${CERTIFICATE_FILES.authority} verifyhost kubernetes`;
     const asFrontProxy = `${verified} crt ${CERTIFICATE_FILES.frontProxyClient}`;

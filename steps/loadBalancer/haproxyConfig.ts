@@ -9,7 +9,7 @@ import {
 import type { Duration } from "../../model/duration";
 import { PORTS, STATUS_PORT } from "../../model/ports";
 import { apiBehindPound, CERTIFICATE_USER, certifiedName, statusBehindPound, uncheckedName } from "./behindPound";
-import { renderHosts } from "./aliveHosts";
+import { renderHosts, type Server } from "./aliveHosts";
 import { checkTimes } from "./checkTimes";
 import { END_SESSIONS, endSessionsLines } from "./endSessions";
 
@@ -20,14 +20,6 @@ export const RELOAD_DEFERRED = "/run/haproxy/reload-deferred";
 
 /** An empty directory. It has no /dev/log, so HAProxy logs to the journal through standard error. */
 export const CHROOT = "/etc/haproxy/quorate/empty";
-
-export interface Server {
-    readonly name: string;
-    readonly address: string;
-    readonly port: number;
-    /** Gets connections only while no other server is up. */
-    readonly backup?: boolean;
-}
 
 export interface Backend {
     readonly name: string;
@@ -142,11 +134,12 @@ ${behindPound ? statusBehindPound() : `    bind :${STATUS_PORT}`}
     timeout client 5s
     monitor-uri /healthz
     http-request use-service prometheus-exporter if { path /metrics }`,
-        renderHosts(frontends(config)),
+        renderHosts(frontends(config).flatMap(({ backend }) => backend.servers)),
         ...frontends(config).flatMap((frontend) => {
             const { apiCheck } = config.endpoint;
             if (!isServedByPound(config, frontend)) return [renderProxy(frontend, apiCheck)];
-            return frontend.backend.purpose === "api" ? apiBehindPound(frontend.backend, apiCheck) : [];
+            const { name, purpose, servers } = frontend.backend;
+            return purpose === "api" ? apiBehindPound(name, servers, apiCheck) : [];
         }),
     ]);
 }

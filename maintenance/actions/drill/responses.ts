@@ -6,7 +6,6 @@ import type { FaultObserver } from "../../ports/faults";
 import type { LeaderReadings, LeaseFacts } from "../../ports/leaders";
 import { CHECK_TIMES } from "../../adapters/loadBalancers/gaps/checkGaps";
 import { electsApiAddress } from "../../adapters/loadBalancers/design";
-import type { Drill } from "./drills";
 import type { DrillFacts } from "./targets";
 
 // The reactions that a drill expects of the cluster, such as a new etcd leader or a moved VIP: how each is detected,
@@ -115,7 +114,7 @@ const RESPONSES: Readonly<Record<ResponseName, Response>> = ALL;
 
 /** The reaction that a drill expects of this cluster, and its time limit in seconds. */
 export function expectedResponse(
-    { response }: Drill,
+    { response }: { readonly response?: readonly [name: ResponseName, limit: number] },
     before: DrillFacts,
 ): (Response & { readonly limit: number }) | undefined {
     if (response === undefined) return undefined;

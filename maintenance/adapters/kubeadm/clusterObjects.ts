@@ -2,7 +2,7 @@ import type { V1ConfigMap } from "@kubernetes/client-node";
 import { z } from "zod";
 import { type Addon, ADDONS } from "../../../steps/release/releaseScripts";
 import { type KubeadmAddon, type KubeadmCluster, tagVersion } from "../../ports/kubeadm";
-import { parseYaml, type Workload } from "./edits";
+import { parseYaml, type AddonObject } from "./edits";
 
 /** Reads an object from the Kubernetes API; undefined if it does not exist. */
 export type ReadObject = (path: string) => Promise<unknown>;
@@ -36,8 +36,8 @@ export async function readConfiguration(read: ReadObject): Promise<ClusterConfig
 }
 
 /** Undefined if the cluster does not have the add-on. */
-export async function readWorkload(read: ReadObject, addon: Addon): Promise<Workload | undefined> {
-    return (await read(`/apis/apps/v1/namespaces/kube-system/${ADDONS[addon]}s/${addon}`)) as Workload | undefined;
+export async function readWorkload(read: ReadObject, addon: Addon): Promise<AddonObject | undefined> {
+    return (await read(`/apis/apps/v1/namespaces/kube-system/${ADDONS[addon]}s/${addon}`)) as AddonObject | undefined;
 }
 
 /** The recorded version and the add-ons. */
@@ -54,7 +54,7 @@ export async function readCluster(read: ReadObject): Promise<KubeadmCluster> {
     return { version: tagVersion(kubernetesVersion) ?? "", addons };
 }
 
-function whyLeftAlone(name: Addon, { metadata, spec }: Workload): string | undefined {
+function whyLeftAlone(name: Addon, { metadata, spec }: AddonObject): string | undefined {
     const marks = { ...metadata?.annotations, ...metadata?.labels };
     const manager =
         marks["app.kubernetes.io/managed-by"] ??

@@ -118,14 +118,14 @@ export function kubeletEdits(shared: string, live: string): ManualEdit[] {
 }
 
 /** A Deployment or a DaemonSet. */
-export interface Workload {
+export interface AddonObject {
     readonly metadata?: V1Pod["metadata"];
     readonly spec: { readonly template: V1Pod; readonly updateStrategy?: { readonly type?: string } };
 }
 
 /** How an add-on differs from kubeadm's, apart from its version, its replicas and `kubectl rollout restart`. Pure. */
-export function workloadEdits(object: string, name: string, rendered: Workload, live: Workload): ManualEdit[] {
-    const comparable = ({ spec }: Workload): object => {
+export function workloadEdits(object: string, name: string, rendered: AddonObject, live: AddonObject): ManualEdit[] {
+    const comparable = ({ spec }: AddonObject): object => {
         const annotations = { ...spec.template.metadata?.annotations, "kubectl.kubernetes.io/restartedAt": null };
         const template = { ...spec.template, metadata: { ...spec.template.metadata, annotations } };
         return { spec: { ...spec, replicas: null, template } };

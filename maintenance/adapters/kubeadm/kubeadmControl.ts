@@ -8,7 +8,7 @@ import { runDetached } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { type Remote, RemoteError } from "../ssh/remote";
 import { readCluster, readConfigMap, type ReadObject, readWorkload } from "./clusterObjects";
-import { KUBELET_CONFIG, kubeletEdits, type Workload, workloadEdits } from "./edits";
+import { KUBELET_CONFIG, kubeletEdits, type AddonObject, workloadEdits } from "./edits";
 import { NodeFiles } from "./nodeFiles";
 import { checkSettings } from "./settingsCheck";
 
@@ -35,7 +35,7 @@ export function openKubeadmControl(remote: Remote, inventory: ClusterInventory, 
             const [node, live] = await Promise.all([filesOf(host), readWorkload(read, addon)]);
             if (live === undefined) return [];
             const rendered = await node.run(renderAddonScript(addon), `rendering ${addon}`, node.configuration());
-            return workloadEdits(`${ADDONS[addon]}/${addon}`, addon, JSON.parse(rendered) as Workload, live);
+            return workloadEdits(`${ADDONS[addon]}/${addon}`, addon, JSON.parse(rendered) as AddonObject, live);
         },
         async pull(host, images, report) {
             await runDetached(

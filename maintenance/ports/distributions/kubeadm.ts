@@ -10,7 +10,7 @@ import {
 import { KUBEADM_REMEDIES } from "../../../model/remedies";
 import { MANUAL_RESTORE, SHOW_API_VERSION, uninstalledCall } from "../../../steps/snapshot/uninstalledProgram";
 import { RefusedError } from "../../base/errors";
-import type { Distribution } from "./distribution";
+import type { Distribution } from "./distributionShape";
 
 /**
  * Why a snapshot is not restored to another cluster: that would rewrite the installer's encryption file and add-ons.

@@ -1,6 +1,6 @@
 import { limitOf } from "../../../model/installers";
 import { KUBESPRAY_REMEDIES } from "../../../model/remedies";
-import type { Distribution } from "./distribution";
+import type { Distribution } from "./distributionShape";
 import { KUBEADM } from "./kubeadm";
 
 /** Kubespray runs kubeadm. Its paths and units are in each host's layout. */

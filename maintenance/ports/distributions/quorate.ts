@@ -2,7 +2,7 @@ import { ConfigError } from "../../../model/configError";
 import type { ClusterInventory } from "../../../model/inventory";
 import { QUORATE_REMEDIES } from "../../../model/remedies";
 import { snapshotCall } from "../../../steps/snapshot/snapshotScripts";
-import type { Distribution } from "./distribution";
+import type { Distribution } from "./distributionShape";
 
 /** A cluster that `pulumi up` has created. */
 export const QUORATE: Distribution = {

@@ -1,6 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import { type Exchange, failoverCaller } from "../httpExchange";
-import type { Caller } from "../caller";
+import { type Exchange, failoverCaller, type Caller } from "../httpExchange";
 import { unwatched } from "../stallWatch";
 import type { EntryPoint } from "./entryPoints";
 import { type RouteAddress, routeEndpoint } from "./routeChoice";

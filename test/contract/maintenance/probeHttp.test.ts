@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { openCaller, type Caller } from "../../../maintenance/probe/caller";
+import { openCaller } from "../../../maintenance/probe/caller";
+import type { Caller } from "../../../maintenance/probe/httpExchange";
 import { preciseNow } from "../../../maintenance/probe/preciseClock";
 import { unwatched } from "../../../maintenance/probe/stallWatch";
 import type { HttpTarget } from "../../../maintenance/probe/target";

@@ -1,7 +1,9 @@
 import type { types } from "@pulumi/kubernetes";
-import { pauseBeforeStop } from "./drain";
+import { spreadRules } from "../../model/spread";
+import { gracePeriod, pauseBeforeStop } from "./drain";
 import type { OtherContainer } from "./kubernetesFields";
-import { container } from "./podTemplate";
+import { selectorOf } from "./labels";
+import { container, podBasics, podMetadata, serviceAccount } from "./podTemplate";
 import { containerPorts } from "./ports";
 import { containerProbes } from "./probes";
 import type { Replicated } from "./replicated";
@@ -49,7 +51,7 @@ export function defaultProbePort(args: Pick<Replicated, "pod" | "ports">): strin
 }
 
 /** The pod's `containers`, with the application first, and its `initContainers`. */
-export function podContainers(args: Replicated, claimMounts: readonly VolumeMount[]) {
+function podContainers(args: Replicated, claimMounts: readonly VolumeMount[]) {
     const init = listed(args, "initContainers").map((one) => otherContainer(args, one));
     const sidecars = listed(args, "containers").map((one) => otherContainer(args, one));
     return {
@@ -119,6 +121,43 @@ function withSecurity(own: ReturnType<typeof containerSecurity>, given: OtherCon
 }
 
 /** An object without its undefined values, which would replace a default when it is spread. */
-export function defined<T extends object>(value: T | undefined): { [K in keyof T]?: Exclude<T[K], undefined> } {
+function defined<T extends object>(value: T | undefined): { [K in keyof T]?: Exclude<T[K], undefined> } {
     return Object.fromEntries(Object.entries(value ?? {}).filter(([, member]) => member !== undefined)) as object;
+}
+
+/** What distinguishes the pods of one kind of workload. */
+export interface PodKind {
+    /** The pod labels that identify a revision; see {@link spreadRules}. */
+    readonly revisionLabels: readonly string[];
+    readonly labels?: Readonly<Record<string, string>>;
+    readonly volumeMounts?: readonly { readonly name: string; readonly mountPath: string }[];
+}
+
+/** The pod template: spread across nodes, with three probes and graceful termination. */
+export function replicatedPod(args: Replicated, { revisionLabels, labels = {}, volumeMounts = [] }: PodKind) {
+    const { containers: _, initContainers: _initContainers, affinity, securityContext, ...rest } = args.pod ?? {};
+    const basics = podBasics(args, { token: args.apiToken });
+    const spread = spreadRules(args.spread, selectorOf(args.name), revisionLabels);
+    const preferred = "preferredDuringSchedulingIgnoredDuringExecution";
+    const apart = [...spread.affinity.podAntiAffinity[preferred], ...(affinity?.podAntiAffinity?.[preferred] ?? [])];
+    return {
+        metadata: podMetadata(args, labels),
+        spec: {
+            ...basics,
+            ...spread,
+            ...defined(rest),
+            securityContext: { ...basics.securityContext, ...defined(securityContext) },
+            affinity: {
+                ...defined(affinity),
+                podAntiAffinity: { ...defined(affinity?.podAntiAffinity), [preferred]: apart },
+            },
+            terminationGracePeriodSeconds: gracePeriod(args.drain).wholeSeconds,
+            ...podContainers(args, volumeMounts),
+        } as types.input.core.v1.PodSpec,
+    } satisfies types.input.core.v1.PodTemplateSpec;
+}
+
+/** The workload's ServiceAccount; undefined if its pods use another. */
+export function ownServiceAccount(args: Replicated) {
+    return args.pod?.serviceAccountName === undefined ? serviceAccount(args, { token: args.apiToken }) : undefined;
 }

@@ -1,11 +1,22 @@
 import type { ConfigProblem } from "../../model/configError";
-import { defaultProbePort, otherContainers, portsServedBy } from "./containers";
-import { probeProblems } from "./probes";
+import { budgetBelowReplicas, moreThanOneReplica } from "./disruptionBudget";
+import { graceOutlastsDrain } from "./drain";
+import { portsDiffer } from "./ports";
+import { priorityClassIsAllowed } from "./priority";
+import { livenessOutlastsReadiness, probeProblems } from "./probes";
 import type { Replicated } from "./replicated";
+import { defaultProbePort, otherContainers, portsServedBy } from "./replicatedPod";
+import { burstableExceedsRequests } from "./resources";
 import { type Rule, problemIf } from "./rules";
+import { rootMatchesUser } from "./security";
 
-/** Mistakes in `container` and `pod` that would fail requests, or that Kubernetes would report only once pods start. */
-export const CONTAINER_RULES: readonly Rule<Replicated>[] = [
+/** The cross-field rules of the arguments of workloads with several replicas. */
+export const REPLICATED_RULES: readonly Rule<Replicated>[] = [
+    moreThanOneReplica,
+    budgetBelowReplicas,
+    graceOutlastsDrain,
+    livenessOutlastsReadiness,
+    portsDiffer,
     probesFitPorts,
     servingContainersKeepTheDelay,
     portsAreDeclaredOnce,
@@ -13,6 +24,9 @@ export const CONTAINER_RULES: readonly Rule<Replicated>[] = [
     variablesDiffer,
     sidecarsHaveResources,
     rootIsAllowed,
+    burstableExceedsRequests,
+    rootMatchesUser,
+    priorityClassIsAllowed,
 ];
 
 function probesFitPorts(args: Replicated) {
