@@ -59,10 +59,10 @@ describe("directories", () => {
         assert.deepEqual(circles, []);
     });
 
-    it("of the drain, the API client, the engine, rolling runs and the commands have no import cycle among their files", () => {
-        const layers = ["drain", "adapters/kubernetes/client", "engine", "rolling", "cli/commands"];
-        const files = layers.flatMap((layer) => filesIn(`maintenance/${layer}`));
-        const arrows = new Map(files.map((file) => [file, new Set(importsOf(file).map((name) => `${name}.ts`))]));
+    it("of the product have no import cycle among their files, not even of types", () => {
+        const files = PRODUCT.filter((directory) => directory !== "lab").flatMap(filesIn);
+        const fileOf = (name: string) => (files.includes(`${name}.ts`) ? `${name}.ts` : path.join(name, "index.ts"));
+        const arrows = new Map(files.map((file) => [file, new Set(importsOf(file).map(fileOf))]));
         assert.ok(arrows.get("maintenance/engine/run.ts")?.has("maintenance/engine/action.ts"));
         assert.deepEqual(
             files.flatMap((file) => findCycle(arrows, file)?.join(" -> ") ?? []),
