@@ -15,7 +15,7 @@ export { EFFECTS, type Effect } from "./rules/finding";
 /** One violation of one rule by one object. */
 export interface WorkloadFinding extends ObjectName {
     readonly rule: string;
-    /** The same as `rule`, under the key that the findings of plans and of `status` have. */
+    /** The rule, or the live rule that it supersedes, so that a plan and `doctor` give one problem one name. */
     readonly check: string;
     readonly level: "mandatory" | "advisory";
     readonly effect: Effect;
@@ -137,7 +137,7 @@ function merged(rule: WorkloadRule, findings: readonly Finding[]): WorkloadFindi
             const { namespace, workload } = objectNameOf(resource);
             return {
                 rule: rule.name,
-                check: rule.name,
+                check: rule.supersedes ?? rule.name,
                 level: rule.level,
                 effect: consequence.effect,
                 heading: consequence.heading,

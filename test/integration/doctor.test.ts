@@ -341,8 +341,8 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
         assert.deepEqual(impact.map(({ check, workload }) => `${check} ${workload}`).sort(), [
             "bound-pods StatefulSet/local",
             "local-data StatefulSet/host",
-            "replicas StatefulSet/host",
-            "replicas StatefulSet/network",
+            "single-pods StatefulSet/host",
+            "single-pods StatefulSet/network",
         ]);
         for (const { fix } of impact) assert.doesNotMatch(fix, /^run (two|a) (ready )?replica|replicas: 2/);
     });
