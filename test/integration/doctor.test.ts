@@ -270,7 +270,7 @@ describe("quorate doctor with only a kubeconfig, on a real API server", function
         for (const expected of [
             "pods-can-move Deployment/big",
             "capacity Node/w1",
-            "early-sigterm Deployment/web",
+            "pre-stop Deployment/web",
             "no-cpu-request DaemonSet/kube-proxy",
         ])
             assert.ok(checks.includes(expected), `${expected} in ${checks}`);
