@@ -55,14 +55,63 @@ export interface FactsWanted {
 export async function gatherDisruptionFacts(
     inventory: ClusterInventory,
     ports: ClusterPorts,
-    { drained, rebootRequiredOf, inProgress, beforePlan }: FactsWanted,
+    wanted: FactsWanted,
 ): Promise<DisruptionFacts> {
+    const { drained, beforePlan } = wanted;
+    const [hosts, cluster] = await Promise.all([
+        hostFacts(inventory, ports, wanted),
+        clusterFacts(inventory, ports, drained),
+    ]);
+    // What follows depends on pods, so those that are starting get their time first.
+    const faults = beforePlan ? await faultsBeforePlan(cluster.nodes, drained, ports, beforePlan) : [];
+    const [pods, traffic] = await Promise.all([
+        drainFacts({ inventory, nodes: cluster.nodes, faults }, ports, wanted),
+        beforePlan && trafficFacts(inventory, ports, cluster.balancers, wanted),
+    ]);
+    const { downServers, ...routes } = traffic ?? { whyIngressInconclusive: "" };
+    const baseline =
+        beforePlan && !beforePlan.strict
+            ? { ...baselineOf(faults, cordonedWorkers(inventory, cluster.nodes)), ...(downServers && { downServers }) }
+            : undefined;
+    const balancers = cluster.balancers.map((view) => ({
+        ...view,
+        servers: view.servers.filter(({ host }) => isInService(inventory, host)),
+    }));
+    const isIngressDown = balancers
+        .flatMap(({ servers }) => servers)
+        .some(({ purpose, up }) => purpose === "ingress" && !up);
+    const movable = isIngressDown && { movableIngress: await ports.services.movableIngress() };
+    return { inventory, ...hosts, ...cluster, ...pods, ...routes, ...movable, balancers, faults, baseline };
+}
+
+function isInService({ outOfService }: ClusterInventory, host: string): boolean {
+    return !outOfService?.includes(host);
+}
+
+/** What the hosts say over SSH. */
+async function hostFacts(inventory: ClusterInventory, { hosts }: ClusterPorts, wanted: FactsWanted) {
+    const { rebootRequiredOf, inProgress } = wanted;
     const queried = inventory.hosts.map(({ name }) => name).filter((name) => !inProgress.includes(name));
     const controlPlanes = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
-    const [boots, sentinels, apiServers, listed, etcd, balancers, addressOwners, rebooters] = await Promise.all([
-        queryEach(queried, (name) => ports.hosts.bootId(name)),
-        queryEach(rebootRequiredOf, (name) => ports.hosts.rebootRequired(name)),
-        queryEach(controlPlanes, (name) => ports.hosts.unreadyApiServer(name)),
+    const [boots, sentinels, apiServers] = await Promise.all([
+        queryEach(queried, (name) => hosts.bootId(name)),
+        queryEach(rebootRequiredOf, (name) => hosts.rebootRequired(name)),
+        queryEach(controlPlanes, (name) => hosts.unreadyApiServer(name)),
+    ]);
+    const hostsReporting = (answer: boolean | undefined): string[] =>
+        rebootRequiredOf.filter((name) => name in sentinels.answers && sentinels.answers[name] === answer);
+    return {
+        unreachable: { ...sentinels.failed, ...boots.failed },
+        rebootRequired: hostsReporting(true),
+        rebootUnknown: hostsReporting(undefined),
+        bootIds: boots.answers,
+        apiServers: { ...apiServers.answers, ...apiServers.failed },
+    };
+}
+
+/** The nodes, etcd, the load balancers and the VIP. */
+async function clusterFacts(inventory: ClusterInventory, ports: ClusterPorts, drained: readonly string[]) {
+    const [nodes, etcd, balancers, addressOwners, rebooters] = await Promise.all([
         // Requests are needed only to check the capacity for evicted pods.
         ports.nodes.list({ withRequests: drained.length > 0 }),
         ports.etcd.view().catch(errorLine),
@@ -70,57 +119,50 @@ export async function gatherDisruptionFacts(
         ports.virtualAddress.owners(),
         ports.nodes.rebooters(),
     ]);
-    const isInService = (name: string): boolean => !inventory.outOfService?.includes(name);
-    const nodes = listed.filter(({ name }) => isInService(name));
-    const faults = beforePlan ? await faultsBeforePlan(nodes, drained, ports, beforePlan) : [];
+    return {
+        nodes: nodes.filter(({ name }) => isInService(inventory, name)),
+        etcd,
+        balancers,
+        addressOwners,
+        rebooters,
+    };
+}
+
+/** The pods that would be evicted, and before a plan, what their eviction would do. */
+async function drainFacts(
+    { inventory, nodes, faults }: Pick<DisruptionFacts, "inventory" | "nodes" | "faults">,
+    ports: ClusterPorts,
+    { drained, beforePlan }: FactsWanted,
+) {
     const evicted = isSingleNode(inventory) ? [] : drained;
     const pods = evicted.length === 0 ? [] : await evictable(ports.reads, evicted);
-    const podFacts = await queryPods(pods, evicted, ports, beforePlan !== undefined);
+    const [podFacts, risks, health] = await Promise.all([
+        queryPods(pods, evicted, ports, beforePlan !== undefined),
+        beforePlan && gatherRisks(pods, ports),
+        beforePlan && drained.length > 0 ? ports.health.results() : undefined,
+    ]);
     const mayShareZone = evicted.length > 1 && hostZones({ inventory, nodes }).size > 0;
     const storageLayout = mayShareZone ? await readStorageLayout(podFacts.budgets, ports) : undefined;
     const singles = beforePlan ? await singlePods(ports, movablePods({ ...podFacts, faults }), beforePlan.surge) : [];
-    const risks = beforePlan && (await gatherRisks(pods, ports));
-    const health = beforePlan && drained.length > 0 ? await ports.health.results() : undefined;
+    return { ...podFacts, ...(storageLayout && { storageLayout }), ...risks, singles, health };
+}
+
+/** What a plan needs to know about the way from clients to the nodes. */
+async function trafficFacts(
+    inventory: ClusterInventory,
+    ports: ClusterPorts,
+    balancers: DisruptionFacts["balancers"],
+    { drained, beforePlan }: FactsWanted,
+) {
+    const { hasAvailabilityGaps } = distributionOf(inventory);
     const drainsIngress = inventory.hosts.some(({ name, ingress }) => ingress && drained.includes(name));
-    const whyIngressInconclusive =
-        beforePlan && drainsIngress ? await ports.hosts.whyIngressInconclusive().catch(errorLine) : "";
-    const isIngressDown = balancers
-        .flatMap(({ servers }) => servers)
-        .some(({ purpose, up, host }) => purpose === "ingress" && !up && isInService(host));
-    const baseline =
-        beforePlan && !beforePlan.strict ? baselineOf(faults, cordonedWorkers(inventory, nodes)) : undefined;
-    if (baseline && distributionOf(inventory).hasAvailabilityGaps)
-        baseline.downServers = await readDownServers(balancers, ports);
-    const unreachable = { ...sentinels.failed, ...boots.failed };
-    const hostsReporting = (answer: boolean | undefined) =>
-        rebootRequiredOf.filter((name) => name in sentinels.answers && sentinels.answers[name] === answer);
-    return {
-        inventory,
-        unreachable,
-        rebootRequired: hostsReporting(true),
-        rebootUnknown: hostsReporting(undefined),
-        bootIds: boots.answers,
-        nodes,
-        etcd,
-        apiServers: { ...apiServers.answers, ...apiServers.failed },
-        balancers: balancers.map((view) => ({
-            ...view,
-            servers: view.servers.filter(({ host }) => isInService(host)),
-        })),
-        ...(isIngressDown && { movableIngress: await ports.services.movableIngress() }),
-        addressOwners,
-        vipObstacles: beforePlan && (await ports.virtualAddress.obstacles?.()),
-        rebooters,
-        ...podFacts,
-        ...(storageLayout && { storageLayout }),
-        ...risks,
-        singles,
-        faults,
-        health,
-        baseline,
-        whyIngressInconclusive,
-        ...(beforePlan && distributionOf(inventory).hasAvailabilityGaps && { gaps: await ports.balancers.gaps() }),
-    };
+    const [whyIngressInconclusive, vipObstacles, downServers, gaps] = await Promise.all([
+        drainsIngress ? ports.hosts.whyIngressInconclusive().catch(errorLine) : "",
+        ports.virtualAddress.obstacles?.(),
+        hasAvailabilityGaps && !beforePlan?.strict ? readDownServers(balancers, ports) : undefined,
+        hasAvailabilityGaps ? ports.balancers.gaps() : undefined,
+    ]);
+    return { whyIngressInconclusive, vipObstacles, downServers, ...(gaps && { gaps }) };
 }
 
 /**
