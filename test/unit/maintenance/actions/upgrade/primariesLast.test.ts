@@ -11,7 +11,7 @@ describe("the order of an upgrade with databases", () => {
         );
         const budgets = databases.map(([node], id) => ({ name: `${id}`, disruptionsAllowed: 0, pods: [id + node] }));
         const turns = inventory.hosts.slice(2).map((host) => ({ host, sequence: host.role }));
-        const facts = { inventory, nodes: [], pods, budgets, etcd: { leader: "cp2" }, addressOwners: [] };
+        const facts = { inventory, nodes: [], pods, singles: [], budgets, etcd: { leader: "cp2" }, addressOwners: [] };
         return ordered(turns, false, facts, { maxParallelWorkers: 1 })
             .flatMap(({ hosts }) => hosts)
             .join(" ");
