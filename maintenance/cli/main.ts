@@ -41,7 +41,7 @@ import { openNotifier } from "./notifyCommand";
 import { layOutHelp } from "./helpLayout";
 import { ClusterNaming } from "./naming/clusterNaming";
 import { withClusterNamed } from "./naming/namedOutput";
-import { examples } from "./options/examples";
+import { addExamples } from "./options/examples";
 import { runProcess } from "./processIo";
 import { safeOutput } from "./safeOutput";
 import { withUsageHint } from "./usageHints";
@@ -97,7 +97,8 @@ export function program(io: Io): Command {
     ] as const) {
         for (const command of commands) quorate.addCommand(command.helpGroup(heading));
     }
-    quorate.commandsGroup("Other commands:").helpCommand(true).addHelpText("after", examples(quorate, FIRST_STEPS));
+    quorate.commandsGroup("Other commands:").helpCommand(true);
+    addExamples(quorate, FIRST_STEPS);
     const writeOut = (text: string) => void io.stdout.write(text);
     const writeErr = (text: string) => void io.stderr.write(text);
     for (const command of withSubcommands(quorate)) {

@@ -39,6 +39,7 @@ import { servingPodLines } from "./servingPodNotice";
 import { planHeading, planText } from "./planText";
 import { lanesOf, openRolling, refuseUnknownHosts, type RollingAction } from "./rolling";
 import { longestWaitingFirst, type UnattendedRequest } from "./unattendedOrder";
+import type { Finding } from "../base/check";
 
 // Builds the job for a new rolling run: selects the hosts in service, plans, and runs the preflight checks.
 
@@ -155,66 +156,114 @@ export function leaseJob(
             const start = clock.monotonic();
             drained = await readDrains(fullCluster);
             const serving = withoutDrained(fullCluster, drained, action.takesDrainedHosts && request.host);
-            const { context, skipped, needed, declared } = await withoutDownWorkers(serving, wanted, warn);
-            const { plan, text, findings, disruption, verification, ...own } = await makePlan(context, runId, report);
-            skipWarnings(context.inventory, skipped).forEach((warning) => warn(warning));
-            const settings: RunSettings = {
-                ...own.settings,
-                ...(disruption && { baseline: disruption.facts.baseline }),
-                // Do not store drained servers here: a resumed run reads them from the cluster again.
-                outOfService: context.inventory.outOfService?.filter(
-                    (name) => !drainOf(context.inventory, name)?.duties.length,
-                ),
-                ignoredGates: request.ignoreGate,
-                hostDelay: request.hostDelay,
-            };
-            const planned = { ...context, settings, action, plan, runId, findings, report };
-            const run: PlannedRun | undefined = disruption && {
-                ...planned,
-                ...disruption,
-                declared,
-                acceptedFaults: request.acceptFaults ?? [],
-                isUnattended: request.unattended === true,
+            const hosts = await withoutDownWorkers(serving, wanted, warn);
+            const made = await makePlan(hosts.context, runId, report);
+            skipWarnings(hosts.context.inventory, hosts.skipped).forEach((warning) => warn(warning));
+            const draft = draftOf(made, hosts, {
+                wanted,
+                runId,
+                report,
+                start,
                 tokenExpiry: fullCluster.tokenExpiry?.(),
-                remaining: ({ milliseconds }) =>
-                    Duration.milliseconds(Math.max(0, Math.round(milliseconds - (clock.monotonic() - start)))),
-            };
-            const settledRuns = run && (await runsToSettle(run));
-            if (run && isAsked) offered ??= await offeredLosses(run);
+            });
+            const settledRuns = draft.run && (await runsToSettle(draft.run));
+            if (draft.run && isAsked) offered ??= await offeredLosses(draft.run);
             const confirmed = offered?.ids.length ? { confirmedLosses: offered.ids } : {};
-            const found = run ? await preflight({ ...run, settings: { ...settings, ...confirmed } }) : findings;
-            const selection = run ? selectionAdvice(run, request.role !== undefined && request.host.length === 0) : "";
-            if (request.dryRun && plan.steps.length > 0 && found.some(({ severity }) => severity === "problem"))
-                io.stderr.write(`quorate: this plan is refused\n${text}\n`);
-            refuseProblems(action.noun, found, skipAdvice(needed) + selection);
-            const trial = await tryVerification(planned, verification);
+            const found = await checkPlan(draft, confirmed, request, io);
+            const trial = await tryVerification(draft.planned, made.verification);
             refuseProblems(action.noun, [...found, ...trial.findings]).forEach((warning) => warn(warning));
-            const drainFacts = run?.drains ? run.facts : undefined;
-            const servingPods = run?.drains ? await servingPodLines(run) : [];
-            const impact = run?.drains ? await plannedImpact(run, found) : undefined;
-            const stored: RunSettings = {
-                ...settings,
-                ...trial.stored,
-                ...confirmed,
-                ...((settings.disposable ?? confirmed.confirmedLosses) && {
-                    operator: operatorAddress(io.environment),
-                }),
-                ...(settledRuns && { settledRuns }),
-                announced: drainFacts && announcedWorkloads(drainFacts, plan, consentOf(planned)),
-                healthWarnings: drainFacts?.health && healthWarnings(drainFacts.health),
-            };
+            const learned = { ...trial.stored, ...confirmed, ...(settledRuns && { settledRuns }) };
             return {
                 ...opened,
-                context: { ...context, settings: stored },
+                context: { ...hosts.context, settings: storedSettings(draft, learned, io) },
                 action,
-                plan,
-                text: [text, ...(offered?.lines ?? [])].join("\n"),
+                plan: made.plan,
+                text: [made.text, ...(offered?.lines ?? [])].join("\n"),
                 disposable: offered?.entries,
                 heading: planHeading(action),
-                ...planNotice({ ...context, plan }, run ? announcedOutages(run) : [], drainFacts, servingPods, impact),
+                ...(await describeImpact(draft, found)),
             };
         },
     };
+}
+
+/** A plan that has not been checked yet. */
+interface Draft {
+    readonly planned: Pick<PlannedRun, keyof RollingContext | "action" | "plan" | "runId" | "findings" | "report">;
+    /** The input of the preflight. Missing for a run that no check may prevent. */
+    readonly run: PlannedRun | undefined;
+    readonly text: string;
+    /** The workers that the run needs, and that are down. */
+    readonly needed: readonly DownWorker[];
+}
+
+/** One attempt to plan a run. */
+interface Planning extends Pick<PlannedRun, "runId" | "report" | "tokenExpiry"> {
+    readonly wanted: NewRun;
+    /** On the monotonic clock. */
+    readonly start: number;
+}
+
+function draftOf(
+    { plan, text, findings, disruption, ...own }: DescribedPlan & Scope,
+    { context, declared, needed }: InService,
+    { wanted: { action, request }, runId, report, start, tokenExpiry }: Planning,
+): Draft {
+    const { inventory, ports } = context;
+    const settings: RunSettings = {
+        ...own.settings,
+        ...(disruption && { baseline: disruption.facts.baseline }),
+        // Do not store drained servers here: a resumed run reads them from the cluster again.
+        outOfService: inventory.outOfService?.filter((name) => !drainOf(inventory, name)?.duties.length),
+        ignoredGates: request.ignoreGate,
+        hostDelay: request.hostDelay,
+    };
+    const planned = { ...context, settings, action, plan, runId, findings, report };
+    const run: PlannedRun | undefined = disruption && {
+        ...planned,
+        ...disruption,
+        declared,
+        acceptedFaults: request.acceptFaults ?? [],
+        isUnattended: request.unattended === true,
+        tokenExpiry,
+        remaining: ({ milliseconds }) =>
+            Duration.milliseconds(Math.max(0, Math.round(milliseconds - (ports.clock.monotonic() - start)))),
+    };
+    return { planned, run, text, needed };
+}
+
+/** Runs the preflight. @returns its warnings @throws RefusedError, after a dry run has shown its plan */
+async function checkPlan(
+    { planned: { action, plan, settings, findings }, run, text, needed }: Draft,
+    confirmed: Pick<RunSettings, "confirmedLosses">,
+    request: NewRun["request"],
+    { stderr }: Io,
+): Promise<readonly Finding[]> {
+    const found = run ? await preflight({ ...run, settings: { ...settings, ...confirmed } }) : findings;
+    const selection = run ? selectionAdvice(run, request.role !== undefined && request.host.length === 0) : "";
+    if (request.dryRun && plan.steps.length > 0 && found.some(({ severity }) => severity === "problem"))
+        stderr.write(`quorate: this plan is refused\n${text}\n`);
+    refuseProblems(action.noun, found, skipAdvice(needed) + selection);
+    return found;
+}
+
+/** The settings for the journal. @param learned what the checks have added */
+function storedSettings({ planned, run }: Draft, learned: Partial<RunSettings>, { environment }: Io): RunSettings {
+    const settings = { ...planned.settings, ...learned };
+    const facts = run?.drains ? run.facts : undefined;
+    return {
+        ...settings,
+        ...((settings.disposable ?? learned.confirmedLosses) && { operator: operatorAddress(environment) }),
+        announced: facts && announcedWorkloads(facts, planned.plan, consentOf(planned)),
+        healthWarnings: facts?.health && healthWarnings(facts.health),
+    };
+}
+
+/** What users will notice of the run, as it is printed below the plan. */
+async function describeImpact({ planned, run }: Draft, found: readonly Finding[]) {
+    const outages = run ? announcedOutages(run) : [];
+    if (!run?.drains) return planNotice(planned, outages, undefined, [], undefined);
+    return planNotice(planned, outages, run.facts, await servingPodLines(run), await plannedImpact(run, found));
 }
 
 /** The hosts that a new run relies on, and the workers that are down. */

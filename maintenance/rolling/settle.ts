@@ -98,11 +98,7 @@ export async function currentHealthProblems(
     baseline: SharedFacts["baseline"],
 ): Promise<string[]> {
     try {
-        const facts = await gatherDisruptionFacts(inventory, ports, {
-            drained: [],
-            rebootRequiredOf: [],
-            inProgress: [],
-        });
+        const facts = await gatherDisruptionFacts(inventory, ports);
         return healthProblems({ ...facts, baseline });
     } catch (error) {
         return [`it cannot be queried (${errorLine(error)})`];

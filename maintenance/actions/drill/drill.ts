@@ -104,8 +104,7 @@ export function drillJob(
         const context = { inventory, ports, settings: { seed, recoverTimeout, requireAlert, route: routeOf(request) } };
         skipWarnings(inventory).forEach((warning) => io.stderr.write(`quorate: warning: ${warning}\n`));
         const unknown = await refuseActiveFaults(context);
-        const wanted = { drained: [], rebootRequiredOf: [], inProgress: [] };
-        await settleBefore(() => gatherDisruptionFacts(inventory, ports, wanted), ports, report);
+        await settleBefore(() => gatherDisruptionFacts(inventory, ports), ports, report);
         const facts = await gatherDrillFacts(context);
         const skipped = await skipReasons(scenarios, facts, context, names.length > 0);
         // Reported only now, because the health checks above give a better message for an unreachable host.

@@ -53,7 +53,7 @@ export async function gatherDrillFacts({ inventory, ports, settings: { route } }
     const observedAt = ports.clock.now();
     const controlPlanes = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
     const [facts, health, leases, hostnames, application] = await Promise.all([
-        gatherDisruptionFacts(inventory, ports, { drained: [], rebootRequiredOf: [], inProgress: [] }),
+        gatherDisruptionFacts(inventory, ports),
         ports.health.results(),
         ports.leaders.leases(),
         gatherHostnames(controlPlanes, ports.hosts),

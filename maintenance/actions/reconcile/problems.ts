@@ -28,11 +28,7 @@ export async function problemsOf(
     pending: readonly Drift[] = [],
 ): Promise<Problem[]> {
     try {
-        const facts = await gatherDisruptionFacts(inventory, ports, {
-            drained: [],
-            rebootRequiredOf: [],
-            inProgress: [],
-        });
+        const facts = await gatherDisruptionFacts(inventory, ports);
         const balancers = inventory.loadBalancers.map(({ host }) => host);
         const views = facts.balancers.map((view) => ({
             ...view,

@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import { type Architecture, ARCHITECTURES } from "../../../steps/artifacts/downloads";
 import type { Io } from "../../base/io";
 import { addFormatOptions } from "../options/commonOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import { oneOf } from "../options/optionValues";
 import type { BundleListOptions, BundleOptions } from "./runBundle";
 
@@ -25,15 +25,12 @@ export function bundleCommand(io: Io): Command {
         )
         .argument("<directory>", "the bundle; must not exist")
         .action((directory: string, options: BundleOptions) => implementation().runCreate(directory, options, io));
-    create.addHelpText(
-        "after",
-        examples(create, [["bundle-1.36 --stack prod --arch arm64", "a bundle for arm64 hosts"]]),
-    );
+    addExamples(create, [["bundle-1.36 --stack prod --arch arm64", "a bundle for arm64 hosts"]]);
     const list = addFormatOptions(withStack(new Command("list")))
         .summary("list the files and images that a mirror must hold")
         .description("Lists each file with its checksum and each image with its digest, and its path on a mirror.")
         .action((options: BundleListOptions) => implementation().runList(options, io));
-    list.addHelpText("after", examples(list, [["--stack prod", "what a mirror for amd64 hosts must hold"]]));
+    addExamples(list, [["--stack prod", "what a mirror for amd64 hosts must hold"]]);
     const verify = new Command("verify")
         .summary("check a bundle's files against its checksums")
         .description(
@@ -42,7 +39,7 @@ export function bundleCommand(io: Io): Command {
         )
         .argument("<directory>", "the bundle")
         .action((directory: string) => implementation().runVerify(directory, io));
-    verify.addHelpText("after", examples(verify, [["/media/usb/bundle-1.36", "check a copy"]]));
+    addExamples(verify, [["/media/usb/bundle-1.36", "check a copy"]]);
     return new Command("bundle")
         .summary("build and verify bundles for air-gapped sites")
         .description("Builds and verifies bundles for `artifacts.source: bundle`, and lists what a mirror must hold.")

@@ -10,7 +10,7 @@ import {
     readyTimeoutOption,
     strictOption,
 } from "../options/drainOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import { durationOption } from "../options/optionValues";
 import {
     addHostArguments,
@@ -40,7 +40,7 @@ function listCommand(io: Io): Command {
             "Reads the certificates of every control plane, worker and etcd host, and the one in your kubeconfig.",
         );
     addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
-    command.addHelpText("after", examples(command, [["--cluster cluster.yaml", "sorted by expiry"]]));
+    addExamples(command, [["--cluster cluster.yaml", "sorted by expiry"]]);
     return command.action(async (options: ClusterOptions) => {
         const { runCertsList } = require("./runCertsList") as typeof import("./runCertsList");
         io.exit(await runCertsList(options, io));
@@ -72,13 +72,10 @@ function renewCommand(io: Io): Command {
         ...inGroup("Verification and timeouts:", [readyTimeoutOption("node, pods, certificates")]),
         ...RUN_OPTIONS,
     ].forEach((option) => command.addOption(option));
-    command.addHelpText(
-        "after",
-        examples(command, [
-            ["--cluster cluster.yaml --dry-run", "show which hosts would be renewed"],
-            ["--stack prod --unattended", "for a timer: does nothing until a certificate is due"],
-        ]),
-    );
+    addExamples(command, [
+        ["--cluster cluster.yaml --dry-run", "show which hosts would be renewed"],
+        ["--stack prod --unattended", "for a timer: does nothing until a certificate is due"],
+    ]);
     return command.action(async (_hosts: unknown, options: CertsRequest & RunOptions) => {
         const { renewCerts } = require("../session") as typeof import("../session");
         const { runRolling } = require("../unattended") as typeof import("../unattended");

@@ -2,7 +2,7 @@ import { Command } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions, type ClusterOptions, inGroup } from "../options/commonOptions";
 import { outOfServiceOption, strictOption } from "../options/drainOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import {
     addHostArguments,
     dryRunOption,
@@ -32,7 +32,7 @@ export function diffCommand(io: Io): Command {
         .description(
             "Compares files, static pod manifests, units, sysctls and packages on the hosts, and add-ons, nodes, labels and taints in the cluster, with what the last `pulumi up` applied. With hosts, --pool or --selector, it compares only these hosts, and no add-ons, labels or taints. Changes nothing.\nExits with 0 without drift, 3 with drift, and 4 if it found none but could not compare everything.",
         );
-    command.addHelpText("after", examples(command, [["--stack prod", "show what `quorate reconcile` would repair"]]));
+    addExamples(command, [["--stack prod", "show what `quorate reconcile` would repair"]]);
     addSelection(addClusterOptions(command, TIMEOUT));
     return command.action(async (_hosts: unknown, options: ClusterOptions & HostSelection) =>
         io.exit(await load().runDiff(options, io)),
@@ -51,13 +51,10 @@ export function reconcileCommand(io: Io): Command {
         ...inGroup("The run:", [dryRunOption(), yesOption(), outOfServiceOption(), strictOption()]),
         ...RUN_OPTIONS,
     ].forEach((each) => command.addOption(each));
-    command.addHelpText(
-        "after",
-        examples(command, [
-            ["--stack prod", "undo changes that were made by hand"],
-            ["w1 --stack prod", "only on one host"],
-        ]),
-    );
+    addExamples(command, [
+        ["--stack prod", "undo changes that were made by hand"],
+        ["w1 --stack prod", "only on one host"],
+    ]);
     return command.action(async (_hosts: unknown, options: RunOptions & HostSelection) =>
         io.exit(await load().runReconcile(options, io)),
     );

@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { Io } from "../../base/io";
 import { inGroup, loginOptions, timeoutOption } from "../options/commonOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import { addNames, listOption, numberOption } from "../options/optionValues";
 import type { DiscoverOptions } from "./runDiscover";
 
@@ -58,13 +58,10 @@ export function discoverCommand(io: Io): Command {
             ...loginOptions(),
         ]),
     ].forEach((option) => command.addOption(option));
-    command.addHelpText(
-        "after",
-        examples(command, [
-            ["--save cluster.yaml", "create the file, or update it"],
-            ["--balancer lb1 --balancer lb2 --ssh-user admin --save cluster.yaml", "with two HAProxy hosts"],
-        ]),
-    );
+    addExamples(command, [
+        ["--save cluster.yaml", "create the file, or update it"],
+        ["--balancer lb1 --balancer lb2 --ssh-user admin --save cluster.yaml", "with two HAProxy hosts"],
+    ]);
     return command.action(async (options: DiscoverOptions) => {
         const { runDiscover } = require("./runDiscover") as typeof import("./runDiscover");
         await runDiscover(options, io);

@@ -1,7 +1,7 @@
 import { Argument, Command, Option } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import { oneOf } from "../options/optionValues";
 import type { DoctorOptions } from "./runWorkloadDoctor";
 
@@ -60,16 +60,13 @@ export function doctorCommand(io: Io): Command {
             new Option("--bundle <file>", "also write a support archive, as .tar.gz"),
         ]),
     ].forEach((option) => command.addOption(option));
-    command.addHelpText(
-        "after",
-        examples(command, [
-            ["--context prod", "what a drain would do to the workloads; needs only a kubeconfig"],
-            ["-f manifests/ --policy-config policies.json", "the same for manifests, as a gate in CI"],
-            ["--stack prod", "the whole cluster, with its hosts"],
-            ["service shop/web --cluster cluster.yaml", "why a Service refuses connections"],
-            ["--stack prod --bundle support.tar.gz", "collect data for a bug report"],
-        ]),
-    );
+    addExamples(command, [
+        ["--context prod", "what a drain would do to the workloads; needs only a kubeconfig"],
+        ["-f manifests/ --policy-config policies.json", "the same for manifests, as a gate in CI"],
+        ["--stack prod", "the whole cluster, with its hosts"],
+        ["service shop/web --cluster cluster.yaml", "why a Service refuses connections"],
+        ["--stack prod --bundle support.tar.gz", "collect data for a bug report"],
+    ]);
     return command.action(async (subject: Subject | undefined, name: string | undefined, options: DoctorOptions) => {
         if (subject?.name !== undefined && name !== undefined)
             command.error("error: too many arguments for 'doctor'; write KIND NAME or KIND/NAME");

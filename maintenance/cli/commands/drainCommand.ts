@@ -3,7 +3,7 @@ import type { HostRequest } from "../../actions/outOfService/drain";
 import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
 import { drainOptions, outOfServiceOption, policyOption } from "../options/drainOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import { limitOption } from "../options/optionValues";
 import {
     addHostArgument,
@@ -39,13 +39,10 @@ export function drainCommand(io: Io): Command {
             "Does everything that `quorate reboot` does before it reboots a host of any role, with the same checks, and leaves the host out of service until `quorate undrain`. The host can then be shut down.\nIf a drained host has booted, run this command again before you shut it down again.",
         );
     inGroup("The run:", [reasonOption("drained")]).forEach((option) => command.addOption(option));
-    return command.addHelpText(
-        "after",
-        examples(command, [
-            ["cp2 --stack prod --dry-run", "show the plan, or the failed preflight checks"],
-            ['w1 --cluster cluster.yaml --reason "replace disk 2"', "drain a worker"],
-        ]),
-    );
+    return addExamples(command, [
+        ["cp2 --stack prod --dry-run", "show the plan, or the failed preflight checks"],
+        ['w1 --cluster cluster.yaml --reason "replace disk 2"', "drain a worker"],
+    ]);
 }
 
 /** `quorate undrain` */
@@ -55,7 +52,7 @@ export function undrainCommand(io: Io): Command {
         .description(
             "Waits for a host that `quorate drain` or `fence` has taken out of service, verifies it as after a reboot, and returns it to rotation. It works from any machine.\nFor a fenced host, it first removes the out-of-service taint, and turns the host on.\nA host that fails the verification stays drained.",
         );
-    return command.addHelpText("after", examples(command, [["w1 --cluster cluster.yaml", "after the repair"]]));
+    return addExamples(command, [["w1 --cluster cluster.yaml", "after the repair"]]);
 }
 
 /** `quorate fence` */
@@ -74,13 +71,10 @@ export function fenceCommand(io: Io): Command {
         .description(
             "Turns a dead host of any role off with its fence agent, and records it as out of service, so that other runs continue without it. Once the host is confirmed to be off, its node gets the out-of-service taint: Kubernetes then deletes its pods and detaches their volumes. `quorate undrain` returns the host.\nWithout a terminal it needs --yes. After an interruption, run it again.",
         );
-    return command.addHelpText(
-        "after",
-        examples(command, [
-            ["w1 --stack prod", "with the host's fence agent"],
-            ["cp2 --cluster cluster.yaml --is-off", "after you have pulled its power cords"],
-        ]),
-    );
+    return addExamples(command, [
+        ["w1 --stack prod", "with the host's fence agent"],
+        ["cp2 --cluster cluster.yaml --is-off", "after you have pulled its power cords"],
+    ]);
 }
 
 /** `quorate repair` */
@@ -98,13 +92,10 @@ export function repairCommand(io: Io): Command {
         .description(
             "Does `quorate fence` and `quorate undrain`, and shows the end of the kernel log from before the failure. Without verified power settings, a NotReady node that responds over SSH is rebooted over SSH. A host that does not come back stays out of service. If a run has stopped at this host, `quorate resume` continues afterwards.\nWithout a terminal it needs --yes or --unattended. After an interruption, run it again.",
         );
-    return command.addHelpText(
-        "after",
-        examples(command, [
-            ["w1 --stack prod", "a host that hangs"],
-            ["--cluster cluster.yaml --unattended", "for a timer"],
-        ]),
-    );
+    return addExamples(command, [
+        ["w1 --stack prod", "a host that hangs"],
+        ["--cluster cluster.yaml --unattended", "for a timer"],
+    ]);
 }
 
 function deadHostCommand(command: Command, offered: readonly string[], own: readonly Option[], io: Io): Command {

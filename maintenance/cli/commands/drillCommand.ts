@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
 import { outOfServiceOption } from "../options/drainOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import { addNames, limitOption, numberOption } from "../options/optionValues";
 import { dryRunOption, ingressOptions, notifyOption } from "../options/runOptions";
 import type { DrillOptions } from "./runDrill";
@@ -41,15 +41,12 @@ export function drillCommand(io: Io): Command {
         ...inGroup("Measurement:", ingressOptions()),
         ...inGroup("Output:", [new Option("--junit <file>", "also write the results as JUnit XML")]),
     ].forEach((option) => command.addOption(option));
-    command.addHelpText(
-        "after",
-        examples(command, [
-            ["--list", "show every drill with its outage limits"],
-            ["etcd-leader-killed --stack staging", "one drill"],
-            ["etcd-leader-hung+load-balancer-reset --cluster cluster.yaml", "two faults at once"],
-            ["--stack staging --probe-ingress http://shop.example.org/ --yes --junit drills.xml", "all drills, in CI"],
-        ]),
-    );
+    addExamples(command, [
+        ["--list", "show every drill with its outage limits"],
+        ["etcd-leader-killed --stack staging", "one drill"],
+        ["etcd-leader-hung+load-balancer-reset --cluster cluster.yaml", "two faults at once"],
+        ["--stack staging --probe-ingress http://shop.example.org/ --yes --junit drills.xml", "all drills, in CI"],
+    ]);
     return command.action(async (names: readonly string[] | undefined, options: DrillOptions) => {
         const { runDrill } = require("./runDrill") as typeof import("./runDrill");
         io.exit(await runDrill(names ?? [], options, io));

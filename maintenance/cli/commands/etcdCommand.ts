@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import { Duration } from "../../../model/duration";
 import type { Io } from "../../base/io";
 import { addClusterOptions, type ClusterOptions } from "../options/commonOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import { durationOption } from "../options/optionValues";
 import { addChangeOptions, addHostArgument, type ChangeOptions, oneHostSelectorOption } from "../options/runOptions";
 
@@ -132,7 +132,7 @@ function subcommand(
     { description, example, changes, timeout = "10s" }: Subcommand,
 ): Command {
     const command = new Command(name).summary(summary).description(description);
-    command.addHelpText("after", examples(command, [example]));
+    addExamples(command, [example]);
     addClusterOptions(command, { meaning: "timeout for each short request", value: timeout });
     if (changes !== undefined) addChangeOptions(command, changes);
     return command;

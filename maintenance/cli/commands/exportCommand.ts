@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup, takeKubeconfigAlone } from "../options/commonOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import { namespaceOption } from "../options/optionValues";
 import type { ExportOptions } from "./runExport";
 
@@ -20,13 +20,10 @@ export function exportCommand(io: Io): Command {
         new Option("-l, --selector <labels>", "export only objects that match this label selector, such as app=web"),
         new Option("--secrets", "include Secrets, unencrypted").default(false),
     ]).forEach((option) => command.addOption(option));
-    command.addHelpText(
-        "after",
-        examples(command, [
-            ["--cluster cluster.yaml", "export all namespaces to ./objects"],
-            ["--kubeconfig old.conf --namespace shop --secrets", "export one namespace of any cluster for a migration"],
-        ]),
-    );
+    addExamples(command, [
+        ["--cluster cluster.yaml", "export all namespaces to ./objects"],
+        ["--kubeconfig old.conf --namespace shop --secrets", "export one namespace of any cluster for a migration"],
+    ]);
     return command.action(async (folder: string, options: ExportOptions) => {
         const { runExport } = require("./runExport") as typeof import("./runExport");
         io.exit(await runExport(folder, options, io));

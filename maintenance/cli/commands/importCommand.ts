@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup, takeKubeconfigAlone } from "../options/commonOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import { namespaceOption } from "../options/optionValues";
 import type { ImportOptions } from "./runImport";
 
@@ -28,13 +28,10 @@ export function importCommand(io: Io): Command {
         new Option("--dry-run", "validate on the API server without storing anything").default(false),
         new Option("--force-conflicts", "overwrite fields that other field managers own").default(false),
     ]).forEach((option) => command.addOption(option));
-    command.addHelpText(
-        "after",
-        examples(command, [
-            ["objects --stack prod --dry-run", "preview what would be created, changed or in conflict"],
-            ["-f app.yaml --cluster cluster.yaml --namespace shop", "apply one manifest"],
-        ]),
-    );
+    addExamples(command, [
+        ["objects --stack prod --dry-run", "preview what would be created, changed or in conflict"],
+        ["-f app.yaml --cluster cluster.yaml --namespace shop", "apply one manifest"],
+    ]);
     return command.action(async (paths: readonly string[], options: ImportOptions) => {
         const sources = [...paths, ...(options.filename ?? [])];
         if (sources.length === 0) command.error("error: missing path; give a manifest or a directory, or use -f");

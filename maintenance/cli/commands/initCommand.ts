@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import type { Io } from "../../base/io";
 import { inGroup } from "../options/commonOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import type { InitOptions } from "./runInit";
 
 /** `quorate init`: writes a stack file from addresses and roles. */
@@ -50,20 +50,17 @@ export function initCommand(io: Io): Command {
         "\nHosts are comma-separated addresses or NAME=ADDRESS pairs. The default names are lb1, cp1, w1 and so on." +
             "\nWrite ADDRESS@SSH_ADDRESS for a host whose SSH server listens on another address.",
     );
-    command.addHelpText(
-        "after",
-        examples(command, [
-            ["--stack prod", "prompt for everything else"],
-            [
-                "--load-balancers 10.0.0.11,10.0.0.12 --control-planes 10.0.0.21,10.0.0.22,10.0.0.23 --workers 10.0.0.31,10.0.0.32 --endpoint 10.0.0.10",
-                "seven hosts; prompt only for the remaining values",
-            ],
-            [
-                "--load-balancers control-planes --control-planes 10.0.0.21,10.0.0.22,10.0.0.23 --endpoint 10.0.0.10",
-                "three hosts that run everything",
-            ],
-        ]),
-    );
+    addExamples(command, [
+        ["--stack prod", "prompt for everything else"],
+        [
+            "--load-balancers 10.0.0.11,10.0.0.12 --control-planes 10.0.0.21,10.0.0.22,10.0.0.23 --workers 10.0.0.31,10.0.0.32 --endpoint 10.0.0.10",
+            "seven hosts; prompt only for the remaining values",
+        ],
+        [
+            "--load-balancers control-planes --control-planes 10.0.0.21,10.0.0.22,10.0.0.23 --endpoint 10.0.0.10",
+            "three hosts that run everything",
+        ],
+    ]);
     return command.action(async (options: InitOptions) => {
         const { runInit } = require("./runInit") as typeof import("./runInit");
         await runInit(options, io);

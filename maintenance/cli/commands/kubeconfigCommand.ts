@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { Io } from "../../base/io";
 import { addSourceOptions, inGroup } from "../options/commonOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import type { KubeconfigOptions } from "./runKubeconfig";
 
 /** `quorate kubeconfig`: prints the administrator's kubeconfig, or merges it into the user's. */
@@ -21,13 +21,10 @@ export function kubeconfigCommand(io: Io): Command {
             new Option("--replace", "overwrite entries of the same name that belong to another cluster"),
         ].map((option) => option.implies({ merge: true })),
     ]).forEach((option) => command.addOption(option));
-    command.addHelpText(
-        "after",
-        examples(command, [
-            ["--stack prod --merge --use-context", "kubectl then talks to this cluster"],
-            ["--stack prod --kubeconfig prod.conf", "a separate file that only you can read"],
-        ]),
-    );
+    addExamples(command, [
+        ["--stack prod --merge --use-context", "kubectl then talks to this cluster"],
+        ["--stack prod --kubeconfig prod.conf", "a separate file that only you can read"],
+    ]);
     return command.action(async (options: KubeconfigOptions) => {
         const { runKubeconfig } = require("./runKubeconfig") as typeof import("./runKubeconfig");
         await runKubeconfig(options, io);

@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions } from "../options/commonOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import { durationOption } from "../options/optionValues";
 import type { PauseOptions, UnpauseOptions } from "./runPause";
 
@@ -19,14 +19,9 @@ export function pauseCommand(io: Io): Command {
         )
         .addOption(durationOption("--for <duration>", "length of the pause, at most 365d").makeOptionMandatory())
         .addOption(new Option("--reason <text>", "shown by `quorate status`").argParser(reason).makeOptionMandatory());
-    return addClusterOptions(command, TIMEOUT)
-        .addHelpText(
-            "after",
-            examples(command, [
-                ['--cluster cluster.yaml --for 3d --reason "release freeze"', "no patching for three days"],
-            ]),
-        )
-        .action((options: PauseOptions) => work().runPause(options, io));
+    addClusterOptions(command, TIMEOUT);
+    addExamples(command, [['--cluster cluster.yaml --for 3d --reason "release freeze"', "no patching for three days"]]);
+    return command.action((options: PauseOptions) => work().runPause(options, io));
 }
 
 /** `quorate unpause`: allows unattended runs again. */
@@ -37,9 +32,9 @@ export function unpauseCommand(io: Io): Command {
             "Ends a pause early. After a failed host or an exceeded error budget, unattended runs also need --accept-faults.",
         )
         .option("--accept-faults <run>", "instead of ending a pause, accept the fault of this unattended run");
-    return addClusterOptions(command, TIMEOUT)
-        .addHelpText("after", examples(command, [["--cluster cluster.yaml", "end the pause"]]))
-        .action(async (options: UnpauseOptions) => io.exit(await work().runUnpause(options, io)));
+    addClusterOptions(command, TIMEOUT);
+    addExamples(command, [["--cluster cluster.yaml", "end the pause"]]);
+    return command.action(async (options: UnpauseOptions) => io.exit(await work().runUnpause(options, io)));
 }
 
 function reason(text: string): string {

@@ -3,7 +3,7 @@ import type { Io } from "../../base/io";
 import { servedStatuses, SUCCESS } from "../../probe/servedStatuses";
 import { budgetOptions } from "../options/budgetOptions";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import { limitOption, numberOption, orUsageError, rateOption } from "../options/optionValues";
 import { applicationOptions, PROBER_DEFAULTS, requestOptions } from "../options/requestOptions";
 import type { ProbeOptions } from "./runProbe";
@@ -24,16 +24,13 @@ export function probeCommand(io: Io): Command {
         );
     addClusterOptions(command, { meaning: "timeout for each request", value: PROBER_DEFAULTS.timeout });
     inGroup("The measurement:", OPTIONS).forEach((option) => command.addOption(option));
-    command.addHelpText(
-        "after",
-        examples(command, [
-            [
-                "--cluster cluster.yaml --ingress-url http://shop.example.org/ --out probe",
-                "probe until Ctrl-C, and write an HTML report",
-            ],
-            ["--stack prod --duration 1m --budget-failed 3", "probe the API and up to ten routes, for one minute"],
-        ]),
-    );
+    addExamples(command, [
+        [
+            "--cluster cluster.yaml --ingress-url http://shop.example.org/ --out probe",
+            "probe until Ctrl-C, and write an HTML report",
+        ],
+        ["--stack prod --duration 1m --budget-failed 3", "probe the API and up to ten routes, for one minute"],
+    ]);
     return command.action(async (options: ProbeOptions) => {
         const { runProbe } = require("./runProbe") as typeof import("./runProbe");
         io.exit(await runProbe(options, io));

@@ -3,7 +3,7 @@ import type { RebootRequest } from "../../actions/reboot/reboot";
 import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
 import { drainOptions, policyOption, selectionOptions } from "../options/drainOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import {
     addHostArguments,
     NEW_RUN_OPTIONS,
@@ -48,19 +48,13 @@ export function rebootCommand(io: Io): Command {
     addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
     addHostArguments(command);
     [...REBOOT_OPTIONS, ...RUN_OPTIONS].forEach((option) => command.addOption(option));
-    command.addHelpText(
-        "after",
-        examples(command, [
-            ["--cluster cluster.yaml --dry-run", "show the plan, or the failed preflight checks"],
-            ["w1 --stack prod", "one host"],
-            ["-l topology.kubernetes.io/zone=a --stack prod", "the nodes of one zone"],
-            [
-                "--cluster cluster.yaml --probe-ingress http://shop.example.org/",
-                "all hosts, measured as users see them",
-            ],
-            ['--cluster cluster.yaml --unattended --window "Sat,Sun 00:00-05:00 UTC"', "for a timer"],
-        ]),
-    );
+    addExamples(command, [
+        ["--cluster cluster.yaml --dry-run", "show the plan, or the failed preflight checks"],
+        ["w1 --stack prod", "one host"],
+        ["-l topology.kubernetes.io/zone=a --stack prod", "the nodes of one zone"],
+        ["--cluster cluster.yaml --probe-ingress http://shop.example.org/", "all hosts, measured as users see them"],
+        ['--cluster cluster.yaml --unattended --window "Sat,Sun 00:00-05:00 UTC"', "for a timer"],
+    ]);
     return command.action(async (_hosts: unknown, options: RebootRequest & RunOptions) => {
         const { rebootCluster } = require("../session") as typeof import("../session");
         const { runRolling } = require("../unattended") as typeof import("../unattended");

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions } from "../options/commonOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import { listOption } from "../options/optionValues";
 import { addChangeOptions, type ChangeOptions } from "../options/runOptions";
 
@@ -14,10 +14,7 @@ export function recoverCommand(io: Io): Command {
         );
     addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
     addChangeOptions(command, [listOption("--gone <host...>", "reachable hosts whose data is lost", "none")]);
-    command.addHelpText(
-        "after",
-        examples(command, [["--cluster cluster.yaml --dry-run", "show which member would be used"]]),
-    );
+    addExamples(command, [["--cluster cluster.yaml --dry-run", "show which member would be used"]]);
     return command.action((options: ChangeOptions & { gone: readonly string[] }) => {
         const { runOnHosts } = require("../session") as typeof import("../session");
         const report = (line: string) => void io.stderr.write(`quorate: ${line}\n`);

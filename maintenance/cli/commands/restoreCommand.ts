@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import { ConfigError } from "../../../model/configError";
 import type { Io } from "../../base/io";
 import { addClusterOptions } from "../options/commonOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import { addChangeOptions, type ChangeOptions } from "../options/runOptions";
 import { keyOption } from "../options/keyOption";
 
@@ -28,15 +28,12 @@ export function restoreCommand(io: Io): Command {
         new Option("--from-cluster <name>", "name of the lost cluster that the snapshot was taken from"),
         new Option("--undo", "return to the data that etcd had before the last restore").default(false),
     ]);
-    command.addHelpText(
-        "after",
-        examples(command, [
-            ["NAME --cluster cluster.yaml --key snapshots.key --dry-run", "show what would be lost"],
-            ["NAME --stack prod --from-cluster prod", "restore into a newly created cluster"],
-            ["--file NAME.tar.zst.age --stack prod --key snapshots.key", "restore a downloaded snapshot"],
-            ["--stack prod --undo", "roll back the last restore"],
-        ]),
-    );
+    addExamples(command, [
+        ["NAME --cluster cluster.yaml --key snapshots.key --dry-run", "show what would be lost"],
+        ["NAME --stack prod --from-cluster prod", "restore into a newly created cluster"],
+        ["--file NAME.tar.zst.age --stack prod --key snapshots.key", "restore a downloaded snapshot"],
+        ["--stack prod --undo", "roll back the last restore"],
+    ]);
     return command.action(async (name: string | undefined, options: RestoreOptions) => {
         const { missingKeyError, readAgeKeyFile } = require("../ageKeyFile") as typeof import("../ageKeyFile");
         const { keysDirectory, storedIdentities } = require("../snapshotKeys") as typeof import("../snapshotKeys");

@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions, type ClusterOptions, inGroup } from "../options/commonOptions";
 import { outOfServiceOption } from "../options/drainOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import { keyOption } from "../options/keyOption";
 import { type ContinueOptions, RUN_OPTIONS, takeOverOption, yesOption } from "../options/runOptions";
 
@@ -37,7 +37,7 @@ function addResumeOptions(command: Command, lines: Parameters<typeof examples>[1
     [...inGroup("The run:", [run, yesOption(), takeOverOption(), outOfServiceOption()]), ...RUN_OPTIONS].forEach(
         (option) => command.addOption(option),
     );
-    return command.addHelpText("after", examples(command, lines));
+    return addExamples(command, lines);
 }
 
 /** `quorate unlock`: takes the lock from a run that can be neither resumed nor aborted. */
@@ -48,13 +48,8 @@ export function unlockCommand(io: Io): Command {
             "Releases the run's host lock or, if it has none, its Lease once that has expired. Changes nothing else, so prefer `quorate resume` or `quorate abort`.",
         );
     addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    addExamples(command, [["--cluster cluster.yaml --run 20261121-220000-9f3a", "release only the lock of that run"]]);
     return command
-        .addHelpText(
-            "after",
-            examples(command, [
-                ["--cluster cluster.yaml --run 20261121-220000-9f3a", "release only the lock of that run"],
-            ]),
-        )
         .requiredOption("--run <id>", "ID of the run that holds the lock, as `quorate status` shows it")
         .action(async (options: ClusterOptions & { run: string }) => io.exit(await work().runUnlock(options, io)));
 }

@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
 import { acceptDowntimeOption, batchOption, readyTimeoutOption, strictOption } from "../options/drainOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import { NEW_RUN_OPTIONS, RUN_OPTIONS } from "../options/runOptions";
 import type { RotateOptions } from "./runRotate";
 
@@ -29,13 +29,10 @@ export function rotateCommand(io: Io): Command {
         ...inGroup("Verification and timeouts:", [readyTimeoutOption("node, pods, certificates")]),
         ...RUN_OPTIONS,
     ].forEach((option) => command.addOption(option));
-    command.addHelpText(
-        "after",
-        examples(command, [
-            ["--stack prod", "start to use new keys, and print the next steps"],
-            ["--cluster cluster.yaml --finish", "retire the old keys"],
-        ]),
-    );
+    addExamples(command, [
+        ["--stack prod", "start to use new keys, and print the next steps"],
+        ["--cluster cluster.yaml --finish", "retire the old keys"],
+    ]);
     return command.action(async (options: RotateOptions) => {
         const { runRotate } = require("./runRotate") as typeof import("./runRotate");
         io.exit(await runRotate(options, io));

@@ -2,7 +2,7 @@ import { Command } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions } from "../options/commonOptions";
 import { readyTimeoutOption } from "../options/drainOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import { limitOption, listOption } from "../options/optionValues";
 import { addChangeOptions, notifyOption } from "../options/runOptions";
 import type { ShutdownOptions, StartOptions } from "./runShutdown";
@@ -24,13 +24,10 @@ export function shutdownCommand(io: Io): Command {
         ),
         notifyOption(),
     ]);
-    command.addHelpText(
-        "after",
-        examples(command, [
-            ["--cluster cluster.yaml --dry-run", "show the plan"],
-            ["--cluster cluster.yaml --deadline 8m", "from a UPS daemon, with 8 minutes of battery left"],
-        ]),
-    );
+    addExamples(command, [
+        ["--cluster cluster.yaml --dry-run", "show the plan"],
+        ["--cluster cluster.yaml --deadline 8m", "from a UPS daemon, with 8 minutes of battery left"],
+    ]);
     return command.action(async (options: ShutdownOptions) => {
         const { runShutdown } = require("./runShutdown") as typeof import("./runShutdown");
         io.exit(await runShutdown(options, io));
@@ -55,13 +52,10 @@ export function startCommand(io: Io): Command {
         readyTimeoutOption("nodes, network, workloads"),
         notifyOption(),
     ]);
-    command.addHelpText(
-        "after",
-        examples(command, [
-            ["--cluster cluster.yaml", "start the cluster"],
-            ["--cluster cluster.yaml --out-of-service cp2", "leave a broken host off"],
-        ]),
-    );
+    addExamples(command, [
+        ["--cluster cluster.yaml", "start the cluster"],
+        ["--cluster cluster.yaml --out-of-service cp2", "leave a broken host off"],
+    ]);
     return command.action(async (options: StartOptions) => {
         const { runStart } = require("./runShutdown") as typeof import("./runShutdown");
         io.exit(await runStart(options, io));

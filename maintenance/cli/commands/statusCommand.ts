@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions } from "../options/commonOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import type { StatusOptions } from "./runStatus";
 
 /** `quorate status`: compares the live cluster with the inventory. Exits 0 if it is healthy, and 4 if not. */
@@ -11,13 +11,10 @@ export function statusCommand(io: Io): Command {
         .description(
             "Queries hosts, etcd members, API servers, load balancers and Kubernetes, and compares them with the inventory. Reports root causes first, each with the next step.\nExits with 0 when the cluster is healthy and 4 when it is not; with `-o prometheus`, with 0 in both cases.",
         );
-    command.addHelpText(
-        "after",
-        examples(command, [
-            ["--cluster cluster.yaml", "print tables"],
-            ["--stack prod -o json | jq .findings", "print the findings as JSON"],
-        ]),
-    );
+    addExamples(command, [
+        ["--cluster cluster.yaml", "print tables"],
+        ["--stack prod -o json | jq .findings", "print the findings as JSON"],
+    ]);
     return addClusterOptions(command, { meaning: "timeout of each query", value: "6s" }, ["prometheus"]).action(
         async (options: StatusOptions) => {
             const { outputsSource } = require("../clusterSource") as typeof import("../clusterSource");

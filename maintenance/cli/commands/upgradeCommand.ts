@@ -4,7 +4,7 @@ import type { UpgradeRequest } from "../../actions/upgrade/upgrade";
 import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
 import { drainOptions, policyOption, selectionOptions } from "../options/drainOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import { orUsageError } from "../options/optionValues";
 import {
     addHostArguments,
@@ -65,21 +65,12 @@ export function upgradeCommand(io: Io): Command {
         ...drainOptions(policy),
         ...RUN_OPTIONS,
     ].forEach((option) => command.addOption(option));
-    command.addHelpText(
-        "after",
-        examples(command, [
-            ["--stack prod --dry-run", "show the plan, or the failed preflight checks"],
-            [
-                "--cluster cluster.yaml --kubernetes v1.36.3 --dry-run",
-                "versions and edits by hand of a kubeadm cluster",
-            ],
-            ["cp1 --stack prod", "only the first control plane"],
-            [
-                "--cluster cluster.yaml --packages security --yes",
-                "monthly patches, and a reboot where they require one",
-            ],
-        ]),
-    );
+    addExamples(command, [
+        ["--stack prod --dry-run", "show the plan, or the failed preflight checks"],
+        ["--cluster cluster.yaml --kubernetes v1.36.3 --dry-run", "versions and edits by hand of a kubeadm cluster"],
+        ["cp1 --stack prod", "only the first control plane"],
+        ["--cluster cluster.yaml --packages security --yes", "monthly patches, and a reboot where they require one"],
+    ]);
     return command.action(async (_hosts: unknown, options: UpgradeRequest & RunOptions) => {
         if (options.unattended) requirePackagesOnly(options);
         const { upgradeCluster } = require("../session") as typeof import("../session");

@@ -3,7 +3,7 @@ import { Duration } from "../../../model/duration";
 import type { Io } from "../../base/io";
 import { parseUserName } from "../../base/userName";
 import { addClusterOptions, type ClusterOptions, inGroup, takeKubeconfigAlone } from "../options/commonOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import { durationOption, orUsageError } from "../options/optionValues";
 import type { AddUserOptions } from "./runUsers";
 
@@ -41,13 +41,10 @@ function addCommand(io: Io): Command {
         ),
         durationOption("--expires <duration>", "how long the kubeconfig is valid", "30d").argParser(lifetime),
     ]).forEach((option) => command.addOption(option));
-    command.addHelpText(
-        "after",
-        examples(command, [
-            ["ann@example.org --role view --stack prod > ann.conf", "read workloads in all namespaces, but no Secrets"],
-            ["shop-ci --role edit -n shop --expires 90d --cluster cluster.yaml > ci.conf", "deploy to one namespace"],
-        ]),
-    );
+    addExamples(command, [
+        ["ann@example.org --role view --stack prod > ann.conf", "read workloads in all namespaces, but no Secrets"],
+        ["shop-ci --role edit -n shop --expires 90d --cluster cluster.yaml > ci.conf", "deploy to one namespace"],
+    ]);
     return command.action((user: string, options: AddUserOptions) => implementation().runAddUser(user, options, io));
 }
 
@@ -55,7 +52,7 @@ function listCommand(io: Io): Command {
     const command = subcommand("list", "list the users, their roles, and when their kubeconfigs expire").description(
         "Lists every user of `quorate users add`, with the roles of all bindings that name the user.",
     );
-    command.addHelpText("after", examples(command, [["--cluster cluster.yaml", "sorted by name"]]));
+    addExamples(command, [["--cluster cluster.yaml", "sorted by name"]]);
     return command.action((options: ClusterOptions) => implementation().runListUsers(options, io));
 }
 
@@ -65,7 +62,7 @@ function revokeCommand(io: Io): Command {
             "Deletes the user's ServiceAccount and role binding. API servers reject the token within ten seconds. Exits with 4 if there is no such user.",
         )
         .addArgument(userArgument("a name from `quorate users list`"));
-    command.addHelpText("after", examples(command, [["ann@example.org --cluster cluster.yaml", "a lost laptop"]]));
+    addExamples(command, [["ann@example.org --cluster cluster.yaml", "a lost laptop"]]);
     return command.action((user: string, options: ClusterOptions) => implementation().runRevokeUser(user, options, io));
 }
 

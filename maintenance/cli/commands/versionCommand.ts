@@ -1,12 +1,12 @@
 import { Command } from "commander";
 import { addFormatOptions, dataFormat, type ClusterOptions } from "../options/commonOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import type { Io } from "../../base/io";
 
 /** `quorate version`: like `quorate --version`, but also as JSON or YAML. */
 export function versionCommand(io: Io, version: string): Command {
     const command = new Command("version").summary("print the version").description("Prints the version of quorate.");
-    command.addHelpText("after", examples(command, [["-o json", "for scripts"]]));
+    addExamples(command, [["-o json", "for scripts"]]);
     return addFormatOptions(command).action((options: Pick<ClusterOptions, "format" | "json">) => {
         const { dataText } = require("../../report/dataText") as typeof import("../../report/dataText");
         const format = dataFormat(options);

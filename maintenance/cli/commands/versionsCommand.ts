@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import type { Io } from "../../base/io";
 import { addFormatOptions } from "../options/commonOptions";
-import { examples } from "../options/examples";
+import { addExamples } from "../options/examples";
 import type { VersionsOptions } from "./runVersions";
 
 /** `quorate versions`: the newest patch releases, and their checksums in the stack file. */
@@ -32,14 +32,11 @@ export function versionsCommand(io: Io): Command {
             "`upstream`, a mirror's URL, or `catalogue`, which needs no network (default: the stack's mirror, or upstream)",
         )
         .option("--registry <url>", "look images up in this registry (default: that of the source)");
-    command.addHelpText(
-        "after",
-        examples(command, [
-            ["--stack prod", "what is newer"],
-            ["--stack prod --pin", "pin every newest patch release"],
-            ["--stack prod --pin kubernetes=1.37 containerd", "a new minor version, and one patch release"],
-        ]),
-    );
+    addExamples(command, [
+        ["--stack prod", "what is newer"],
+        ["--stack prod --pin", "pin every newest patch release"],
+        ["--stack prod --pin kubernetes=1.37 containerd", "a new minor version, and one patch release"],
+    ]);
     return addFormatOptions(command).action((components: string[], options: VersionsOptions) =>
         (require("./runVersions") as typeof import("./runVersions")).runVersions(components, options, io),
     );

@@ -50,12 +50,13 @@ export interface FactsWanted {
 /**
  * Gathers everything that the plan and the gates evaluate, and changes nothing. An unreachable host is recorded as a
  * fact.
+ * @param wanted by default, only the cluster's health
  * @throws if the Kubernetes API or the load balancers' state cannot be read at all
  */
 export async function gatherDisruptionFacts(
     inventory: ClusterInventory,
     ports: ClusterPorts,
-    wanted: FactsWanted,
+    wanted: FactsWanted = { drained: [], rebootRequiredOf: [], inProgress: [] },
 ): Promise<DisruptionFacts> {
     const { drained, beforePlan } = wanted;
     const [hosts, cluster] = await Promise.all([

@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import type { Io } from "../../../base/io";
 import { addClusterOptions, type ClusterOptions, inGroup } from "../../options/commonOptions";
-import { examples } from "../../options/examples";
+import { addExamples } from "../../options/examples";
 import { keyOption } from "../../options/keyOption";
 import { selectorOption } from "../../options/runOptions";
 import type { CreateSnapshotOptions } from "./runSnapshotCreate";
@@ -30,7 +30,7 @@ function subcommand(
     example: readonly [options: string, purpose: string],
 ): Command {
     const command = new Command(name).summary(summary).description(description);
-    command.addHelpText("after", examples(command, [example]));
+    addExamples(command, [example]);
     return addClusterOptions(command, { meaning: "timeout for each short query to a host", value: "1m" });
 }
 
