@@ -82,7 +82,7 @@ function placementOf(pod: V1Pod, cluster: Cluster): Omit<SpreadWorkload, keyof W
     const isLocal = ({ metadata, spec }: V1Service): boolean =>
         metadata?.namespace === namespace && !!spec?.selector && labelTest({ matchLabels: spec.selector })(labels);
     // With a preferred spread, a pod that fits nowhere else returns to its node. A strict one forbids that.
-    const mayStayPending = constraintsOf(pod).some(isStrict) && hasOtherRules(pod, cluster);
+    const mayStayPending = constraintsOf(pod).some(isStrict) && hasOtherRules(pod, cluster.repelled);
     return {
         spreads,
         nodes,
@@ -91,8 +91,14 @@ function placementOf(pod: V1Pod, cluster: Cluster): Omit<SpreadWorkload, keyof W
     };
 }
 
+/** Whether a pod like this may stay Pending while nodes are cordoned, although others have room. */
+export function mayFindNoNode(pod: V1Pod): boolean {
+    const spreads = pod.spec?.topologySpreadConstraints ?? [];
+    return hasOtherRules(pod, []) || spreads.some((each) => isStrict(each) && each.nodeTaintsPolicy !== "Honor");
+}
+
 /** Rules that only the scheduler evaluates. */
-function hasOtherRules(pod: V1Pod, { repelled }: Cluster): boolean {
+function hasOtherRules(pod: V1Pod, repelled: Cluster["repelled"]): boolean {
     const { affinity, resourceClaims = [], topologySpreadConstraints = [] } = pod.spec ?? {};
     const together = affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
     const ofOthers = topologySpreadConstraints.filter((each) => isStrict(each) && !selectsOwn(each, pod));

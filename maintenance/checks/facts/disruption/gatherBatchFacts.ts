@@ -11,7 +11,9 @@ import { readEach } from "../../../base/concurrently";
 import { ownerKey } from "../../../drain/objects/podOwners";
 import { surgeObstacle } from "../../../drain/replacements/surgeObstacles";
 import type { ClusterReads } from "../../../ports/clusterReads";
-import type { SurgeSettings } from "../../../ports/pods";
+import { boundTest, type SurgeSettings } from "../../../ports/pods";
+import { hasTightQuota } from "../../../drain/scheduling/quotas";
+import { mayFindNoNode } from "../../../drain/scheduling/spreadWorkloads";
 
 /** The workers that a run is going to group into batches. */
 interface BatchesWanted extends Partial<SurgeSettings> {
@@ -34,13 +36,19 @@ export async function withBatchFacts<Facts extends DisruptionFacts>(
     return { ...facts, forBatches, replacedFirst: new Set(replaced.map(({ uid }) => uid)) };
 }
 
-/** The ready pods under a PDB that get their replacement first. One pod stands for its Deployment, as in the drain. */
-async function replacedFirst(reads: ClusterReads, { pods, budgets }: DisruptionFacts, settings: SurgeSettings) {
-    const covered = new Set(budgets.flatMap((budget) => budget.pods));
-    const ready = pods.filter(({ uid, serves }) => serves && covered.has(uid));
-    const found = await readEach([...Map.groupBy(ready, ownerKey).values()], async (own) =>
-        own[0] && (await surgeObstacle(reads, own[0], settings)) === "" ? own : [],
-    );
+/**
+ * The ready pods under a PDB that get their replacement first, however many hosts are cordoned. One pod stands for its
+ * Deployment, as in the drain.
+ */
+async function replacedFirst(reads: ClusterReads, facts: DisruptionFacts, settings: SurgeSettings) {
+    const [covered, isBound] = [new Set(facts.budgets.flatMap(({ pods }) => pods)), boundTest(facts.obstacles)];
+    const ready = facts.pods.filter(({ uid, serves }) => serves && covered.has(uid));
+    const found = await readEach([...Map.groupBy(ready, ownerKey).values()], async (own) => {
+        const [pod] = own;
+        if (pod === undefined || own.some(isBound) || (await surgeObstacle(reads, pod, settings)) !== "") return [];
+        const object = await reads.read("v1/pods", pod.name, pod.namespace);
+        return object === undefined || mayFindNoNode(object) || (await hasTightQuota(reads, pod.namespace)) ? [] : own;
+    });
     return found.flat();
 }
 

@@ -5,6 +5,7 @@ import { inventoryWithWorkers } from "../../../fakes/largeCluster";
 import { Operator } from "../rolling/preflight/operator";
 import { patchPods, addObjects, changeObjects } from "../../../fakes/memoryReads";
 import { podObject, sliceObject, unschedulableStatus } from "../../../fakes/podObjects";
+import { WORKLOAD } from "../engine/simulation/simObjects";
 
 const REBOOT = "reboot --role worker --yes";
 
@@ -203,6 +204,36 @@ describe("the rounds of workers, with default options", () => {
             assert.deepEqual([code, world.violations], [0, []], text);
             assert.match(text, /^w5: cordon: [^]*^w4: done$/m);
         });
+
+    const own = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { [WORKLOAD]: "shop" } } };
+    const limits = { hard: { pods: "5" }, used: { pods: "4" } };
+    for (const [why, spec, quotas = []] of [
+        ["anti-affinity", { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [own] } } }],
+        [
+            "a strict spread",
+            { topologySpreadConstraints: [{ ...own, maxSkew: 1, whenUnsatisfiable: "DoNotSchedule" }] },
+        ],
+        ["a tight quota", {}, [{ metadata: { namespace: "default", name: "few" }, spec: limits, status: limits }]],
+    ])
+        it(`still count the PDB of pods whose replacements may have to wait, because of ${why}`, async () => {
+            const world = withWorkers(15);
+            place("shop", "w4", "w5", "w1", "w2");
+            world.budgets = [{ owner: "shop", minAvailable: 3 }];
+            operator.inject(({ reads }) => {
+                patchPods(reads, ({ metadata }) => metadata.name.startsWith("shop") && { spec });
+                addObjects(reads, "v1/resourcequotas", quotas);
+            });
+            assert.ok(!(await plan()).share("w4", "w5"));
+        });
+
+    it("still count the PDB of pods that are bound to their nodes", async () => {
+        const world = withWorkers(15);
+        place("shop", "w4", "w5", "w6");
+        for (const host of world.hosts.values()) host.zone = "a";
+        for (const pod of world.pods.values()) if (pod.owner === "shop") pod.pinnedTo = pod.node;
+        world.budgets = [{ owner: "shop", minAvailable: 2 }];
+        assert.ok(!(await plan()).share("w4", "w5"));
+    });
 
     it("start with a worker whose drain takes nothing down, so that a single pod moves once", async () => {
         const world = withWorkers(4);
