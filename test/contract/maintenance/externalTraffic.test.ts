@@ -122,7 +122,7 @@ describe("external traffic during a drain", function () {
             cluster.deploy(["w1", "w3"]);
             cluster.add("StatefulSet/db", "db-0", "w1");
             cluster.webhook = ({ name }) => name === "db-0" && "not now";
-            assert.match(await reboot({}, 4, [0, 0, 0]), /w1: rolled back/);
+            assert.match(await reboot({ host: ["w1"] }, 4, [0, 0, 0]), /w1: rolled back/);
             assertNoFailure();
             assertInRotation();
         });

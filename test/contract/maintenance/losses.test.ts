@@ -310,14 +310,14 @@ describe("a drain that would destroy something", () => {
         cluster.add("StatefulSet/web", "web-0", "w1");
         cluster.webhook = (_pod, isDryRun) => void (isDryRun || cluster.add("Pod/debug", "debug", "w1"));
         assert.match(await exits(4, ...REBOOT), /shop\/debug on w1 has no controller/);
-        assert.deepEqual([cluster.boots(), removed(), cluster.isCordoned("w1")], [[0, 0, 0], ["web-0"], false]);
+        assert.deepEqual([cluster.boots(), removed(), cluster.isCordoned("w1")], [[0, 1, 0], ["web-0"], false]);
     });
 
     it("shows its plan in a dry run that is refused", async () => {
         cluster.add("Deployment/db", "db-0", "w1", DATA);
         assert.match(
             await exits(4, ...REBOOT, "--dry-run"),
-            /this plan is refused\n.*w1.*w2.*w3.*would lose its data/s,
+            /this plan is refused\n.*w2.*w1.*w3.*would lose its data/s,
         );
     });
 
@@ -383,10 +383,11 @@ describe("a drain that would destroy something", () => {
         beforeEach(() => cluster.add("StatefulSet/db", "db-0", "w1", DATA));
 
         it("is accepted by a yes, also when the pod moves to a later host", async () => {
+            for (const node of ["w2", "w3"]) cluster.add(`StatefulSet/on-${node}`, `on-${node}-0`, node);
             const { code, text, questions } = await confirming(() => undefined);
             assert.equal(code, 0, text);
             assert.match(questions[0], /"yes" accepts these losses:\n {2}StatefulSet shop\/db on w1 would lose/);
-            assert.ok(removed().length > 1);
+            assert.ok(removed().filter((name) => name.startsWith("db-")).length > 1);
             assert.match(text, /in every run, set this under `quorate:cluster`.*- shop\/db\/data\n/s);
             assert.match(text, /lost the data of StatefulSet shop\/db on w1 .*; accepted by \S+@\S+ at the prompt/);
         });
