@@ -1,6 +1,5 @@
 import type { TimedReads } from "../ports/clusterReads";
-import type { EvictablePod, PodObstacle } from "../ports/pods";
-import type { SinglePod } from "../ports/pods";
+import type { EvictablePod, PodObstacle, SinglePod } from "../ports/pods";
 import { type LossFinding, lossesOf } from "./checks/losses";
 import { podObstacles } from "./podObstacles";
 import { type LocalDataPorts, withLocalData } from "./volumes/localVolumes";

@@ -6,8 +6,7 @@ import type { AvailabilityGap } from "./gaps";
 import type { HealthResult } from "./health";
 import type { PodRisks, ReplacementResult } from "./impact";
 import type { NodeView, Rebooter } from "./nodes";
-import type { BudgetView, EvictablePod, PodFault, PodObstacle, ServingPod, StorageLayout } from "./pods";
-import type { SinglePod } from "./pods";
+import type { BudgetView, EvictablePod, PodFault, PodObstacle, ServingPod, StorageLayout, SinglePod } from "./pods";
 import type { RunBaseline } from "./runBaseline";
 import type { MovableIngress } from "./services";
 

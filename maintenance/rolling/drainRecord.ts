@@ -77,18 +77,17 @@ export function recordFence(scope: HostScope, fence: Fence): Promise<void> {
     });
 }
 
-/** How far the host's fence has come; undefined if it is not fenced. Retries while the API is unreachable. */
+/** Reads the record, and retries while the API is unreachable. */
+export async function awaitDrains(scope: HostScope): Promise<DrainRecord> {
+    const wait = { what: "the record of drained hosts", deadline: scope.settings.deadlines.ready };
+    let record: DrainRecord = {};
+    await retryUntilAccepted(scope, wait, async () => void (record = await scope.ports.drains.read()));
+    return record;
+}
+
+/** How far the host's fence has come; undefined if it is not fenced. */
 export async function readFence(scope: HostScope): Promise<Fence | undefined> {
-    const { host, ports, settings } = scope;
-    let fence: Fence | undefined;
-    await retryUntilAccepted(
-        scope,
-        { what: "the record of drained hosts", deadline: settings.deadlines.ready },
-        async () => {
-            fence = (await ports.drains.read())[host.name]?.fence;
-        },
-    );
-    return fence;
+    return (await awaitDrains(scope))[scope.host.name]?.fence;
 }
 
 function firstEntry({ host, ports, notes, settings, runId }: HostScope) {

@@ -18,8 +18,7 @@ export async function nextBatch(run: PlanRun, left: readonly string[], isInPlace
     const options = { maxParallelWorkers: left.length, runId, isInPlace, surge: surge && !isInPlace, surgeShared };
     const surveyed = withCachedReads(ports);
     try {
-        const wanted = { drained: left, rebootRequiredOf: [], inProgress: [] };
-        const found = await gatherDisruptionFacts(inventory, surveyed, wanted);
+        const found = await gatherDisruptionFacts(inventory, surveyed, { drained: left });
         const facts = { ...found, ...(await queryPods(found.pods, left, surveyed, true)) };
         return batches(left, await withBatchFacts(facts, ports, options), options)[0]?.hosts ?? [];
     } catch {

@@ -219,12 +219,7 @@ async function gatherCertsFacts(
         .map(({ name }) => name)
         .filter((name) => hosts.length === 0 || hosts.includes(name));
     const [facts, certificates] = await Promise.all([
-        gatherDisruptionFacts(inventory, surveyed, {
-            drained: [],
-            rebootRequiredOf: [],
-            inProgress: [],
-            beforePlan: { report, strict, restarted: names },
-        }),
+        gatherDisruptionFacts(inventory, surveyed, { beforePlan: { report, strict, restarted: names } }),
         readCertificates(names, ports),
     ]);
     return { ...facts, certificates };

@@ -20,14 +20,13 @@ import { handOverAddress, moveVip } from "../../phases/address/moveAddresses";
 import { withdrawAgain } from "../../phases/host/rebootHost";
 import type { HostScope, RollingContext } from "../../phases/hostScope";
 import { writeSettings } from "../../phases/runSettings";
-import { retryUntilAccepted } from "../../phases/waits";
 import { withCachedReads } from "../../ports/clusterPorts";
 import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import { drainedText, type DrainRecord } from "../../ports/drains";
 import { outagesOf } from "../../ports/outages";
 import type { Report } from "../../ports/report";
 import { BEFORE_SHUTDOWN } from "../../rolling/beforeShutdown";
-import { readDrainSettings, recordDrain } from "../../rolling/drainRecord";
+import { awaitDrains, readDrainSettings, recordDrain } from "../../rolling/drainRecord";
 import { DRAINING, type DrainRequest, drainSettings } from "../../rolling/draining";
 import { rollingJob } from "../../rolling/jobs";
 import { withoutDeclared } from "../../rolling/outOfService";
@@ -48,15 +47,8 @@ const readRecord: Phase<HostScope> = {
     purpose: "check",
     title: ({ host }) => `check whether ${host.name} is already drained`,
     async run(scope) {
-        const { host, ports, notes, settings } = scope;
-        let wasDrained = false;
-        await retryUntilAccepted(
-            scope,
-            { what: "the record of drained hosts", deadline: settings.deadlines.ready },
-            async () => {
-                wasDrained = Object.hasOwn(await ports.drains.read(), host.name);
-            },
-        );
+        const { host, notes } = scope;
+        const wasDrained = Object.hasOwn(await awaitDrains(scope), host.name);
         await notes.write(WAS_DRAINED, String(wasDrained));
     },
 };

@@ -129,7 +129,6 @@ export function rebootJob(
                     .filter(isNode)
                     .map(({ name }) => name),
                 rebootRequiredOf: onlyRequired ? inventory.hosts.map(({ name }) => name) : [],
-                inProgress: [],
                 beforePlan: { report, strict: request.strict, surge: request },
             };
             const gather = () => gatherDisruptionFacts(inventory, withCachedReads(ports), wanted);

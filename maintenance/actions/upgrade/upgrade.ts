@@ -268,7 +268,7 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         });
         const restarted = upgrades.filter(({ host }) => host.role === "control-plane").map(({ host }) => host.name);
         const beforePlan = { report, strict: request.strict, surge: request, restarted };
-        const wanted = { drained: drainedBy(upgrades), rebootRequiredOf: [], inProgress: [], beforePlan };
+        const wanted = { drained: drainedBy(upgrades), beforePlan };
         const gather = () => gatherDisruptionFacts(inventory, withCachedReads(ports), wanted);
         const inPlace = upgrades
             .filter(({ host, sequence }) => host.role === "worker" && sequence !== host.role)

@@ -31,7 +31,7 @@ export function abortCommand(io: Io): Command {
         .action(async (options: ContinueOptions) => io.exit(await work().runResume("abort", options, io)));
 }
 
-function addResumeOptions(command: Command, lines: Parameters<typeof examples>[1]): Command {
+function addResumeOptions(command: Command, lines: Parameters<typeof addExamples>[1]): Command {
     addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
     const run = new Option("--run <id>", "ID of the run (default: the one with the host lock, else the newest)");
     [...inGroup("The run:", [run, yesOption(), takeOverOption(), outOfServiceOption()]), ...RUN_OPTIONS].forEach(

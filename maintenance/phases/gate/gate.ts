@@ -194,7 +194,7 @@ async function gateFacts(scope: HostScope): Promise<GateFacts> {
 async function clusterFacts(scope: HostScope): Promise<GateFacts> {
     const { inventory, ports, batch } = scope;
     const [facts, { step }, [lock], shutdowns] = await Promise.all([
-        gatherDisruptionFacts(inventory, ports, { drained: [], rebootRequiredOf: [], inProgress: batch }),
+        gatherDisruptionFacts(inventory, ports, { inProgress: batch }),
         pulumiActivity(ports.hosts, sharedHosts(inventory)),
         // Check the host locks too, because a recovery starts without the Lease if it cannot read it.
         hostLocks(lockableHosts(inventory), (name) => ports.hosts.hostLock(name)),

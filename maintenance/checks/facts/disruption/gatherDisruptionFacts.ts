@@ -6,12 +6,11 @@ import { distributionOf } from "../../../ports/distributions/distribution";
 import { type DisruptionFacts, hostZones, type PodFacts } from "../../../ports/disruptionFacts";
 import type { ClusterPorts } from "../../../ports/clusterPorts";
 import { ownerKey } from "../../../drain/objects/podOwners";
-import { boundTest, type BudgetView, type EvictablePod, type PodFault } from "../../../ports/pods";
+import { boundTest, type BudgetView, type EvictablePod, type PodFault, type SurgeSettings } from "../../../ports/pods";
 import { baselineOf } from "../../../ports/runBaseline";
 import type { NodeView } from "../../../ports/nodes";
 import { isSingleNode } from "../../../ports/outages";
 import type { Report } from "../../../ports/report";
-import type { SurgeSettings } from "../../../ports/pods";
 import { readDownServers } from "./readDownServers";
 import { tryEvictions } from "../../../drain/evictions/tryEvictions";
 import { gatherRisks } from "../../../drain/podRisks";
@@ -50,14 +49,15 @@ export interface FactsWanted {
 /**
  * Gathers everything that the plan and the gates evaluate, and changes nothing. An unreachable host is recorded as a
  * fact.
- * @param wanted by default, only the cluster's health
+ * @param given by default, only the cluster's health
  * @throws if the Kubernetes API or the load balancers' state cannot be read at all
  */
 export async function gatherDisruptionFacts(
     inventory: ClusterInventory,
     ports: ClusterPorts,
-    wanted: FactsWanted = { drained: [], rebootRequiredOf: [], inProgress: [] },
+    given: Partial<FactsWanted> = {},
 ): Promise<DisruptionFacts> {
+    const wanted: FactsWanted = { drained: [], rebootRequiredOf: [], inProgress: [], ...given };
     const { drained, beforePlan } = wanted;
     const [hosts, cluster] = await Promise.all([
         hostFacts(inventory, ports, wanted),
