@@ -11,7 +11,7 @@ type Obstacle = readonly [why: string, applies: (spec: Value, podSpec: Value) =>
  */
 const OBSTACLES: readonly Obstacle[] = [
     ["has the strategy Recreate", usesRecreate],
-    ["allows no surge", (spec) => rolloutLimit(spec, "maxSurge", 1) === 0],
+    ["has maxSurge 0", (spec) => rolloutLimit(spec, "maxSurge", 1) === 0],
     [
         "has pods that tolerate the cordon, so the new pod may be scheduled on the same node",
         (_, podSpec) => items(at(podSpec, "tolerations")).some(toleratesCordon),

@@ -71,7 +71,9 @@ function unprotected({ resource }: Counted, detail: string, fix: string): Findin
         fix,
         {
             consequence: isOnOneNode ? { effect: "down", heading: "Down while all its pods move at once" } : undefined,
-            handled: ready.some(({ bound }) => bound) ? undefined : "evicts its pods one at a time",
+            handled: ready.some(({ bound }) => bound)
+                ? undefined
+                : "starts replacements first where it can, or evicts its pods one at a time",
         },
     );
 }

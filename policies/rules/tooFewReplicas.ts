@@ -73,14 +73,19 @@ export function tooFew(workload: Counted, detail: string, minimum: number, isSel
     const { resource, least } = workload;
     const pods = resource.live?.pods;
     const isDown = pods?.some(({ serves, isLast, bound }) => serves && isLast && !bound) ?? least === 1;
+    const spec = at(resource.properties, "spec");
+    const isRolling = kindOf(resource) === "Deployment" && !usesRecreate(spec);
+    const obstacle =
+        isDown && isRolling && (pods?.find((pod) => pod.surgeObstacle)?.surgeObstacle ?? specSurgeObstacle(spec));
     const canSurge =
         pods?.some(({ surgeObstacle }) => surgeObstacle === "") ??
-        (kindOf(resource) === "Deployment" &&
+        (isRolling &&
             isSelected &&
             !hasClaims(workload) &&
             writableSharedVolumes(workload.podSpec).length === 0 &&
-            !specSurgeObstacle(at(resource.properties, "spec")));
-    return violation(resource, detail, singleReplicaFix(workload, minimum), {
+            !obstacle);
+    const found = obstacle ? `${detail}, and cannot surge, because it ${obstacle}` : detail;
+    return violation(resource, found, singleReplicaFix(workload, minimum), {
         consequence: isDown ? undefined : { effect: "risk", heading: "Has too few replicas" },
         handled: isDown && canSurge ? MOVES_FIRST : undefined,
     });

@@ -65,7 +65,10 @@ describe("workload rules with the facts of a cluster", () => {
     it("promise nothing of a run on a cluster that quorate does not drain", () => {
         const handled = (isUnmaintained) =>
             check([workload(), service()], running(["w1", "w1"]), { live: { isUnmaintained } })[0].handled;
-        assert.deepEqual([handled(false), handled(true)], ["evicts its pods one at a time", undefined]);
+        assert.deepEqual(
+            [handled(false), handled(true)],
+            ["starts replacements first where it can, or evicts its pods one at a time", undefined],
+        );
     });
 
     it("report a problem once, and not at all if its object is exempt or its rule disabled", () => {

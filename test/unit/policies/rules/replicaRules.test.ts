@@ -22,6 +22,11 @@ import {
 const single = deployment("web", { replicas: 1 });
 
 describe("replicas", () => {
+    it("says why a single replica gets no replacement first, as the plan does", () => {
+        const alone = deployment("web", { replicas: 1, strategy: { rollingUpdate: { maxSurge: 0 } } });
+        assertFindings(replicas, [alone], [/has 1 replica, and cannot surge, because it has maxSurge 0; write/]);
+    });
+
     it("finds one replica, explicit or by default", () => {
         assertFindings(replicas, [single], [/Deployment shop\/web: has 1 replica; write 2 or more/]);
         assertFindings(replicas, [statefulSet("db", { replicas: undefined })], [/StatefulSet shop\/db: has 1 replica/]);
