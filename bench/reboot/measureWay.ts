@@ -36,8 +36,8 @@ import { serves } from "../../maintenance/drain/objects/podView";
 // Measures one "way", that is, one method of rebooting the lab's hosts, while a prober counts failed requests.
 
 const INGRESS_RATE = 100;
-/** Requests a second to each application. Half of them need a TLS handshake. */
-const HTTPS_RATE = 32;
+/** Requests a second to each application. Half of them need a TLS handshake; more would saturate 2 cores. */
+const HTTPS_RATE = 8;
 const SLOW_REPLICAS = 6;
 const PROBE_TIMEOUT = Duration.seconds(5);
 
