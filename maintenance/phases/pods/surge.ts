@@ -129,8 +129,8 @@ async function replaceAll(scope: DrainScope, groups: readonly Group[]): Promise<
     const failure = new AbortController();
     const fail = (error: unknown): void => failure.abort(error);
     const replacing = {
-        // A poll costs three requests for each Deployment.
-        interval: Duration.milliseconds(Math.max(250, 40 * groups.length)),
+        // A poll costs three requests for each Deployment of each host, so more of them poll less often.
+        interval: Duration.milliseconds(Math.round(250 * Math.sqrt(groups.length * scope.batch.length))),
         onSpare: (pod: EvictablePod) => void spare.set(pod, evict(pod).catch(fail)),
         isStopped: () => failure.signal.aborted || evictions.isOver(),
     };
