@@ -120,7 +120,9 @@ async function underLoad(run: WayRun): Promise<Figures> {
     const probeRate = run.stateful ? STATEFUL_RATE / 2 : HTTPS_RATE;
     try {
         const options = { ...proberOptions(WEB.host), probeIngress: PROBED_URL, probeCaFile: labCaPath(), probeRate };
-        prober = await startProber(folder, options, (line) => detail(line.trim()));
+        // Requests to an API that no method touches would only take CPU time from the pods that start.
+        const withoutApi = run.hosts?.every((name) => workers.includes(name)) ?? false;
+        prober = await startProber(folder, options, (line) => detail(line.trim()), { withoutApi });
         const { exited } = await probeOrdinary(path.join(folder, "ordinary"), probeRate, finished.signal);
         const window = await work(run);
         detail("waiting until the cluster is whole");
