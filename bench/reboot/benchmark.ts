@@ -19,6 +19,7 @@ export interface BenchOptions {
     readonly ways: readonly WayName[];
     /** By default, the loops reboot all nodes and quorate all hosts. */
     readonly hosts: readonly string[] | undefined;
+    readonly withSlow: boolean;
     /** The pause between two hosts, for methods that have one. */
     readonly pause: Duration;
     readonly stop: AbortSignal;
@@ -27,7 +28,7 @@ export interface BenchOptions {
 }
 
 /** Measures each method on the lab, round by round. Starts the lab unless it is up and healthy. */
-export async function measure({ rounds, ways, hosts, pause, stop, measured }: BenchOptions): Promise<void> {
+export async function measure({ rounds, ways, hosts, withSlow, pause, stop, measured }: BenchOptions): Promise<void> {
     const progress = new Progress();
     await ensureUp(progress);
     const { stateful = false } = await labProfile();
@@ -40,7 +41,7 @@ export async function measure({ rounds, ways, hosts, pause, stop, measured }: Be
                     stop.throwIfAborted();
                     const into = path.join(folder, `round-${round + 1}-${name}`);
                     const found = await progress.during(`round ${round + 1} of ${rounds}, (${name})`, (detail) =>
-                        measureWay({ name, cluster, hosts, stateful, folder: into, pause, stop, detail }),
+                        measureWay({ name, cluster, hosts, stateful, withSlow, folder: into, pause, stop, detail }),
                     );
                     progress.note(summary(name, found));
                     measured(round, name, found);

@@ -15,7 +15,7 @@ export interface RunMeasurement {
     /** From the start of the work to its end. The prober ran longer. */
     readonly window: Window;
     readonly pods: PodCounts;
-    /** Those of the application that starts slowly; a stateful profile has none. */
+    /** Those of the application that starts slowly, if there is one. */
     readonly slowPods?: PodCounts | undefined;
     /** Hosts that are load balancers. */
     readonly balancers: readonly string[];

@@ -20,6 +20,7 @@ interface Options {
     readonly rounds: number;
     readonly ways?: readonly WayName[];
     readonly workers?: boolean;
+    readonly slow?: boolean;
     readonly batches?: number | true;
     readonly manyReplicas?: boolean;
     readonly fullNode?: boolean;
@@ -55,7 +56,7 @@ async function bench({ rounds, pause, json, ...options }: Options): Promise<void
     const hosts = commonHosts(profile, options.workers ?? false);
     const { stop, measured, done } = recordRounds<WayName, Figures>(rounds);
     try {
-        await measure({ rounds, ways, hosts, pause, stop, measured });
+        await measure({ rounds, ways, hosts, withSlow: options.slow ?? false, pause, stop, measured });
     } finally {
         const found = done();
         if (json !== undefined) await writeFile(json, renderJson(found, pause, hosts));
@@ -109,6 +110,7 @@ function main(): Promise<number> {
         .option("--rounds <number>", "how often each way is measured", roundCount, 1)
         .option("--ways <list>", "which ways (default: all, or c,d in the profile stateful)", chosenWays)
         .option("--workers", "reboot only the workers")
+        .option("--slow", "add an application that needs 15 s to start, send fewer requests, and probe no API")
         .addOption(
             new Option(
                 "--full-node",

@@ -36,8 +36,8 @@ import { serves } from "../../maintenance/drain/objects/podView";
 // Measures one "way", that is, one method of rebooting the lab's hosts, while a prober counts failed requests.
 
 const INGRESS_RATE = 100;
-/** Requests a second to each application. Half of them need a TLS handshake; more would saturate 2 cores. */
-const HTTPS_RATE = 8;
+/** Requests a second to each application. Half of them need a TLS handshake, and starting more pods leaves less CPU time. */
+const HTTPS_RATE = { usual: 32, withSlow: 8 };
 const SLOW_REPLICAS = 6;
 const PROBE_TIMEOUT = Duration.seconds(5);
 
@@ -51,6 +51,8 @@ export interface WayRun {
     readonly hosts: readonly string[] | undefined;
     /** Whether the lab has a database. */
     readonly stateful: boolean;
+    /** Adds an application that needs 15 s to start. The API is not probed then. */
+    readonly withSlow: boolean;
     /** The directory for the events and the prober's report. */
     readonly folder: string;
     readonly pause: Duration;
@@ -70,9 +72,10 @@ export async function measureWay(run: WayRun): Promise<Figures> {
         await resetDaemonSetBackoff(cluster);
         await awaitHealthy(clock);
         for (const application of [WEB, ORDINARY]) await awaitApplication(cluster, application, clock);
-        if (!run.stateful) return await withSlowApplication(() => underLoad(run));
+        const measure = () => (run.withSlow ? withSlowApplication(() => underLoad(run)) : underLoad(run));
+        if (!run.stateful) return await measure();
         await movePrimary(handHosts(cluster.inventory)[0] ?? "");
-        const { result, stateful } = await underWrites(() => underLoad(run));
+        const { result, stateful } = await underWrites(measure);
         return { ...result, stateful };
     } finally {
         run.detail("putting everything back");
@@ -114,15 +117,13 @@ async function underLoad(run: WayRun): Promise<Figures> {
     const count = (namespace: string, labels: string) =>
         startCensus(() => podsOf(cluster, namespace, labels), workers, systemClock);
     const census = await count(WEB.namespace, "quorate.dev/workload=web");
-    const slowCensus = run.stateful ? undefined : await count(MANY.namespace, `app=${MANY.name}`);
+    const slowCensus = run.withSlow ? await count(MANY.namespace, `app=${MANY.name}`) : undefined;
     let prober: Prober | undefined;
     const finished = new AbortController();
-    const probeRate = run.stateful ? STATEFUL_RATE / 2 : HTTPS_RATE;
+    const probeRate = run.stateful ? STATEFUL_RATE / 2 : HTTPS_RATE[run.withSlow ? "withSlow" : "usual"];
     try {
         const options = { ...proberOptions(WEB.host), probeIngress: PROBED_URL, probeCaFile: labCaPath(), probeRate };
-        // Requests to an API that no method touches would only take CPU time from the pods that start.
-        const withoutApi = run.hosts?.every((name) => workers.includes(name)) ?? false;
-        prober = await startProber(folder, options, (line) => detail(line.trim()), { withoutApi });
+        prober = await startProber(folder, options, (line) => detail(line.trim()), { withoutApi: run.withSlow });
         const { exited } = await probeOrdinary(path.join(folder, "ordinary"), probeRate, finished.signal);
         const window = await work(run);
         detail("waiting until the cluster is whole");

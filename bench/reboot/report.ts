@@ -65,7 +65,7 @@ function renderNotes({ pause, hosts }: Settings, ways: readonly WayName[]): stri
         [["d"], "Only (d) restores the spread of pods. That counts as overhead, and its moves as pods moved twice."],
         [
             ways,
-            "web has a PDB and a preStop hook; ordinary has neither. Both are measured in the same run, over HTTPS. slow has a PDB of one, needs 15 s to start, and gets no requests.",
+            "web has a PDB and a preStop hook; ordinary has neither. Both are measured in the same run, over HTTPS. With --slow, slow has a PDB of one, needs 15 s to start, and gets no requests.",
         ],
     ];
     const shown = notes.filter(([about]) => about.some((way) => ways.includes(way))).map(([, text]) => text);
