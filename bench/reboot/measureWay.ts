@@ -37,7 +37,7 @@ import { serves } from "../../maintenance/drain/objects/podView";
 
 const INGRESS_RATE = 100;
 /** Requests a second to each application. Half of them need a TLS handshake, and starting more pods leaves less CPU time. */
-const HTTPS_RATE = { usual: 32, withSlow: 8 };
+const HTTPS_RATE = { usual: 32, withSlow: 16 };
 const SLOW_REPLICAS = 6;
 const PROBE_TIMEOUT = Duration.seconds(5);
 
