@@ -85,9 +85,11 @@ export function traefikObjects(namespace: string, nodePort: number, flags: reado
         ...flags,
     ];
     const readinessProbe = { httpGet: { path: "/ping", port: 8081 }, initialDelaySeconds: 2, timeoutSeconds: 5 };
+    // Every request passes through it, and one pod serves them all while its node starts a drained node's pods.
+    const resources = { requests: { cpu: "500m" } };
     const [, deployment, service] = ordinaryObjects(
         { namespace, name: "traefik", host: "" },
-        { replicas: 2, nodePort, container: { ...CONTAINER, args, readinessProbe } },
+        { replicas: 2, nodePort, container: { ...CONTAINER, args, readinessProbe, resources } },
     );
     service.spec.externalTrafficPolicy = "Local";
     const rbac = { apiVersion: "rbac.authorization.k8s.io/v1", metadata: { name: "traefik" } };
