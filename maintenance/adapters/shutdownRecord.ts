@@ -4,7 +4,8 @@ import { z } from "zod";
 import type { ClusterInventory } from "../../model/inventory";
 import { refuseNewerFormat, STORED_FORMATS, StoredFormatError } from "../../model/storedFormat";
 import { replaceFile } from "../base/replaceFile";
-import { shutdownRecordSchema, type ShutdownStore } from "../ports/wholeCluster";
+import type { DrainControl, DrainRecord } from "../ports/drains";
+import { type ShutdownRecord, shutdownRecordSchema, type ShutdownStore } from "../ports/wholeCluster";
 
 /** The Pulumi stack from which a cluster was read. */
 export interface StackName {
@@ -22,22 +23,42 @@ const storedSchema = shutdownRecordSchema.extend({
  * @param state quorate's directory on this machine
  */
 export function openShutdownStore(state: string, inventory: ClusterInventory, source?: StackName): ShutdownStore {
-    // Many kubeadm clusters have the same name.
-    const file = join(
-        state,
-        inventory.clusterName,
-        `shutdown-${inventory.caHash.replace(/^.*:/, "").slice(0, 12)}.json`,
-    );
+    const file = fileOf(state, inventory, "shutdown");
     return {
         read: () => (existsSync(file) ? shutdownRecordSchema.parse(readStored(file)) : undefined),
-        write(record) {
-            const formatVersion = STORED_FORMATS.shutdownRecord.version;
-            const stored = { formatVersion, ...record, ...(source && { source, inventory }) };
-            mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-            replaceFile(file, `${JSON.stringify(stored, undefined, 2)}\n`, 0o600);
-        },
+        write: (record) => store(file, { ...record, ...(source && { source, inventory }) }),
         remove: () => rmSync(file, { force: true }),
+        lastOutOfService: () => storedSchema.safeParse(parsed(fileOf(state, inventory, "drains"))).data?.outOfService,
     };
+}
+
+/** Notes on this machine which hosts are drained or fenced, for a start after a power loss. The note has the form of a shutdown's record. */
+export function notingDrains(drains: DrainControl, state: string, inventory: ClusterInventory): DrainControl {
+    const file = fileOf(state, inventory, "drains");
+    const note = (record: DrainRecord): DrainRecord => {
+        try {
+            store(file, { outOfService: Object.keys(record), wrongPower: [] });
+        } catch {
+            // No command needs a writable disk for this. A start shuts down a fenced host that it has turned on.
+        }
+        return record;
+    };
+    return {
+        ...drains,
+        read: () => drains.read().then(note),
+        write: (record) => drains.write(record).then(() => void note(record)),
+    };
+}
+
+/** Many kubeadm clusters have the same name. */
+function fileOf(state: string, { clusterName, caHash }: ClusterInventory, kind: string): string {
+    return join(state, clusterName, `${kind}-${caHash.replace(/^.*:/, "").slice(0, 12)}.json`);
+}
+
+function store(file: string, record: ShutdownRecord): void {
+    const stored = { formatVersion: STORED_FORMATS.shutdownRecord.version, ...record };
+    mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+    replaceFile(file, `${JSON.stringify(stored, undefined, 2)}\n`, 0o600);
 }
 
 /** The file in which a shutdown has saved this stack's inventory, if any. */

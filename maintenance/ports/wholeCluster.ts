@@ -45,6 +45,8 @@ export interface ShutdownStore {
     read(): ShutdownRecord | undefined;
     write(record: ShutdownRecord): void;
     remove(): void;
+    /** The hosts that were drained or fenced when this machine last saw the cluster; undefined if it never has. */
+    lastOutOfService(): readonly string[] | undefined;
 }
 
 /** Hosts and their fence agents, without the API. */
@@ -84,6 +86,10 @@ export interface RunningCluster extends ClusterPorts {
     exemptFromWebhooks(node: string): Promise<readonly string[]>;
     /** Removes all such exemptions, also those of an earlier process. */
     restoreWebhooks(): Promise<void>;
+    /** Keeps Kubernetes from deleting the pods of these nodes while they are down. @returns why that has failed for any pod */
+    waitForNodes(nodes: readonly string[]): Promise<readonly string[]>;
+    /** Undoes that for all pods, except those without a controller on nodes that are still down. */
+    stopWaitingForNodes(down: readonly string[]): Promise<readonly string[]>;
 }
 
 /** A cluster that may be off. */

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { readPodOrder } from "../../maintenance/actions/shutdown/podOrder";
 import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
+import { stopWaitingForNodes, waitForNodes } from "../../maintenance/adapters/kubernetes/bootTolerations";
 import { workloadFaults } from "../../maintenance/drain/podFaults";
 import { infrastructurePods } from "../../maintenance/adapters/kubernetes/clusterWorkloads";
 import { openNodeControl } from "../../maintenance/adapters/kubernetes/nodeControl";
@@ -50,6 +51,23 @@ describe("what a shutdown and a start ask of a real API server", function () {
     const pod = (name, owner, spec = {}, container = {}) => ({
         metadata: { name, labels: { name }, ownerReferences: [{ ...owner, uid: owner.name, controller: true }] },
         spec: { nodeName: "w1", containers: [{ name: "main", image: "image", ...container }], ...spec },
+    });
+
+    it("lets pods wait for a node that boots, and gives them their own limits back", async () => {
+        await create("/api/v1/namespaces", { metadata: { name: "slow" } });
+        const pods = "/api/v1/namespaces/slow/pods";
+        const tolerations = [{ key: "node.kubernetes.io/unreachable", operator: "Exists", effect: "NoExecute" }];
+        const spec = { nodeName: "w9", tolerations: [{ ...tolerations[0], tolerationSeconds: 20 }] };
+        await create(pods, pod("owned", OTHER, spec));
+        await create(pods, { ...pod("bare", OTHER, spec), metadata: { name: "bare" } });
+        const limits = async () =>
+            (await readJson(server.api, { path: pods })).items.map(({ spec }) => spec.tolerations[0].tolerationSeconds);
+        for (const _twice of [1, 2]) assert.deepEqual(await waitForNodes(server.api, ["w9"]), []);
+        assert.deepEqual(await limits(), [undefined, undefined]);
+        assert.deepEqual(await stopWaitingForNodes(server.api, ["w9"]), []);
+        assert.deepEqual(await limits(), [undefined, 20]);
+        await stopWaitingForNodes(server.api, []);
+        assert.deepEqual(await limits(), [20, 20]);
     });
 
     it("tells the operator, the primary, storage daemons and the backends of webhooks apart", async () => {

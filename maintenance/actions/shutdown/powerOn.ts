@@ -1,6 +1,6 @@
 import pLimit from "p-limit";
 import { Duration } from "../../../model/duration";
-import { hasApiServer } from "../../../model/inventory";
+import { hasApiServer, hasMember, inventoryHosts } from "../../../model/inventory";
 import { RefusedError, unlessLockLost } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import { servingHosts } from "../../ports/recoveryPorts";
@@ -140,5 +140,36 @@ export const startHosts: Phase<StartScope> = {
             state.down.push(host);
             state.problems.push(`${host} has not come up within ${bootTimeout} (${why})`);
         }
+    },
+};
+
+/** Follows the other hosts, because the API may depend on such a server until they are up. */
+export const shutDownFenced: Phase<StartScope> = {
+    name: "power-off",
+    purpose: "change",
+    title: ({ settings }) =>
+        `shut down ${settings.mistaken?.join(", ")} again, which another machine has fenced or drained`,
+    shouldRun: ({ settings }) => Boolean(settings.mistaken?.length),
+    async run(scope) {
+        const { ports, settings } = scope;
+        const { inventory } = settings.running();
+        const starting = await missingAfter(scope, settings.readyTimeout, async () => {
+            const serving = await servingHosts(inventory, ports.machines);
+            return inventoryHosts(inventory, "control-plane").flatMap(({ name }) =>
+                serving.includes(name) ? [] : `${name} is not ready`,
+            );
+        });
+        const doubts = [...starting, ...settings.state.down.filter((host) => hasMember(scope.inventory, host))];
+        // Without it, etcd could lose its quorum.
+        if (doubts.length > 0)
+            return void settings.state.problems.push(
+                `${settings.mistaken?.join(", ")} stays on, although it is out of service`,
+            );
+        const failed = await lackingAfter(scope, settings.bootTimeout, settings.mistaken ?? [], (host) =>
+            ports.machines.powerOff(host, true).then(() => ""),
+        );
+        settings.state.problems.push(
+            ...[...failed].map(([host, why]) => `${host} is on, although it is out of service: ${why}`),
+        );
     },
 };

@@ -58,11 +58,11 @@ export async function refuseLiveRun({ lease }: RunningCluster): Promise<void> {
 }
 
 /** What happens to such pods after a "yes", or with a deadline. */
-export const RISK = "their pods stay on their nodes, and survive if those are back within five minutes of the API";
+export const RISK = "their pods stay on their nodes, and survive if those come up during `quorate start`";
 
 /**
  * Refuses a shutdown that may destroy what nobody has given up. Graceful node shutdown deletes a pod's emptyDirs, and
- * Kubernetes deletes the pods of a node that starts slowly.
+ * Kubernetes deletes the pods of a node that stays off.
  * @param losses undefined if the pods could not be checked
  * @throws RefusedError
  */

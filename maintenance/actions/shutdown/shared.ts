@@ -108,6 +108,12 @@ export async function unblockNode({ progress }: Waiting, api: RunningCluster, no
         );
 }
 
+/** Keeps the pods of these nodes until the start has finished. A failure is only a warning: the nodes may be back in time. */
+export async function keepPods({ progress }: Waiting, api: RunningCluster, nodes: readonly string[]): Promise<void> {
+    const failures = await api.waitForNodes(nodes).catch((error: unknown) => [unlessLockLost(error)]);
+    if (failures.length > 0) progress.warn(`Kubernetes may delete pods whose node boots slowly: ${summary(failures)}`);
+}
+
 /** Cordons all nodes concurrently. Returns why that has failed for any of them. */
 export function cordonAll(scope: Waiting, api: RunningCluster, deadline: Duration): Promise<readonly string[]> {
     return changeNodes(scope, api, deadline, "cordon", (nodes) => nodes.map(({ name }) => name));

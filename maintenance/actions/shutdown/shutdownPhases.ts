@@ -6,7 +6,7 @@ import { summary } from "../../phases/waits";
 import { withdrawLosses } from "../../phases/pods/losses";
 import { deletePods } from "./deletePods";
 import { powerOffServers, powerOffWorkers } from "./powerOff";
-import { cordonAll, missingAfter, startCommand, uncordonAll } from "./shared";
+import { cordonAll, keepPods, missingAfter, startCommand, uncordonAll } from "./shared";
 import { preparation, RETRY, type ShutdownContext, type ShutdownScope } from "./shutdownContext";
 
 const saveRecord: Phase<ShutdownScope> = {
@@ -56,6 +56,7 @@ const cordon = preparation(
             await withdrawLosses(scope.notes, api);
             const failures = [
                 ...(await uncordonAll(scope, api, RETRY)),
+                ...(await missingAfter(scope, RETRY, () => api.stopWaitingForNodes([]))),
                 ...(await missingAfter(scope, RETRY, () => api.restoreWebhooks().then(() => []))),
             ];
             if (failures.length > 0) throw new Error(`${summary(failures)}; run ${startCommand()}`);
@@ -66,6 +67,13 @@ const cordon = preparation(
         scope.settings.state.isCordoned = failures.length === 0;
         return failures;
     },
+);
+
+/** The hosts may be turned on by hand, long before `quorate start` runs. The rollback of the cordon undoes it. */
+const keepOtherPods = preparation(
+    "storage",
+    { name: "keep-pods", purpose: "pods", title: () => "let the other pods wait for their nodes" },
+    async (scope, api) => (await keepPods(scope, api, scope.batch), []),
 );
 
 /**
@@ -104,7 +112,7 @@ export const SHUTDOWN: Action<ShutdownContext> = {
     sequences: {
         cluster: {
             lockstep: true,
-            away: [[saveRecord], [snapshot], [cordon], [deletePods]],
+            away: [[saveRecord], [snapshot], [cordon], [deletePods, keepOtherPods]],
             change: stopApiServers,
             back: [[powerOffWorkers], [powerOffServers]],
         },

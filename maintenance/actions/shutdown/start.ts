@@ -42,13 +42,23 @@ const VERIFY = "verify the pod network, ingress and the workloads";
 /**
  * For a cluster whose API is down: turns on what the API needs, and the load balancers.
  * @param isReviewed whether the plan is only printed, or has to be confirmed at a prompt
+ * @returns the job, and the servers that its plan turns on
  * @throws ConfigError
  */
-export function startServersJob(cluster: WholeCluster, request: StartRequest, isReviewed: boolean): Job<StartContext> {
+export function startServersJob(
+    cluster: WholeCluster,
+    request: StartRequest,
+    isReviewed: boolean,
+): Job<StartContext> & { readonly turnedOn: readonly string[] } {
     const { inventory, recovery } = cluster;
     const record = cluster.record.read();
+    // A shutdown's record and the operator know better than this machine's last look at the cluster.
+    const noted =
+        record?.outOfService || request.outOfService.length > 0 ? undefined : cluster.record.lastOutOfService();
+    const turnedOn: string[] = [];
     const stayOff = new Map([
         ...excludedHosts(inventory, request),
+        ...(noted ?? []).map((host) => [host, "drained or fenced, as far as this machine knows"] as const),
         ...(record?.outOfService ?? []).map((host) => [host, "drained or fenced, according to the shutdown"] as const),
         ...outOfServiceHosts(inventory),
     ]);
@@ -59,17 +69,23 @@ export function startServersJob(cluster: WholeCluster, request: StartRequest, is
     return {
         // An interrupted restore can only be resumed on hosts that are on.
         ...jobOf(cluster, { ...recovery, lease: () => Promise.resolve(undefined) }, { unblocks: /^/ }),
+        turnedOn,
         async plan() {
             const silent = await silentHosts(cluster, servers);
             const up = servers.filter((host) => !silent.includes(host));
             const unvouched =
                 request.outOfService.length > 0 ? [] : silent.filter((host) => hasAgent(inventory, host, record));
-            const isUnknown = unvouched.length > 0 && locks === undefined;
+            const isUnknown = unvouched.length > 0 && locks === undefined && noted === undefined;
             const hosts = isUnknown && canServe(inventory, up) ? up : servers;
             const unknown = `which of these hosts are fenced or drained cannot be read while the API is down: ${shortList(unvouched)}`;
             const isBlind = isUnknown && hosts === servers;
             if (isBlind && !isReviewed)
                 throw new RefusedError(START.noun, [unknown], `nothing was changed; ${NAME_FENCED}`);
+            turnedOn.splice(
+                0,
+                Infinity,
+                ...silent.filter((host) => hosts.includes(host) && hasAgent(inventory, host, record)),
+            );
             const expectedLocks = unvouched.length > 0 ? locks : undefined;
             const steps = [
                 expectedLocks !== undefined && "check on one host that the cluster has not run since the shutdown",
@@ -96,7 +112,7 @@ export function startServersJob(cluster: WholeCluster, request: StartRequest, is
                               ? outcome.why
                               : stopped(outcome.why, request),
                 },
-                context: contextOf(cluster, request, { record, running, expectedLocks }),
+                context: contextOf(cluster, request, { record, running, expectedLocks, silent }),
                 plan: { steps: [{ sequence: "servers", hosts }] },
                 text: planText(
                     inventory,
@@ -115,13 +131,21 @@ function canServe(inventory: ClusterInventory, hosts: readonly string[]): boolea
     return members.length * 2 > inventory.etcd.members.length && hosts.some((host) => hasApiServer(inventory, host));
 }
 
-/** For a cluster whose API is up: turns on the other hosts, uncordons, and verifies. @throws ConfigError */
-export function startJob(cluster: WholeCluster, request: StartRequest): Job<StartContext> {
+/**
+ * For a cluster whose API is up: turns on the other hosts, uncordons, and verifies.
+ * @param turnedOn the servers that the first job has turned on
+ * @throws ConfigError
+ */
+export function startJob(
+    cluster: WholeCluster,
+    request: StartRequest,
+    turnedOn: readonly string[] = [],
+): Job<StartContext> {
     const excluded = excludedHosts(cluster.inventory, request);
     const record = cluster.record.read();
     return {
         ...jobOf(cluster, cluster.recovery),
-        plan: (found) => planStart(cluster, request, { found, excluded, record }),
+        plan: (found) => planStart(cluster, request, { found, excluded, record, turnedOn }),
     };
 }
 
@@ -132,7 +156,13 @@ async function planStart(
         found,
         excluded,
         record,
-    }: { found: LockState; excluded: Map<string, string>; record: ShutdownRecord | undefined },
+        turnedOn,
+    }: {
+        found: LockState;
+        excluded: Map<string, string>;
+        record: ShutdownRecord | undefined;
+        turnedOn: readonly string[];
+    },
 ): Promise<Proposal<StartContext>> {
     const { inventory, recovery } = cluster;
     // A request that fails over may reach a server that is starting, and denies it until it has read its RBAC rules.
@@ -164,6 +194,8 @@ async function planStart(
     );
     const context = contextOf(cluster, request, {
         record,
+        silent: silent.filter((name) => hosts.includes(name)),
+        mistaken: turnedOn.filter((name) => stayOff.has(name)),
         running() {
             // The health checks excuse a missing server only if it is drained.
             const absent = [...stayOff.keys(), ...context.settings.state.down];
@@ -179,15 +211,13 @@ async function planStart(
         .filter(({ name, cordonedByRun }) => cordonedByRun === SHUTDOWN_RUN && !excluded.has(name))
         .map(({ name }) => name);
     const steps = [
-        ...turnOnSteps(
-            inventory,
-            silent.filter((name) => hosts.includes(name)),
-            record,
-        ),
+        ...turnOnSteps(inventory, context.settings.silent, record),
         cordoned.length > 0 && `wait for the nodes, and uncordon ${shortList(cordoned)} at the same time`,
         VERIFY,
     ];
-    const awake = Object.keys(drains).filter((name) => stayOff.has(name) && !silent.includes(name));
+    const awake = Object.keys(drains).filter(
+        (name) => stayOff.has(name) && !silent.includes(name) && !turnedOn.includes(name),
+    );
     const warnings = awake.map(
         (name) =>
             `${name} is on, although it is ${stayOff.get(name)}; \`quorate undrain ${name}\` returns it to service`,
@@ -202,7 +232,7 @@ async function planStart(
             hosts: lockableHosts(inventory).filter((host) => found.storedState.has(host)),
             command: START.command,
             id: restoreId(recovery.clock.now()),
-            isKept: () => !state.isUncordoned,
+            isKept: () => !state.isUndone,
         },
         text: planText(inventory, steps, stayOff, warnings),
         result: () => ({ text: `${inventory.clusterName} is up and healthy${without}`, data }),
@@ -241,9 +271,9 @@ function jobOf(
 function contextOf(
     { inventory, machines, record, recovery }: WholeCluster,
     { bootTimeout, readyTimeout, outOfService: excluded }: StartRequest,
-    found: Pick<StartSettings, "record" | "running" | "expectedLocks">,
+    found: Pick<StartSettings, "record" | "running" | "expectedLocks" | "silent" | "mistaken">,
 ): StartContext {
-    const state = { down: [], isUncordoned: false, problems: [] };
+    const state = { down: [], isUndone: false, problems: [] };
     return {
         inventory,
         ports: { clock: recovery.clock, machines, record, recovery },

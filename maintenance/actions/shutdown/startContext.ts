@@ -13,13 +13,17 @@ export interface StartSettings {
     readonly expectedLocks?: ShutdownRecord["locks"];
     /** The hosts that the operator wants to stay off, and cordoned. */
     readonly excluded: readonly string[];
+    /** The hosts to start that did not respond. */
+    readonly silent: readonly string[];
+    /** The servers that this start has turned on before it could read that they are fenced or drained. */
+    readonly mistaken?: readonly string[];
     /** The cluster without the hosts that stay off. @throws until an API server is ready */
     running(): { readonly inventory: ClusterInventory; readonly api: RunningCluster };
     readonly state: {
         /** The hosts that have not come up. */
         readonly down: string[];
-        /** Whether the lock may be released. */
-        isUncordoned: boolean;
+        /** Whether the nodes and pods are as before the shutdown, so that the lock may be released. */
+        isUndone: boolean;
         readonly problems: string[];
     };
 }

@@ -11,8 +11,8 @@ import type { PodFault } from "../../ports/pods";
 import { baselineOf, type RunBaseline } from "../../ports/runBaseline";
 import { isShutdownLock, START_COMMAND } from "../../ports/wholeCluster";
 import { currentHealthProblems } from "../../rolling/settle";
-import { checkRecord, requireApi, startHosts, startServers } from "./powerOn";
-import { lackingAfter, missingAfter, PARALLEL, unblockNode, uncordonAll } from "./shared";
+import { checkRecord, requireApi, shutDownFenced, startHosts, startServers } from "./powerOn";
+import { keepPods, lackingAfter, missingAfter, PARALLEL, unblockNode, uncordonAll } from "./shared";
 import type { StartContext, StartScope, StartSettings } from "./startContext";
 
 /** Follows the uncordon, because a DNS pod may be Pending until then. */
@@ -57,6 +57,29 @@ const verifyHealth = verification(
     },
 );
 
+/** After a power loss, no shutdown has done this. */
+const keepBootingPods: Phase<StartScope> = {
+    name: "keep-pods",
+    purpose: "pods",
+    title: () => "let the pods wait for the nodes that are still to boot",
+    shouldRun: ({ settings }) => settings.silent.length > 0,
+    run: (scope) => keepPods(scope, scope.settings.running().api, scope.settings.silent),
+};
+
+/** Follows the uncordon, because an admission webhook that has to be scheduled first may check the change. */
+const limitWaiting: Phase<StartScope> = {
+    name: "limit-waiting",
+    purpose: "pods",
+    title: () => "let Kubernetes replace the pods of a node that fails again",
+    async run(scope) {
+        const { readyTimeout, excluded, state, running } = scope.settings;
+        const down = [...state.down, ...excluded];
+        const failures = await missingAfter(scope, readyTimeout, () => running().api.stopWaitingForNodes(down));
+        state.problems.push(...failures.map((why) => `a pod would not be replaced if its node failed: ${why}`));
+        state.isUndone = true;
+    },
+};
+
 const nodesReady: Phase<StartScope> = {
     name: "nodes-ready",
     purpose: "proof",
@@ -91,7 +114,6 @@ const uncordon: Phase<StartScope> = {
     async run(scope) {
         const { readyTimeout, excluded, record, state, running } = scope.settings;
         state.problems.push(...(await uncordonAll(scope, running().api, readyTimeout, [...state.down, ...excluded])));
-        state.isUncordoned = true;
         // The record outlives a start that has problems, and hosts may be fenced from here on.
         if (record?.outOfService !== undefined) scope.ports.record.write({ ...record, outOfService: undefined });
     },
@@ -146,10 +168,13 @@ export const START: Action<StartContext> = {
         cluster: {
             lockstep: true,
             away: [
+                [keepBootingPods],
                 [startHosts],
+                [shutDownFenced],
                 [releaseOldLocks],
                 [nodesReady],
                 [uncordon],
+                [limitWaiting],
                 [verifyNetwork, verifyIngress],
                 [verifyHealth],
             ],

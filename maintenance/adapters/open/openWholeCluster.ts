@@ -5,6 +5,7 @@ import { readAdminAccess } from "../kubernetes/client/accessOverSsh";
 import { openApiCaller } from "../kubernetes/client/apiCaller";
 import { apiServers } from "../kubernetes/client/kubeconfig";
 import { workloadFaults } from "../../drain/podFaults";
+import { stopWaitingForNodes, waitForNodes } from "../kubernetes/bootTolerations";
 import { infrastructurePods } from "../kubernetes/clusterWorkloads";
 import { withSshFallback } from "../kubernetes/client/sshFallback";
 import { exemptFromWebhooks, restoreWebhooks } from "../kubernetes/webhookExemptions";
@@ -50,6 +51,8 @@ export function openWholeCluster(
                 workloadFaults: (nodes) => workloadFaults({ reads: freshReads(api), clock: systemClock }, nodes),
                 exemptFromWebhooks: (node) => exemptFromWebhooks(api, node),
                 restoreWebhooks: () => restoreWebhooks(api),
+                waitForNodes: (nodes) => waitForNodes(api, nodes),
+                stopWaitingForNodes: (down) => stopWaitingForNodes(api, down),
             });
         },
     };

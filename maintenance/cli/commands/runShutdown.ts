@@ -50,9 +50,10 @@ export async function startCluster(cluster: WholeCluster, options: StartOptions,
     const session = sessionOf(options, io);
     if (await cluster.connect()) return run(startJob(cluster, options), session);
     const isReviewed = session.dryRun || (!session.yes && io.ask !== undefined);
-    const code = await run(startServersJob(cluster, options, isReviewed), session);
+    const servers = startServersJob(cluster, options, isReviewed);
+    const code = await run(servers, session);
     if (code !== EXIT.ok || options.dryRun) return code;
-    return run(startJob(cluster, options), { ...session, yes: true });
+    return run(startJob(cluster, options, servers.turnedOn), { ...session, yes: true });
 }
 
 /** A cluster file that is out of date is only a warning. No command reaches a machine that is not its host. */

@@ -39,7 +39,7 @@ export function startCommand(io: Io): Command {
     const command = new Command("start")
         .summary("start the whole cluster after a shutdown or an outage")
         .description(
-            "Turns on the load balancers, etcd hosts and control planes, waits for quorum, turns on the workers, uncordons them at the same time, and verifies the cluster. It waits for you to turn on hosts without power settings. Fenced and drained hosts stay off. Needs only SSH.\nExits with 4 if a host stays off, or the cluster is not healthy. Unless the last shutdown ran on this machine, it asks before it turns on a server; with --yes or without a terminal, it then needs --out-of-service. It is safe to repeat.",
+            "Turns on the load balancers, etcd hosts and control planes, waits for quorum, turns on the workers, uncordons them at the same time, and verifies the cluster. It waits for you to turn on hosts without power settings. Fenced and drained hosts stay off. Needs only SSH.\nExits with 4 if a host stays off, or the cluster is not healthy. On a machine that has never maintained the cluster, it asks before it turns on a server; with --yes or without a terminal, it then needs --out-of-service. It is safe to repeat.",
         );
     addClusterOptions(command, TIMEOUT);
     addChangeOptions(command, [

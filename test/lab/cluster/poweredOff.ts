@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { setTimeout } from "node:timers/promises";
 import { parseDocument } from "yaml";
 import { isHealthy } from "../../../lab/cluster/health";
 import { bmcPrograms, ensurePrograms } from "../../../lab/programs";
@@ -8,7 +9,7 @@ import { Progress } from "../../../lab/progress";
 import { findHost } from "../../../lab/topology";
 import { until } from "../../../lab/wait";
 import { type ClusterLab, untilPrinted } from "../clusterLab";
-import { dataFile, IN_NAMESPACE, removeApplications, statefulSet } from "../defaults/applications";
+import { barePod, dataFile, IN_NAMESPACE, removeApplications, statefulSet } from "../defaults/applications";
 import type { Operator } from "../existing/operator";
 import { Hardware } from "./deadHosts";
 import { applyObjects, kubectlOk } from "./pods";
@@ -125,8 +126,8 @@ export function shutdownCases(cluster: PoweredCluster): void {
         assert.equal(await lab.on("w1", `cat ${STORE_LOG}`), "started\nstopped\nstarted");
         assert.equal(await cordoned(), names.get("cp1"));
         assert.doesNotMatch(
-            await kubectlOk(lab, "get", "validatingwebhookconfigurations,nodes", "-o", "json"),
-            /quorate.dev\/(start|excluded|cordoned)/,
+            await kubectlOk(lab, "get", "validatingwebhookconfigurations,nodes,pods", "-A", "-o", "json"),
+            /quorate.dev\/(start|excluded|cordoned|toleration)/,
         );
         await removePolicy(lab);
         await kubectlOk(lab, "uncordon", names.get("cp1")!);
@@ -157,6 +158,26 @@ export function shutdownCases(cluster: PoweredCluster): void {
         await healthy();
     });
 
+    it("slow: a pod without a controller outlasts a worker that needs seven minutes to boot, although nobody runs start at first", async () => {
+        const [namespace] = statefulSet("unused");
+        const pod = barePod("by-hand");
+        await applyObjects(lab, [namespace, { ...pod, spec: { ...pod.spec, nodeName: names.get(worker) } }]);
+        const read = (field) => kubectlOk(lab, ...IN_NAMESPACE, "get", "pod/by-hand", `--output=jsonpath={${field}}`);
+        const before = await read(".metadata.uid} {.spec.tolerations");
+        await shutDown("--deadline", "10m");
+        await turnOnInReverse(machines.slice(0, -1));
+        const tainted = () =>
+            lab.kubectl("get", "node", names.get(worker), "--output=jsonpath={.spec.taints[*].effect}");
+        await untilPrinted("the countdown to begin", 300_000, tainted, /NoExecute/);
+        // The boot is the input: it outlasts the five minutes after which Kubernetes deletes the pod.
+        await setTimeout(6 * 60_000);
+        await exits(0, "start");
+        await kubectlOk(lab, ...IN_NAMESPACE, "wait", "--for=condition=Ready", "pod/by-hand", "--timeout=60s");
+        assert.equal(await read(".metadata.uid} {.spec.tolerations"), before);
+        await removeApplications({ lab });
+        await healthy();
+    });
+
     it("fenced: a fenced host stays off, also in a start after an outage", async () => {
         const name = names.get(worker)!;
         await power("off", [worker]);
@@ -169,9 +190,7 @@ export function shutdownCases(cluster: PoweredCluster): void {
         await exits(0, "start");
         assert.deepEqual(running(), others);
         await power("off", others);
-        assert.match(await exits(4, "start", "--yes"), /--out-of-service none/);
-        assert.deepEqual(running(), []);
-        await startAfterOutage("--out-of-service", "none");
+        await startAfterOutage("--yes");
         assert.deepEqual(running(), others);
         await power("on", [worker]);
         await exits(0, "undrain", name, "--no-probe");

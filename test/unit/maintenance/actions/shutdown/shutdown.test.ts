@@ -29,7 +29,7 @@ describe("quorate shutdown", () => {
     it("stops the operator, the primary, its replicas and storage, then the API servers, the workers and the rest, and keeps its lock", async () => {
         const cluster = new PoweredWorld();
         const { text } = await exits(cluster, 0, "shutdown --yes");
-        assert.deepEqual(verbs(cluster), ["claim", "snapshot", "cordon", "delete", "stop", "poweroff"]);
+        assert.deepEqual(verbs(cluster), ["claim", "snapshot", "cordon", "keep", "delete", "stop", "poweroff"]);
         assert.deepEqual(cluster.did("delete"), ["operator", "db-2", "db-1", "db-3", "nfs-0"]);
         assert.deepEqual([cluster.on, cluster.world.violations], [[], []]);
         assert.deepEqual([...cluster.locks.keys()], ["cp1", "cp2", "cp3"]);
@@ -391,7 +391,7 @@ describe("quorate start", () => {
         ["w3", "start", { ask: async () => "yes" }],
         ["cp2", "start --out-of-service cp2"],
     ])
-        it(`turns on no server after an outage, also with --yes, until the operator answers: ${line}`, async () => {
+        it(`turns on no server after an outage, on a machine that has never seen the cluster, until the operator answers: ${line}`, async () => {
             const cluster = new PoweredWorld();
             cluster.fence(host);
             cluster.cutPower(...ALL);
@@ -401,6 +401,30 @@ describe("quorate start", () => {
             await exits(cluster, 0, line, how);
             cluster.assertStarted([host]);
         });
+
+    for (const ending of ["shutdown", "outage"])
+        it(`lets the pods of a worker wait while it boots, after this: ${ending}`, async () => {
+            const cluster = Object.assign(new PoweredWorld(), { noted: [] });
+            if (ending === "shutdown") assert.ok((await shutDown(cluster)).awaited.has("w3"));
+            else cluster.cutPower(...ALL);
+            const awaited = [];
+            cluster.before = (change) => /^(on|uncordon) w3/.test(change) && awaited.push(cluster.awaited.has("w3"));
+            await exits(cluster, 0, "start --yes");
+            assert.deepEqual(new Set(awaited), new Set([true]));
+            cluster.assertStarted();
+        });
+
+    for (const host of ["cp2", "lb1", "w3"])
+        for (const noted of [[host], []])
+            it(`needs no option after an outage, with ${host} fenced from ${noted.length > 0 ? "this" : "another"} machine`, async () => {
+                const cluster = Object.assign(new PoweredWorld(), { noted });
+                cluster.fence(host);
+                cluster.cutPower(...ALL);
+                await exits(cluster, 0, "start --yes");
+                assert.equal(cluster.did("on").includes(host), noted.length === 0 && host !== "w3");
+                if (noted.length === 0) cluster.world.violations.length = 0;
+                cluster.assertStarted([host]);
+            });
 
     it("needs no answer after an outage if the hosts that are on will have quorum", async () => {
         const cluster = new PoweredWorld();

@@ -38,6 +38,10 @@ export class PoweredWorld {
     readonly changes: { what: string; at: number }[] = [];
     /** The record on the operator's machine. */
     record;
+    /** The drained hosts, as that machine last saw them. */
+    noted;
+    /** The nodes whose pods wait for them without a limit. */
+    readonly awaited = new Set();
     readonly pods;
     /** PersistentVolumes. */
     readonly volumes = [];
@@ -130,6 +134,7 @@ export class PoweredWorld {
             names.filter((name) => isApiStopped(this.world, this.host(name))),
             [],
         );
+        assert.deepEqual([...this.awaited], []);
         assert.ok(!this.webhook?.isExempt, "the webhook has its exemption");
     }
 
@@ -283,6 +288,8 @@ export class PoweredWorld {
             ]),
             exemptFromWebhooks: async () =>
                 isBlocked() ? api("exempt", () => ((this.webhook.isExempt = true), ["policy.example.com"]))() : [],
+            waitForNodes: api("keep", (nodes) => (nodes.forEach((node) => this.awaited.add(node)), [])),
+            stopWaitingForNodes: api("limit", () => (this.awaited.clear(), [])),
             restoreWebhooks: api("restore-webhooks", () => this.webhook && (this.webhook.isExempt = false)),
         };
         const machines = {
@@ -300,6 +307,7 @@ export class PoweredWorld {
             stopApiServer: ssh("stop", (name) => void (this.host(name).apiStoppedAt = world.now)),
             powerOff: ssh("poweroff", (name, isForced, stopsKubelet) => {
                 if (this.inhibited.has(name) && !isForced) throw new RebootInhibitedError("dpkg");
+                if (world.drains?.[name] && this.did("on").includes(name)) return this.cutPower(name);
                 if (stopsKubelet) this.withoutKubelet.add(name);
                 const pod = this.pods.find(({ node }) => node === name && !stopsKubelet);
                 this.forbid(pod, `${name} goes down with ${pod?.name}`);
@@ -356,6 +364,7 @@ export class PoweredWorld {
                 read: () => this.record,
                 write: (record) => (this.record = record),
                 remove: () => (this.record = undefined),
+                lastOutOfService: () => this.noted,
             },
             connect: async () => (await step(), isApiDown(world) || this.stalls("connect") ? undefined : inUse),
         };
