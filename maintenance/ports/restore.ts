@@ -83,6 +83,8 @@ export interface RestoredState {
     readonly nodes: readonly string[];
     /** UIDs of namespaces by their names. */
     readonly uids: Readonly<Record<string, string>>;
+    /** The users of the snapshot, if the API was down before, so that any of them may have been revoked since. */
+    readonly uncheckedUsers?: readonly string[];
     /** The API server's response to a watch from a revision before the restore. */
     readonly watch: string;
     /** The API server's error if it cannot decrypt a Secret. */

@@ -29,7 +29,7 @@ export interface ObjectCount {
 const EPHEMERAL_KINDS = ["leases", "events", "masterleases", "peerserverleases"];
 
 const REVOKED_USERS =
-    "Personal kubeconfigs that were revoked since then work again, and newer ones do not: check `quorate users list` afterwards.";
+    "Personal kubeconfigs from after the snapshot stop working. Revoked ones stay revoked, unless the API is down: then the restore lists the users.";
 
 /**
  * Compares a snapshot with the cluster. Pure.

@@ -90,11 +90,11 @@ function deleteDatabases({ settings, ports, progress }: RestoreScope): Promise<v
 const saveNodes: Phase<RestoreScope> = {
     name: "save-nodes",
     purpose: "check",
-    title: () => "save the state of the nodes, if an API server responds",
+    title: () => "save the state of the nodes, the users and quorate's records, if an API server responds",
     async run({ inventory, settings: { id, seen, absent }, ports, progress }) {
         seen.serving = (await servingHosts(inventory, ports)).filter((host) => !absent.includes(host));
         await onAllHosts(seen.serving, (host) => ports.restore.keepNodes(host, id)).catch((error: unknown) =>
-            progress.warn(`labels and taints will be as in the snapshot: ${errorLine(error)}`),
+            progress.warn(`labels, taints and users will be as in the snapshot: ${errorLine(error)}`),
         );
         seen.stoppedAt = ports.clock.monotonic();
     },
@@ -167,7 +167,12 @@ async function reconcileAndVerify(scope: RestoreScope): Promise<string[]> {
     const { inventory, settings, ports, progress } = scope;
     const { id, seen, servers, members, absent } = settings;
     const [host = ""] = [...seen.serving, ...servers, ...members];
-    const { nodes, uids, watch, undecryptable } = await ports.restore.settle(host, id, revisionBefore(id), absent);
+    const restored = await ports.restore.settle(host, id, revisionBefore(id), absent);
+    const { nodes, uids, watch, undecryptable, uncheckedUsers = [] } = restored;
+    if (uncheckedUsers.length > 0)
+        progress.warn(
+            `the API was down, so revocations since the snapshot are lost; check these users: ${uncheckedUsers.join(", ")}`,
+        );
     const unknown = inventoryNodes(inventory).flatMap(({ name }) => (nodes.includes(name) ? [] : [name]));
     if (unknown.length > 0) progress.report(`${unknown.join(", ")} joined after the snapshot, and must register again`);
     await ports.restore.restoreNodes(host, id, unknown, (line) => progress.warn(line));
