@@ -3,7 +3,6 @@ import { inventoryHosts } from "../../../model/inventory";
 import type { Stage } from "../../../steps/rotation/rotationScripts";
 import { onAllHosts } from "../../base/concurrently";
 import type { Phase } from "../../base/phase";
-import { shortList } from "../../base/shortList";
 import type { Milestone } from "../../ports/rotation";
 import type { LockstepSequence, Sequence, Sequences } from "../../engine/action";
 import { prepareCertificates } from "../../phases/certificates/renewal";
@@ -106,7 +105,7 @@ const leaveOldKeys: Phase<OnHost> = {
         const reissued = await ports.rotation.leaveOldKeys(host.name, settings.rotation.id, reportTo(scope));
         if (reissued.length > 0)
             progress.warn(
-                `these Secrets have new tokens; replace their copies outside the cluster: ${shortList(reissued)}`,
+                `these Secrets have new tokens; replace their copies outside the cluster: ${reissued.join(", ")}`,
             );
     },
 };

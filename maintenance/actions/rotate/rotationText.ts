@@ -43,6 +43,10 @@ const STAGE_TEXT: Readonly<Record<Pass["stage"], string>> = {
 const REJECTED =
     "Every kubeconfig, client certificate and service account token from before the rotation is then rejected. Token Secrets get new tokens.";
 
+/** Added after the kubeconfig has changed, the identifier no longer helps. */
+const PROVIDERS =
+    "Before you continue, give each Pulumi Kubernetes provider in your own programs a `clusterIdentifier`, and run `pulumi up` there. Otherwise the new CA makes Pulumi replace all of its objects, with their volumes.";
+
 /** The plan of a stage as text. */
 export function passText(
     { stage, scope, snapshot }: Pass,
@@ -63,6 +67,7 @@ export function passText(
         ...hostLines(steps, possibleSteps(words.sequences, inventory)),
         `Keys: ${scope === "all" ? "the three CAs, the service account key, and any encryption key" : "the encryption key"}`,
         STAGE_TEXT[stage],
+        ...(stage === "trust" && scope === "all" ? [PROVIDERS] : []),
         ...(stage === "retire" && scope === "all" ? [REJECTED] : []),
     ].join("\n");
 }
@@ -79,7 +84,6 @@ export function switchedText(progress: RotationProgress, inventory: ClusterInven
         return "new Secrets get the new key; retire the old one with `quorate rotate --finish`";
     return [
         "every host uses the new keys, and the old ones still work. Next:",
-        "  - give each Pulumi Kubernetes provider in your own programs a `clusterIdentifier`, or the new CA replaces all of its objects",
         `  - ${remediesFor(inventory).fetchRotatedKeys(progress.generation)}`,
         `  - ${REPLACE_KUBECONFIGS}`,
         "  - restart scrapers that verify kubelets, such as Prometheus",
