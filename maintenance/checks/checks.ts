@@ -30,6 +30,7 @@ import { outOfService } from "./outOfService";
 import { deletedLibraries, packageInstallation } from "./packages";
 import { podStartup } from "./podStartup";
 import { rotation } from "./rotation";
+import { safeguards } from "./safeguards";
 import { snapshots } from "./snapshotAge";
 import { availabilityGaps } from "./disruption/availabilityGaps";
 import { batchFitsBudgets, capacity } from "../drain/checks/capacity";
@@ -91,6 +92,7 @@ export const STATUS: readonly Check<SharedFacts & Observation & { readonly unfil
     deployments,
     healthChecks,
     healthChecksRead,
+    safeguards,
     snapshots,
     backups,
     unattendedRuns,

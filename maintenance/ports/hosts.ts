@@ -226,4 +226,15 @@ export interface HostServices {
     readonly hostnames: readonly string[];
     /** Empty unless the host is a control plane. */
     readonly controlPlane: ControlPlaneServices;
+    readonly packetFilter?: PacketFilterState;
+}
+
+/** What is wrong with a host's nftables. */
+export interface PacketFilterState {
+    /** It has the firewall's rules, but they are not loaded. */
+    readonly lacksFirewall: boolean;
+    /** It is a node whose kernel cannot pass packets to the agent for NetworkPolicies. */
+    readonly lacksQueue: boolean;
+    /** It is a node whose nft creates sets that an older kube-proxy cannot read. */
+    readonly hasNewSets: boolean;
 }

@@ -7,7 +7,12 @@ import { plainTable } from "./plainTable";
 import { SECTIONS } from "./statusSections";
 import type { ReportedFinding, StatusReport } from "./statusShape";
 
-/** The report as text: tables, findings and the verdict, without a final newline. */
+/** The findings and the verdict, without a final newline. */
+export function statusSummary(report: StatusReport, paint: Paint): string {
+    return [...stackLines(report), ...findingLines(report, paint), verdict(report, paint)].join("\n\n");
+}
+
+/** The tables, and then {@link statusSummary}. */
 export function statusTable(report: StatusReport, paint: Paint): string {
     const shown = withoutHealthyWorkers(report);
     const sections = SECTIONS.flatMap((section) => {
@@ -18,7 +23,7 @@ export function statusTable(report: StatusReport, paint: Paint): string {
         const note = omitted === 0 ? [] : [`  ${paint.faint(`${count(omitted, "row")} of healthy workers omitted`)}`];
         return [paint.title(section.title), plainTable(section.columns(shown), rows, paint), ...note].join("\n");
     });
-    return [...sections, ...stackLines(report), ...findingLines(report, paint), verdict(report, paint)].join("\n\n");
+    return [...sections, statusSummary(report, paint)].join("\n\n");
 }
 
 /** Another version is no finding: it says nothing about the cluster's health. */

@@ -2,14 +2,13 @@ import type { ClusterConfig } from "../../model/clusterConfig";
 import type { ConfigProblem } from "../../model/configError";
 import { Version } from "../../model/version";
 import { CATALOGUE_DATE, completeVersions, pinCommand } from "./catalogue";
-import type { Component } from "./downloads";
 import { minorOf } from "./newestVersions";
 
-type Versions = ClusterConfig["versions"];
+type Versions = Pick<ClusterConfig["versions"], "kubernetes" | "etcd" | "containerd" | "runc">;
 
 /** A defect of the releases from `from` up to `fixedIn`, which need not be in the catalogue. */
 interface KnownDefect {
-    readonly component: Exclude<Component, "pause">;
+    readonly component: keyof Versions;
     readonly from: string;
     readonly fixedIn: string;
     readonly effect: string;
@@ -30,7 +29,7 @@ const KNOWN_DEFECTS: readonly KnownDefect[] = [
 ];
 
 /** A warning for each version with a known defect, and for each minor version that is newer than this quorate. */
-export function versionWarnings({ versions }: Pick<ClusterConfig, "versions">, stack?: string): ConfigProblem[] {
+export function versionWarnings({ versions }: { readonly versions: Versions }, stack?: string): ConfigProblem[] {
     return [...defects(versions, stack), ...unknownMinors(versions)];
 }
 

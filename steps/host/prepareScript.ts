@@ -31,6 +31,12 @@ export function podInterfaces(config: ClusterConfig): readonly string[] {
 /** By minor version, the first kube-proxy known to have an nft that reads the sets of nft 1.1.3 (kubernetes#140405). */
 const NFT_FIXED_IN: Readonly<Record<number, string>> = { 34: "1.34.10", 35: "1.35.8", 36: "1.36.3" };
 
+/** The release that fixes that, if this one needs it. */
+export function nftFixFor(kubernetes: Version): string | undefined {
+    const fix = NFT_FIXED_IN[kubernetes.minor];
+    return fix !== undefined && kubernetes.compare(Version.parse(fix)) < 0 ? fix : undefined;
+}
+
 const NODE_SYSCTLS = {
     "net.ipv4.ip_forward": 1,
     "net.bridge.bridge-nf-call-iptables": 1,
@@ -63,7 +69,6 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
     const keepsEtcd = etcdHosts(config).includes(host);
     const hasOwnBalancer = node && config.endpoint.localBalancer;
     const { kubernetes } = config.versions;
-    const nftFix = hasKubeProxy(config) ? NFT_FIXED_IN[kubernetes.minor] : undefined;
     const policies = optionalAddons(config).find(({ name }) => name === "kube-network-policies");
     const modules = node ? NODE_MODULES : [];
     return {
@@ -79,7 +84,7 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
                 .map((name) => `interface-name:${name}`)
                 .join(","),
             address: host.address,
-            nft_fix: node && nftFix !== undefined && kubernetes.compare(Version.parse(nftFix)) < 0 ? nftFix : "",
+            nft_fix: node && hasKubeProxy(config) ? (nftFixFor(kubernetes) ?? "") : "",
             network_policy: node && policies?.isEnabled ? (policies.isExplicit ? "required" : "wanted") : "",
             ...packageSettings(config, host),
             held: [

@@ -1,9 +1,20 @@
+import type { HostConfig } from "../../model/clusterConfig";
+import { isNode } from "../../model/hosts";
 import { WATCHDOG_UNIT } from "../etcd/watchdogScript";
+import { FIREWALL_TABLE } from "../firewall/firewallRules";
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
+import { FIREWALL_RULES_FILE } from "../packetFilter/packetFilter";
 
-/** Prints the hostname, the states of units and, on a control plane, of the etcd watchdog and the manifests; see showServices.sh. */
-export function showServicesScript(units: readonly string[], isControlPlane: boolean): string {
-    const settings = { units, is_control_plane: isControlPlane, watchdog: WATCHDOG_UNIT };
+/** Prints the hostname, and the states of units, the packet filter, the etcd watchdog and the manifests; see showServices.sh. */
+export function showServicesScript(units: readonly string[], host: Pick<HostConfig, "role">): string {
+    const settings = {
+        units,
+        is_node: isNode(host),
+        is_control_plane: host.role === "control-plane",
+        watchdog: WATCHDOG_UNIT,
+        firewall_rules: FIREWALL_RULES_FILE,
+        firewall_table: FIREWALL_TABLE,
+    };
     return maintenanceScript("show-services", settings, loadScript(__dirname, "showServices.sh"));
 }

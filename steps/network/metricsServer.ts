@@ -73,7 +73,7 @@ function podSpec(image: string): object {
                 readinessProbe: { ...https("/readyz"), periodSeconds: 2 },
                 livenessProbe: { ...https("/livez"), initialDelaySeconds: 60, failureThreshold: 5 },
                 // Keep serving until kube-proxy has removed the endpoint on every control plane.
-                lifecycle: { preStop: { sleep: { seconds: 3 } } },
+                lifecycle: { preStop: { sleep: { seconds: 5 } } },
                 securityContext: {
                     runAsNonRoot: true,
                     runAsUser: 65534,

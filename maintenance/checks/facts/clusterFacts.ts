@@ -5,7 +5,7 @@ import type { CertificateFacts } from "../../ports/certificates";
 import type { Readiness, ComponentCrash, SandboxFailure, ReplicaCount, BackupSchedule } from "../../ports/components";
 import type { DrainRecord } from "../../ports/drains";
 import type { EtcdMember, EtcdStatus, EtcdHealth, EtcdAlarm, MemberDisk } from "../../ports/etcd";
-import type { PackageState, UnitStates, ControlPlaneServices } from "../../ports/hosts";
+import type { PackageState, PacketFilterState, UnitStates, ControlPlaneServices } from "../../ports/hosts";
 import type { LeaseFacts } from "../../ports/leaders";
 import type { NodeFacts } from "../../ports/nodes";
 import type { RestoreLock } from "../../ports/restore";
@@ -34,6 +34,9 @@ export interface ClusterFacts {
     readonly units: ByHost<UnitStates>;
     /** The state of the etcd watchdog and the static pod manifests; empty for hosts other than control planes. */
     readonly controlPlaneServices: ByHost<ControlPlaneServices>;
+    readonly packetFilters?: ByHost<PacketFilterState | undefined>;
+    /** As `namespace/name`. Only with quorate's pod network. */
+    readonly networkPolicies?: QueryResult<readonly string[]>;
     /** Of every host; see `HostServices`. */
     readonly hostnames: ByHost<readonly string[]>;
     /**

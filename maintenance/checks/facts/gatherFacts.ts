@@ -27,6 +27,7 @@ import {
 import { apiFrontendPort, apiServerPort, directBalancers, certifiedHosts } from "./topology";
 import { settableBalancers } from "../../ports/balancers";
 import { possibleOwners } from "../../adapters/loadBalancers/vip";
+import { qualifiedName } from "../../drain/objects/podView";
 import { surgeLeftovers } from "../../drain/replacements/surgeState";
 
 export interface GatherOptions {
@@ -75,6 +76,12 @@ export async function gatherFacts(
         units: partOf(services, "units"),
         controlPlaneServices: partOf(services, "controlPlane"),
         hostnames: partOf(services, "hostnames"),
+        packetFilters: partOf(services, "packetFilter"),
+        networkPolicies: fromApi(async ({ reads }) =>
+            bridged.length === 0
+                ? []
+                : (await reads.listMetadata("networking.k8s.io/v1/networkpolicies")).map(qualifiedName),
+        ),
         certificates,
         etcd: etcdFacts(inventory, ports.etcd, timeout),
         etcdDisks,

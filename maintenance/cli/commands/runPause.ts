@@ -40,12 +40,14 @@ export async function runPause(options: PauseOptions, io: Io): Promise<void> {
 /** Ends a pause or accepts a fault, but never both: they may be different operators' decisions. Returns the exit status. */
 export async function runUnpause(options: UnpauseOptions, io: Io): Promise<number> {
     const { fault } = await update(options, io, (state) => {
-        if (options.acceptFaults === undefined) return { ...state, pause: undefined };
-        if (options.acceptFaults !== state.fault?.runId) return state;
+        const isAccepting = options.acceptFaults !== undefined;
+        if (isAccepting && options.acceptFaults !== state.fault?.runId) return state;
+        // A timer that is still refused says so again. A failed repair keeps its count of attempts.
         const schedules = Object.entries(state.schedules).map(
-            ([name, each]) => [name, { ...each, blocked: undefined }] as const,
+            ([name, each]) =>
+                [name, isAccepting || !each.blocked?.failedRepair ? { ...each, blocked: undefined } : each] as const,
         );
-        return { ...state, fault: undefined, schedules: Object.fromEntries(schedules) };
+        return { ...state, [isAccepting ? "fault" : "pause"]: undefined, schedules: Object.fromEntries(schedules) };
     });
     return fault ? EXIT.unhealthy : EXIT.ok;
 }

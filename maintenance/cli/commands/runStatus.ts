@@ -18,7 +18,7 @@ import { paintFor } from "../../report/paint";
 import { statusMetrics } from "../../report/statusMetrics";
 import { statusReport } from "../../report/statusReport";
 import type { StatusReport } from "../../report/statusShape";
-import { statusTable } from "../../report/statusTable";
+import { statusSummary, statusTable } from "../../report/statusTable";
 import { accessTo } from "../clusterAccess";
 import { compareClusterFile } from "../matchClusterFile";
 import { openRemote } from "../openRemote";
@@ -27,6 +27,7 @@ import { type ClusterOptions, dataFormat } from "../options/commonOptions";
 /** Options of `quorate status`. */
 export interface StatusOptions extends Omit<ClusterOptions, "format"> {
     readonly format?: ClusterOptions["format"] | "prometheus";
+    readonly verbose?: boolean;
 }
 
 /** The share of the timeout that connecting may use, so that a dead host is reported as unreachable and not as slow. */
@@ -52,7 +53,8 @@ export function runStatus(outputs: StackOutputs, options: StatusOptions, io: Io)
             return EXIT.ok;
         }
         const data = dataFormat({ ...(format && { format }), json });
-        const table = () => `${statusTable(report, paintFor(io.stdout, io.environment))}\n`;
+        const table = () =>
+            `${(options.verbose ? statusTable : statusSummary)(report, paintFor(io.stdout, io.environment))}\n`;
         io.stdout.write(data === undefined ? table() : dataText(report, data));
         return report.healthy ? EXIT.ok : EXIT.unhealthy;
     });

@@ -10,9 +10,10 @@ export function statusCommand(io: Io): Command {
         .summary("compare the cluster with its inventory")
         .description(
             "Queries hosts, etcd members, API servers, load balancers and Kubernetes, and compares them with the inventory. Reports root causes first, each with the next step.\nExits with 0 when the cluster is healthy and 4 when it is not; with `-o prometheus`, with 0 in both cases.",
-        );
+        )
+        .option("--verbose", "also print tables of the hosts, members, servers, nodes and certificates");
     addExamples(command, [
-        ["--cluster cluster.yaml", "print tables"],
+        ["--cluster cluster.yaml", "print the findings and the verdict"],
         ["--stack prod -o json | jq .findings", "print the findings as JSON"],
     ]);
     return addClusterOptions(command, { meaning: "timeout of each query", value: "6s" }, ["prometheus"]).action(

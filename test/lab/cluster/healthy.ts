@@ -19,7 +19,7 @@ export async function healthyStatus(lab: ClusterLab): Promise<string> {
             what: "the cluster to be healthy again",
             deadlineMs: RECOVERY_MS,
             intervalMs: 500,
-            observe: () => lab.quorate("status"),
+            observe: () => lab.quorate("status", "--verbose"),
             satisfied: isHealthy,
             describe: ({ status, stdout, stderr }) => `status ${status}: ${stdout}${stderr}`,
         });

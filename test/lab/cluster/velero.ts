@@ -116,7 +116,7 @@ export function veleroCases(lab: ClusterLab): void {
 
     it("are shown by quorate status, which is unhealthy when one fails", async () => {
         await healthy(lab);
-        assert.match((await lab.quorate("status")).stdout, /^ +kube-system\/velero +Completed +\d{4}-/m);
+        assert.match((await lab.quorate("status", "--verbose")).stdout, /^ +kube-system\/velero +Completed +\d{4}-/m);
         store.stop();
         await assert.rejects(createBackup("lost"));
         const { status, stdout } = await lab.quorate("status");

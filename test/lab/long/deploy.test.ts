@@ -30,7 +30,7 @@ describe("a cluster of unusually configured hosts, which the user deploy reaches
 
     it("is healthy in quorate status", async () => {
         await healthy(lab);
-        const { stdout } = await lab.quorate("status");
+        const { stdout } = await lab.quorate("status", "--verbose");
         for (const host of HOSTS) assert.match(stdout, new RegExp(`\\b${host}\\b`));
     });
 

@@ -93,7 +93,7 @@ describe("a cluster with 24 workers", function () {
         await healthy(lab);
         const start = Date.now();
         // This profile's workers have little CPU time: 29 SSH handshakes at once on two cores can exceed the default timeout.
-        const { status, stdout, stderr } = await lab.quorate("status", "--timeout", "20s");
+        const { status, stdout, stderr } = await lab.quorate("status", "--verbose", "--timeout", "20s");
         console.log(`      status in ${secondsSince(start)}, ${stdout.split("\n").length} lines`);
         assert.equal(status, 0, stderr + stdout);
         assert.match(stdout, /24 rows of healthy workers omitted/);

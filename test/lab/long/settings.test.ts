@@ -203,7 +203,7 @@ describe("a cluster with extra settings", function () {
         // The ingress controller listens on the port, but has no certificate for the name, so every handshake fails.
         const reboot = await lab.quorate("reboot", "--host", "cp1", "--no-probe", ...ROUTE);
         assert.equal(reboot.status, 0, reboot.stderr);
-        assert.match(reboot.stderr, /warning: the check ingress-proof fails for cp1: https:.*:443 returns 000/);
+        assert.match(reboot.stderr, /warning: the check ingress-proof fails for cp1: https:.*:443 gets no response/);
         await useSecret(TLS_SECRET);
         const resolve = ["--cacert", labCaPath(), "--resolve", `${applicationHost}:443:${VIP}`];
         const secure = () => curl(...resolve, `https://${applicationHost}/header?key=X-Forwarded-Proto`);

@@ -29,6 +29,20 @@ describe("the checks", () => {
         });
     }
 
+    it("warn of a version of which `pulumi up` warns", () => {
+        const view = observation();
+        const release = { ...view.inventory.release, containerd: "2.1.0" };
+        const findings = statusFindings({ ...view, inventory: { ...view.inventory, release } });
+        assert.match(findings.map(findingText).join(), /versions\.containerd: /);
+    });
+
+    it("do not repeat the refusal of a timer that no longer runs", () => {
+        const seenAt = days(-2).toISOString();
+        const schedules = { reboot: { seenAt, blocked: { since: seenAt, reason: "pod shop/old-1 has local data" } } };
+        const [finding] = statusFindings(observation(() => ({ unattended: querySucceeded({ schedules }) })));
+        assert.match(findingText(finding), /reboot has not run since it was refused at [^ ]*; .*`quorate unpause`/);
+    });
+
     it("leave out the parts that a finding does not have", () => {
         const finding = { severity: "warning", subject: "runs", found: "paused", expected: "", next: "wait" } as const;
         assert.equal(findingText(finding), "runs: paused; wait");

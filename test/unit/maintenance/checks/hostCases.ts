@@ -2,7 +2,7 @@ import { querySucceeded, queryFailed } from "../../../../maintenance/checks/fact
 import type { ClusterFacts } from "../../../../maintenance/checks/facts/clusterFacts";
 import { QUIET_SERVICES, sampleSnapshotCheck } from "../../../fakes/sampleFacts";
 import { CLEAN_PACKAGES } from "../../../fakes/sampleReleases";
-import { days, kubeconfig, readiness, api, type Case } from "./changes";
+import { days, kubeconfig, readiness, api, kubernetes, type Case } from "./changes";
 
 /** Sets the snapshot check of one control plane, or of all. */
 const snapshotChecks =
@@ -14,8 +14,47 @@ const snapshotChecks =
         },
     });
 
+/** Gives w1 a packet filter, and the cluster these NetworkPolicies, with or without the DaemonSet that enforces them. */
+const filtering =
+    (w1, policies: string[] = [], agents = [{ namespace: "kube-system", name: "kube-network-policies" }]) =>
+    (facts: ClusterFacts) => ({
+        packetFilters: { w1: querySucceeded(w1) },
+        networkPolicies: querySucceeded(policies),
+        ...kubernetes(({ daemonSets }) => ({
+            daemonSets: [...daemonSets, ...agents.map((each) => ({ ...each, desired: 6, ready: 6 }))],
+        }))(facts),
+    });
+
 /** One failing case for each finding. */
 export const hostCases: readonly Case[] = [
+    {
+        check: "safeguards",
+        when: "a kernel cannot enforce a NetworkPolicy",
+        change: filtering({ lacksQueue: true }, ["shop/deny-all"]),
+        severity: "problem",
+        expected: /^w1: the kernel lacks nft_queue, so the NetworkPolicies shop\/deny-all are not enforced there; /,
+    },
+    {
+        check: "safeguards",
+        when: "a kernel could enforce no NetworkPolicy",
+        change: filtering({ lacksQueue: true }),
+        severity: "warning",
+        expected: /^w1: the kernel lacks nft_queue, so no NetworkPolicy would be enforced there; /,
+    },
+    {
+        check: "safeguards",
+        when: "nothing enforces a NetworkPolicy",
+        change: filtering({}, ["shop/deny-all"], []),
+        severity: "warning",
+        expected: /^NetworkPolicies: nothing enforces shop\/deny-all; set `security.networkPolicy: true`/,
+    },
+    {
+        check: "safeguards",
+        when: "the firewall is not loaded",
+        change: filtering({ lacksFirewall: true }),
+        severity: "problem",
+        expected: /^w1: the firewall's rules are not loaded, /,
+    },
     {
         check: "snapshots",
         when: "the last snapshot failed",

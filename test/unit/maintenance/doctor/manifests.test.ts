@@ -7,9 +7,11 @@ import { run } from "../../../../maintenance/cli/main";
 import { manifestReport } from "../../../../maintenance/doctor/manifestReport";
 import { manifestText } from "../../../../maintenance/doctor/workloadText";
 import { noColours } from "../../../../maintenance/report/paint";
+import { metricsServerObjects } from "../../../../steps/network/metricsServer";
 import { fakeIo } from "../../../fakes/fakeIo";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 import { fenced } from "../../docs/manualText";
+import { configWith } from "../../model/sampleConfig";
 import { budget, controller, safeApplication, service, withData } from "./sampleManifests";
 
 const PASSWORD = "hunter2-hunter2";
@@ -38,6 +40,15 @@ describe("quorate doctor -f", () => {
     }
     const names = (findings) => findings.map(({ effect, namespace, workload }) => `${effect} ${namespace}/${workload}`);
     const config = (content) => ["--policy-config", write(".policies.json", JSON.stringify(content))];
+
+    it("passes quorate's own metrics-server", async () => {
+        const objects = metricsServerObjects(
+            configWith(() => undefined),
+            "metrics-server:v1",
+        );
+        const { code, out } = await doctor(objects);
+        assert.equal(code, 0, out);
+    });
     const blocked = [controller("web"), service("web"), budget("web", { maxUnavailable: 0 })];
 
     it("passes a safe application without a kubeconfig, and says what needs a cluster", async () => {
