@@ -2,7 +2,7 @@ import { z } from "zod";
 import { ConfigError } from "./configError";
 import { layoutOf } from "./hostLayout";
 import type { ClusterInventory, InventoryHost, InventoryLoadBalancer } from "./inventory";
-import { storedName, storedPort, storedProgram, storedProxyName, storedUnit } from "./storedValues";
+import { storedHostHeader, storedName, storedPort, storedProgram, storedProxyName, storedUnit } from "./storedValues";
 
 const backend = z.strictObject({
     name: storedProxyName.describe("The backend's name in the load balancer."),
@@ -12,6 +12,9 @@ const backend = z.strictObject({
         .enum(["http", "https"])
         .optional()
         .describe("`http` or `https`: how an ingress server is verified before it returns to rotation."),
+    hostHeader: storedHostHeader
+        .optional()
+        .describe("If backends share a port, the host name that leads to this one, or `*` for the default backend."),
     servers: z.record(storedName, storedPort).describe("The port of each node's server, by the node's name."),
     addresses: z
         .record(storedName, z.array(z.union([z.ipv4(), z.ipv6()])))
@@ -154,7 +157,7 @@ function apiBackend(hosts: readonly Host[]): FileBackend {
 }
 
 function inventoryBackend(
-    { name, purpose, probe, servers, addresses }: FileBackend,
+    { name, purpose, probe, hostHeader, servers, addresses }: FileBackend,
     hosts: readonly Host[],
 ): InventoryLoadBalancer["backends"][number] {
     return {
@@ -162,6 +165,7 @@ function inventoryBackend(
         purpose,
         protocol: probe === "http" ? "http" : "tcp",
         ...(purpose === "ingress" && probe === undefined && { unprobed: true }),
+        ...(hostHeader !== undefined && { hostHeader }),
         servers: Object.entries(servers).map(([name, port]) => {
             const { address } = hostNamed(name, hosts);
             const own = new Map(Object.entries(addresses ?? {})).get(name);

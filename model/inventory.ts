@@ -14,6 +14,7 @@ import {
     storedAddress,
     storedDomain,
     storedEtcdUrl,
+    storedHostHeader,
     storedHostKey,
     storedLabel,
     storedMachine,
@@ -81,6 +82,8 @@ const backend = z.object({
     proxyProtocol: z.boolean().optional(),
     /** Its servers may not speak plain HTTP or HTTPS, so the ingress verification skips them. */
     unprobed: z.boolean().optional(),
+    /** If backends share a frontend, the host name that leads to this one, or `*` for the default backend. */
+    hostHeader: storedHostHeader.optional(),
     servers: z.array(server),
     /**
      * Milliseconds until a server that fails its health checks is out of rotation. The default matches the default

@@ -39,6 +39,8 @@ export const storedAddress = storedText("an IPv4 address", (text) => ipaddr.IPv4
 export const storedIp = storedText("an IP address", (text) => ipaddr.IPv4.isValidFourPartDecimal(text) || isIpv6(text));
 export const storedPort = z.number().int().min(1).max(65535);
 export const storedDomain = matching("a domain", /^\w[\w.-]*$/);
+/** A host name, or `*` for any. */
+export const storedHostHeader = matching("a host name or *", /^(\*|\w[\w.-]*)$/);
 /** An etcd URL, with an IP address or a DNS name, and a port. */
 export const storedEtcdUrl = storedText("a URL of etcd", (text) => {
     const [, host = "", ipv6, port] = /^https:\/\/(?:([\w.-]+)|\[([\da-f:]+)]):(\d{1,5})$/i.exec(text) ?? [];

@@ -16,6 +16,7 @@ import {
     enabledServers,
     frontendsOf,
     type HaproxySetup,
+    hostHeaderOf,
     leadsTo,
     readHaproxy,
     readsHttp,
@@ -119,12 +120,14 @@ async function fileBackends(
     const all = backendsOf(haproxy).map((section) => {
         const frontends = frontendsOf(haproxy).filter((frontend) => leadsTo(frontend, section));
         const ports = [...new Set(frontends.flatMap(bindsOf).map(({ port }) => port))].sort((a, b) => a - b);
-        return { section, ports, servers: enabledServers(section, resolve) };
+        const [first, ...others] = new Set(frontends.map((frontend) => hostHeaderOf(frontend, section)));
+        const hostHeader = others.length === 0 ? first : undefined;
+        return { section, ports, hostHeader, servers: enabledServers(section, resolve) };
     });
     const nodes = await cluster.findNodes(all.flatMap(({ servers }) => servers.map(({ address }) => address)));
     // Without an admin socket, only the configuration file is known, where a variable may hide a frontend's port.
     const hidden = all.some(({ ports }) => ports.includes(cluster.endpoint.port)) ? [] : [cluster.endpoint.port];
-    return all.flatMap(({ section, ports, servers }): FileBackend[] => {
+    return all.flatMap(({ section, ports, hostHeader, servers }): FileBackend[] => {
         const own = servers.flatMap(({ port = ports[0], ...server }): NodeServer[] => {
             const isLocal = /^(127\.0\.|::1$)/.test(server.address) && isApiServer(cluster, host.name, port);
             const node = nodes.get(server.address) ?? (isLocal ? host.name : undefined);
@@ -138,7 +141,9 @@ async function fileBackends(
         if (own.every(({ node, port }) => isApiServer(cluster, node, port)))
             return [{ name, purpose: "api", ports: apiPorts, ...listed }];
         const probe = probeOf(section, ports, own[0]?.options ?? []);
-        return [{ name, purpose: "ingress", ports, ...(probe && { probe }), ...listed }];
+        return [
+            { name, purpose: "ingress", ports, ...(probe && { probe }), ...(hostHeader && { hostHeader }), ...listed },
+        ];
     });
 }
 

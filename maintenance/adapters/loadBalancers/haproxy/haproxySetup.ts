@@ -152,6 +152,21 @@ export function leadsTo(frontend: Section, backend: Section): boolean {
     return frontend === backend || uses.length > 0;
 }
 
+/**
+ * The host name for which a frontend chooses a backend, or `*` if that is its default backend. Undefined if the
+ * frontend has only one backend, or also chooses by anything but a host name.
+ */
+export function hostHeaderOf({ effective }: Section, backend: Section): string | undefined {
+    const rules = find(effective, "use_backend").map(({ words: [, name, ...condition] }) => {
+        const [acl] = condition.length === 2 ? find(effective, "acl", condition[1] ?? "") : [];
+        const text = acl ? `${condition[0]} { ${acl.words.slice(2).join(" ")} }` : condition.join(" ");
+        return { name, host: /^if \{ (?:req\.)?hdr\(host\)(?: -i)? (\w[\w.-]*)[\w .:-]* }$/i.exec(text)?.[1] };
+    });
+    if (rules.length === 0 || rules.some(({ host }) => host === undefined)) return undefined;
+    const isDefault = find(effective, "default_backend").at(-1)?.words[1] === backend.name;
+    return isDefault ? "*" : rules.find(({ name }) => name === backend.name)?.host;
+}
+
 /** Whether a section reads HTTP instead of passing bytes through. */
 export function readsHttp({ effective }: Section): boolean {
     return find(effective, "mode").at(-1)?.words[1] === "http";
