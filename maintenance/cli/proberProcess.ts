@@ -21,6 +21,8 @@ import { BUDGET_QUERY } from "../probe/interimBudget";
 import { parseProbeReport, PROBE_EXIT } from "../probe/reportShape";
 import { COUNTS_REPORT, type RequestCounts } from "../probe/requestCounts";
 import { NO_ROUTES, type RouteChoice } from "../probe/routes/routeChoice";
+import { exceededByServices } from "../probe/services/outages";
+import type { ServiceWatch } from "../probe/services/serviceWatch";
 import { availabilityDetails } from "../report/availabilityTable";
 import { noColours } from "../report/paint";
 import { isApiOnly, runVerdict } from "../report/runVerdict";
@@ -33,6 +35,14 @@ const QUERY_TIMEOUT = Duration.seconds(30);
 /** A prober that should stop, and reports nothing for this long, is killed. The report of a long run takes many seconds to write. */
 const STOP_TIMEOUT = Duration.seconds(120);
 
+/** What a run has prepared for its prober. */
+export interface Measured {
+    readonly choice?: RouteChoice;
+    readonly withoutApi?: boolean;
+    /** It stays in the run's process, which has the journal, and may reach the API only through SSH. It ends with the prober. */
+    readonly services?: ServiceWatch | undefined;
+}
+
 /**
  * Starts the prober in its own process, so that the run cannot slow it down. Returns once it is sending requests.
  * @throws Error if it exits before that
@@ -41,7 +51,7 @@ export function startProber(
     folder: string,
     options: RunOptions,
     write: (text: string) => unknown,
-    { choice = NO_ROUTES, withoutApi = false }: { readonly choice?: RouteChoice; readonly withoutApi?: boolean } = {},
+    { choice = NO_ROUTES, withoutApi = false, services }: Measured = {},
 ): Promise<Prober> {
     const out = attemptFolders(folder).at(-1) ?? folder;
     // The routes, and input that this process has read from a pipe, go to the prober on descriptors 3 and up.
@@ -70,7 +80,7 @@ export function startProber(
     // Until its first request, the prober does not watch its standard input.
     const terminate = () => child.kill("SIGTERM");
     process.once("exit", terminate);
-    void ended.then(() => process.off("exit", terminate));
+    void ended.then(() => (process.off("exit", terminate), services?.stop.abort()));
     const responses = new EventEmitter();
     return new Promise((resolve, reject) => {
         createInterface(child.stderr).on("line", (line) => {
@@ -80,10 +90,14 @@ export function startProber(
             write(`${line}\n`);
             if (!line.includes("probing ")) return;
             resolve({
-                exceededSoFar: () => queryBudget(child, responses),
+                async exceededSoFar() {
+                    const ofServices = exceededByServices(await services?.report(), options.budgetOutage);
+                    return [...ofServices, await queryBudget(child, responses)].filter(Boolean).join("; ");
+                },
+                awaitedServices: async (since) => services?.awaited(since) ?? [],
                 onCounts: (listener) => void responses.on("counts", listener),
-                async stop() {
-                    child.stdin.end();
+                async stop(run) {
+                    child.stdin.end(JSON.stringify({ run, services: await services?.report() }));
                     const kill = setTimeout(() => child.kill("SIGKILL"), STOP_TIMEOUT.milliseconds);
                     responses.on("counts", () => kill.refresh());
                     const code = await ended;
@@ -171,6 +185,7 @@ function resultOf(printed: string, { verbose }: RunOptions): Pick<ProberResult, 
             summary,
             exceeded: exceeded.join("; "),
             isApiOnly: isApiOnly(report),
+            services: report.services,
             unsaved,
         };
     } catch (error) {

@@ -4,8 +4,12 @@ import { errorLine, RefusedError } from "../base/errors";
 import { replaceFile } from "../base/replaceFile";
 import { printable } from "../base/printable";
 import type { MaintenanceCluster } from "../engine/session";
+import { record } from "../engine/runDisplay";
 import { applicationsOf } from "../probe/applications";
+import { readEvents } from "../probe/maintenanceEvents";
 import { choiceLines, NO_ROUTES, type RouteChoice, routeChoiceSchema } from "../probe/routes/routeChoice";
+import type { OutageJudge, ServiceWatch } from "../probe/services/serviceWatch";
+import { dataLine } from "../report/dataText";
 import type { RunOptions } from "./options/runOptions";
 
 /**
@@ -29,6 +33,21 @@ export async function routesOfRun(
         write(`quorate: warning: a resumed run would choose its routes again: ${errorLine(error)}\n`);
     }
     return choice;
+}
+
+/** Starts the watch of a run's Services. Its outages go into the run's events, for the prober and for a resumed run. */
+export async function servicesOfRun(
+    cluster: MaintenanceCluster,
+    { routes, behindUrls = [] }: RouteChoice,
+    folder: string,
+    judge: OutageJudge = { causeOf: () => undefined },
+): Promise<ServiceWatch | undefined> {
+    return cluster.watchServices?.({
+        judge,
+        earlier: readEvents(join(folder, "events.ndjson")).outages ?? [],
+        measured: [...routes, ...behindUrls].flatMap((each) => (each ? [each.service, each.controller ?? ""] : [])),
+        record: (outage) => record(folder, "events.ndjson", dataLine({ time: Date.now(), outage }, "json")),
+    });
 }
 
 /** Undefined for a run that has stored none. @throws RefusedError */

@@ -12,6 +12,7 @@ import { openClusterPorts } from "../adapters/open/openClusterPorts";
 import { openFaultControl, openLaneSources } from "../adapters/open/openFaultControl";
 import { openRecoveryPorts } from "../adapters/open/openRecoveryPorts";
 import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
+import { notingDrains } from "../adapters/shutdownRecord";
 import { systemClock } from "../base/clock";
 import type { Io } from "../base/io";
 import { StopRequest } from "../base/stopRequest";
@@ -25,12 +26,14 @@ import { keepConsent } from "./keepConsent";
 import { matchedRemote, REFUSES } from "./matchClusterFile";
 import { openRemote } from "./openRemote";
 import { checkCertificates, startProber } from "./proberProcess";
-import { routesOfRun } from "./routesOfRun";
+import { routesOfRun, servicesOfRun } from "./routesOfRun";
 import { chooseRoutes } from "../probe/routes/chooseRoutes";
 import { openRouteReader } from "../probe/routes/clusterRoutes";
+import { watchServices } from "../probe/services/serviceWatch";
 import { proberOptionsOf, type RunOptions, type SessionOptions } from "./options/runOptions";
 import { knownDrains, namesDrainedHost } from "../rolling/drained";
 import { refuseUnknownHosts } from "../rolling/rolling";
+import { stateFolder } from "../engine/journal/runFolder";
 import { type Job, run } from "../engine/run";
 import type { MaintenanceCluster, Session, SshCluster } from "../engine/session";
 import type { Context } from "../phases/hostScope";
@@ -38,6 +41,7 @@ import type { Context } from "../phases/hostScope";
 // Connects the CLI's options to the engine: opens the cluster, and builds the session with which a job runs.
 
 const ROUTE_TIMEOUT = Duration.seconds(5);
+const ANY_OUTAGE = Duration.days(1);
 /** Why the API cannot be measured. */
 export const RELAYED = "this machine reaches the API only through SSH or a proxy";
 
@@ -47,7 +51,7 @@ export const RELAYED = "this machine reaches the API only through SSH or a proxy
  * @throws ConfigError; RefusedError for a cluster file that does not match
  */
 export async function withCluster<T>(
-    options: ClusterOptions & Pick<RunOptions, "notifier">,
+    options: ClusterOptions & Pick<RunOptions, "notifier" | "dryRun">,
     io: Io,
     work: (cluster: MaintenanceCluster) => Promise<T>,
     refuses: (typeof REFUSES)["all" | "none"] = REFUSES.all,
@@ -67,12 +71,22 @@ export async function withCluster<T>(
         return await work({
             inventory,
             recovery: openRecoveryPorts(remote, inventory, timeout),
-            ports: (route, warn, used = inventory) =>
-                openClusterPorts(remote, access(), { inventory: used, route, clock: systemClock, timeout, warn }),
+            ports(route, warn, used = inventory) {
+                const ports = openClusterPorts(remote, access(), {
+                    inventory: used,
+                    route,
+                    clock: systemClock,
+                    timeout,
+                    warn,
+                });
+                if (options.dryRun) return ports;
+                return { ...ports, drains: notingDrains(ports.drains, stateFolder(io.environment), inventory) };
+            },
             laneSources: () => openLaneSources(remote, access(), inventory, timeout),
             isApiRelayed: () => isRelayed(access(), ROUTE_TIMEOUT),
             nodeEvents: () => openNodeEvents(access(), inventory),
             chooseRoutes: (request) => chooseRoutes(inventory, openRouteReader(access(), inventory), request),
+            watchServices: (watched) => watchServices(access(), inventory, watched),
             faults: () => openFaultControl(remote, access(), inventory, timeout),
             ownCertificates: () => ownCertificates(access(), inventory),
             tokenExpiry: () => access().tokenExpiry,
@@ -137,19 +151,19 @@ export async function probedSession(cluster: MaintenanceCluster, options: Sessio
         return true;
     };
     let isIndirect = await checkRoute();
-    let isUnreachable = false;
     return {
         ...session,
-        ...(isIndirect && { whyUnmeasured: RELAYED }),
         previewMeasurement: () => routesOfRun(cluster, options, (line) => io.stderr.write(line)),
-        async startProber(folder, write) {
-            if (isUnreachable) return undefined;
+        async startProber(folder, write, judge) {
             // Check again: a run that resumes during its own API outage learns the route only when the API is back.
             isIndirect ||= await checkRoute();
             const choice = await routesOfRun(cluster, options, write, folder);
-            isUnreachable = isIndirect && options.probeIngress === undefined && choice.routes.length === 0;
-            if (isUnreachable) return undefined;
-            return startProber(folder, { ...options, probe: true }, write, { choice, withoutApi: isIndirect });
+            const services = await servicesOfRun(cluster, choice, folder, judge);
+            return startProber(folder, { ...options, probe: true }, write, {
+                choice,
+                withoutApi: isIndirect,
+                services,
+            });
         },
     };
 }
@@ -215,5 +229,10 @@ export async function renewCerts(
     if (options.clusterFile && cluster.inventory.foundingId === undefined) throw incompleteFileError("certs renew");
     const isNamed = !options.unattended && request.host.length > 0;
     const action = isNamed && namesDrainedHost(request.host, await knownDrains(cluster)) ? CERTS_DRAINED : undefined;
-    return run(actions.certsJob(cluster, request, io, action), await newRunSession(cluster, options, io));
+    // No application's fault may stop a timer's renewal: expired certificates would stop every application.
+    const chooseNone = async () => ({ routes: [], unmeasured: ["applications during a timer's renewal"] });
+    const session = options.unattended
+        ? newRunSession({ ...cluster, chooseRoutes: chooseNone }, { budgetOutage: ANY_OUTAGE, ...options }, io)
+        : newRunSession(cluster, options, io);
+    return run(actions.certsJob(cluster, request, io, action), await session);
 }

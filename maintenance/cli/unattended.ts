@@ -37,6 +37,7 @@ interface RollingCommand<O> {
     readonly name: string;
     /** Whether it reboots every host that requires it. */
     readonly reboots: boolean;
+    readonly renews?: true;
     run(cluster: MaintenanceCluster, options: O, io: Io): Promise<number>;
 }
 
@@ -199,7 +200,8 @@ class Invocation {
         return window !== undefined && !isOpen(parseWindow(window), this.ports.clock.now());
     }
 
-    private refuseFault(fault = this.supervisor.fault): void {
+    private refuseFault(found = this.supervisor.fault): void {
+        const fault = this.supervisor.stopping(found);
         if (fault)
             throw new RefusedError(this.schedule.name, [`unattended runs are ${faultText(fault)}`], faultAdvice(fault));
     }

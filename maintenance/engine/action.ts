@@ -4,7 +4,7 @@ import type { StopRequest } from "../base/stopRequest";
 import type { Window } from "../base/window";
 import type { Outage } from "../ports/outages";
 import type { Context, HostScope, RecoveryContext, RollingContext, Scope } from "../phases/hostScope";
-import type { OutageEvent } from "../probe/maintenanceEvents";
+import type { OutageJudge } from "../probe/services/serviceWatch";
 import type { Journal } from "./journal/journal";
 import type { MirroredJournal } from "./journal/mirroredJournal";
 import type { Plan, Step } from "./plan";
@@ -61,12 +61,8 @@ export interface Action<C extends Context = RollingContext> {
     verify?(run: PlanRun<C>, hosts: readonly string[]): Promise<string>;
     /** Optional work once the cluster is verified and no further host can start. It leaves nothing to roll back. */
     afterHosts?(run: PlanRun<C>): Promise<AfterHosts>;
-    /** Starts observing the outages that the plan has announced, if any. @param earlier the events of earlier attempts */
-    watchOutages?(
-        run: PlanRun<C>,
-        earlier: readonly OutageEvent[],
-        emit: (event: OutageEvent) => void,
-    ): OutageWatch | undefined;
+    /** Says which outages of Services are the run's. If omitted, none is. */
+    outageJudge?(run: PlanRun<C>): OutageJudge;
     /** The last line that a run prints. If omitted, the cause of a rollback is thrown instead. */
     summary?(outcome: RunOutcome): string;
 }
@@ -77,15 +73,6 @@ export interface AfterHosts {
     readonly summary: string;
     /** What has not recovered from it. */
     readonly unhealthy: string;
-}
-
-/** Observes announced outages until it is closed. */
-export interface OutageWatch {
-    /** Observes them now. Never throws. */
-    poll(): Promise<void>;
-    /** Waits until each is over or overdue, or a signal arrives. */
-    finish(): Promise<void>;
-    close(): void;
 }
 
 /** Decides when the next hosts may start. No host is in progress while it waits. */

@@ -2,6 +2,7 @@ import { errorLine } from "../base/errors";
 import { stopsApi } from "../ports/outages";
 import type { Context } from "../phases/hostScope";
 import type { RequestCounts } from "../probe/requestCounts";
+import { exceededByServices } from "../probe/services/outages";
 import { type PlanRun, RESUME, type Stopped } from "./action";
 import { plannedHosts } from "./plan";
 import { plannedOutages } from "./plannedOutages";
@@ -79,15 +80,17 @@ export function budgetAdvice<C extends Context>(
     const others = proberOptions.filter((option) => !option.startsWith("--budget-"));
     const hasOutageBudget = proberOptions.some((option) => option.startsWith("--budget-outage"));
     const again = isResumable ? resume(proberOptions) : "the same command";
+    const hasServiceOutage = exceededByServices(measured?.services, undefined).length > 0;
+    const budget = `--budget-failed ${allowance}${hasServiceOutage ? " --budget-outage 1h" : ""}`;
     const accepting = isResumable
-        ? resume([...others, `--budget-failed ${allowance}`])
-        : `the same command with \`--budget-failed ${allowance}\`${hasOutageBudget ? " and without --budget-outage" : ""}`;
+        ? resume([...others, budget])
+        : `the same command with \`${budget}\`${hasOutageBudget && !hasServiceOutage ? " and without --budget-outage" : ""}`;
     return [
         ...(measured?.exceeded
             ? [
                   "requests are counted from 0 again when the run continues; the report and `quorate doctor` show why they failed",
                   `  after a fix, run ${again}`,
-                  `  to accept more failed requests, run ${accepting}`,
+                  `  to accept ${hasServiceOutage ? "such outages" : "more failed requests"}, run ${accepting}`,
               ]
             : [`to continue, run ${again}`]),
         ...(isResumable ? ["  to end the run here, run `quorate abort --no-probe`"] : []),

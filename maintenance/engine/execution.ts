@@ -1,14 +1,13 @@
 import { errorLine, LockLostError, RefusedError } from "../base/errors";
 import { EXIT } from "../base/exitCodes";
 import { type RunReporter, combineReporters } from "../base/runReporter";
+import { shortList } from "../base/shortList";
 import type { Window } from "../base/window";
 import type { NodeEvents } from "../ports/nodes";
 import { remediesFor } from "../ports/distributions/distribution";
 import type { Context, RollingContext } from "../phases/hostScope";
 import { lostIn } from "../phases/pods/losses";
-import { announcedOutages } from "../probe/announcedOutages";
 import type { RequestCounts } from "../probe/requestCounts";
-import { outageLines } from "../report/runVerdict";
 import { type Action, type Guard, type PlanRun, RESUME, type RunOutcome } from "./action";
 import { type Plan, plannedHosts, subjectOf } from "./plan";
 import { currentOutages } from "./plannedOutages";
@@ -18,7 +17,7 @@ import type { JournalFile } from "./journal/journalFile";
 import { hostsIn, runState } from "./journal/runState";
 import { nodeEventReporter } from "./nodeEvents";
 import type { Notice } from "./notify";
-import { type Display, openDisplay, recordedOutages } from "./runDisplay";
+import { type Display, openDisplay } from "./runDisplay";
 import { abortRun, hostsLeft, cleanUpRun, runPlan } from "./runPlan";
 import type { Prober, ProberResult, Session } from "./session";
 import { failedChange } from "./unattended/failedChange";
@@ -109,14 +108,14 @@ async function execute<C extends Context>(
     work: (run: PlanRun<C>) => Promise<RunEnding>,
 ): Promise<number> {
     const { action, inventory, session, runId, folder, journal, lock, plan } = execution;
-    const { io, stop, notifier, supervisor } = session;
+    const { io, stop, notifier, supervisor, format, verbose } = session;
     const reporters: RunReporter[] = [];
     const reporter = combineReporters(reporters);
     const guard: Guard = (change) => lock.guard(change);
     const plain: PlanRun<C> = { ...execution, reporter, stop, sequences: action.sequences };
     const run = action.equip?.(plain, guard) ?? { ...plain, guard };
     const isRolling = action.journal !== undefined;
-    const display = openDisplay({ folder, format: session.format, plan, sequences: run.sequences, isRolling }, io);
+    const display = openDisplay({ folder, format, verbose, plan, sequences: run.sequences, isRolling }, io);
     const events = execution.nodeEvents && nodeEventReporter(execution.nodeEvents, execution);
     reporters.push(display.reporter, ...(events ? [events] : []));
     io.onInterrupt?.(
@@ -127,8 +126,6 @@ async function execute<C extends Context>(
         () => reporter.warn(leftBehind(run)),
     );
     const stopObserving = execution.lanes?.(display.lane);
-    const outages = session.startProber && action.watchOutages?.(run, recordedOutages(folder), display.outage);
-    const startedAt = run.ports.clock.now().getTime();
     let prober: Prober | undefined;
     let ended: RunEnding;
     let measured: ProberResult | undefined;
@@ -139,35 +136,33 @@ async function execute<C extends Context>(
         prober = await startProber(execution, run);
         prober?.onCounts?.((latest) => display.counts((counts = latest)));
     };
-    const stopReason = async () => {
-        await outages?.poll();
-        return (await stopForBudget(run, prober, session)) ?? supervisor?.stopReason();
+    const beforeHosts = async () => {
+        await measure();
+        await awaitServices(run, prober);
     };
-    const overBudget = async () => {
-        await outages?.poll();
-        return whyOverBudget(runId, prober, session);
-    };
+    const stopReason = async () => (await stopForBudget(run, prober, session)) ?? supervisor?.stopReason();
+    const overBudget = () => whyOverBudget(runId, prober, session);
     let unmeasured: string | undefined;
     try {
         await measure();
         const started = `run ${runId} on ${inventory.clusterName}${folder ? `, in ${folder}` : ""}`;
         reporter.line(started);
         await notifier?.started(runId, started, reporter.warn);
-        ended = await work({ ...run, beforeHosts: measure, stopReason, overBudget });
-        await outages?.finish();
+        ended = await work({ ...run, beforeHosts, stopReason, overBudget });
+        await awaitServices(run, prober);
         const failure = supervisor && failedChange(run);
         if (failure) supervisor.fail(runId, failure);
         await lock.release();
-        measured = await prober?.stop();
+        measured = await prober?.stop({ id: runId, command: action.command });
         if (ended.text !== "") reporter.line(ended.text);
         recordEnd(execution, ended.state, ended.error ? "" : ended.text || `the ${action.noun} has finished`, measured);
         if (isRolling && measured === undefined) {
-            unmeasured = unmeasuredText(execution, startedAt);
+            unmeasured = unmeasuredText(execution);
             notifier?.add(unmeasured);
         }
     } catch (error) {
         if (error instanceof HostRunFailed) supervisor?.fail(runId, errorLine(error));
-        measured = await prober?.stop();
+        measured = await prober?.stop({ id: runId, command: action.command });
         recordEnd(execution, "stopped", "", measured);
         if (isRolling && !(error instanceof LockLostError)) reporter.line(errorLine(error));
         throw withAdvice(error, run, next);
@@ -179,7 +174,6 @@ async function execute<C extends Context>(
                 events?.lost(host, line);
             }
         stopObserving?.();
-        outages?.close();
         display.close();
         if (measured !== undefined) printVerdict(measured, display, session);
         journal.close();
@@ -195,16 +189,22 @@ async function execute<C extends Context>(
     return measured.unsaved ? EXIT.failed : measured.code === 0 ? EXIT.ok : EXIT.overBudget;
 }
 
-/** What a rolling run reports in place of a verdict. @param start of this attempt, in milliseconds since 1970 */
-function unmeasuredText<C extends Context>(
-    { session, isAborting, folder, ports }: Execution<C>,
-    start: number,
-): string {
+/** Waits until each announced outage is over or overdue, or a signal arrives. */
+async function awaitServices<C extends Context>(run: PlanRun<C>, prober: Prober | undefined): Promise<void> {
+    const { ports, stop, reporter } = run;
+    const since = Date.now();
+    for (let round = 0; stop.reason === undefined; round++) {
+        const awaited = (await prober?.awaitedServices?.(since)) ?? [];
+        if (awaited.length === 0) return;
+        if (round === 0) reporter.line(`waiting for a ready pod of Service ${shortList(awaited)}`);
+        await ports.clock.pause(1000);
+    }
+}
+
+/** What a rolling run reports in place of a verdict. */
+function unmeasuredText({ session, isAborting }: Pick<Execution, "session" | "isAborting">): string {
     const ofProber = isAborting ? "the prober did not start" : "the run resumed during its outage";
-    const why = session.whyUnmeasured ?? (session.startProber ? ofProber : "--no-probe");
-    const events = session.startProber ? recordedOutages(folder) : [];
-    const outages = announcedOutages(events, { start, end: ports.clock.now().getTime() });
-    return [`availability was not measured (${why})`, ...outageLines(outages)].join("\n");
+    return `availability was not measured (${session.whyUnmeasured ?? (session.startProber ? ofProber : "--no-probe")})`;
 }
 
 /** The final notice is sent when the command exits, with any error that it throws. */
@@ -231,7 +231,8 @@ async function startProber<C extends Context>(
 ): Promise<Prober | undefined> {
     if (folder === undefined) return undefined;
     try {
-        return await session.startProber?.(folder, (text) => run.reporter.line(text.trim().replace(/^quorate: /, "")));
+        const write = (text: string) => run.reporter.line(text.trim().replace(/^quorate: /, ""));
+        return await session.startProber?.(folder, write, run.action.outageJudge?.(run));
     } catch (error) {
         if (isAborting) return void run.reporter.warn(`aborting without the prober: ${errorLine(error)}`);
         const [outage] = currentOutages(run, run.journal.entries);

@@ -301,7 +301,7 @@ export class HostRun<C extends Context> {
                     ...(downtime.length > 0 && { downtime }),
                 }),
             );
-        event("started", title(this.scope));
+        event("started", undone ? `roll back "${title(this.scope)}"` : title(this.scope));
         try {
             await (this.context.guard?.(work) ?? work());
         } catch (error) {

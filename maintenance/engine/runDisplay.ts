@@ -1,16 +1,15 @@
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { appendWholeTo } from "../base/appendWhole";
 import { systemClock } from "../base/clock";
 import type { Io } from "../base/io";
 import { type RunReporter, combineReporters } from "../base/runReporter";
 import type { Context } from "../phases/hostScope";
-import { type LaneEvent, type OutageEvent, parseEvents } from "../probe/maintenanceEvents";
+import type { LaneEvent } from "../probe/maintenanceEvents";
 import type { RequestCounts } from "../probe/requestCounts";
 import { type DataFormat, dataLine } from "../report/dataText";
 import { isCapable, paintFor } from "../report/paint";
 import { countLines } from "../report/runCounts";
-import { eventReporter, lineReporter, liveReporter } from "../report/runReporters";
+import { eventReporter, lineReporter, liveReporter, withoutShortWaits } from "../report/runReporters";
 import { emptyView } from "../report/runView";
 import { allPhases, sequenceFor, type Sequences } from "./action";
 import { lockstepKey, type Plan, subjectOf } from "./plan";
@@ -25,6 +24,8 @@ export interface DisplayOptions {
     readonly sequences: Sequences<Context>;
     /** Only a rolling run has a live table and events on standard output. Other runs print their result there. */
     readonly isRolling: boolean;
+    /** Every wait gets its lines, as in the run's log. */
+    readonly verbose?: boolean | undefined;
 }
 
 /**
@@ -35,8 +36,6 @@ export interface Display {
     readonly reporter: RunReporter;
     /** Writes an observed change in the cluster as an event. */
     lane(event: LaneEvent): void;
-    /** Records a change in an announced outage, for the prober and for a resumed run. */
-    outage(event: OutageEvent): void;
     /** Shows what the prober has counted so far. */
     counts(counts: RequestCounts): void;
     /** Writes to the run's log only. */
@@ -52,13 +51,12 @@ export function openDisplay(options: DisplayOptions, io: Io): Display {
     };
     const lane = (event: LaneEvent) => write({ ...event, time: new Date(event.time).toISOString() });
     const log = lineReporter((text) => record(folder, "run.log", `${new Date().toISOString()} ${text}`));
-    const shown = isRolling && isCapable(io.stderr, io.environment) ? openTable(options, io) : openLines(io);
+    const shown = isRolling && isCapable(io.stderr, io.environment) ? openTable(options, io) : openLines(options, io);
     const start = systemClock.monotonic();
     const printCounts = countLines((line) => combineReporters(shown.counts ? [log] : [log, shown.reporter]).line(line));
     return {
         reporter: combineReporters([eventReporter(write), log, shown.reporter]),
         lane,
-        outage: (event) => record(folder, "events.ndjson", dataLine(event, "json")),
         counts(counts) {
             shown.counts?.(counts);
             printCounts(systemClock.monotonic() - start, counts);
@@ -68,22 +66,15 @@ export function openDisplay(options: DisplayOptions, io: Io): Display {
     };
 }
 
-/** What {@link Display.outage} has recorded in a run's directory. */
-export function recordedOutages(folder: string | undefined): readonly OutageEvent[] {
-    try {
-        return folder === undefined
-            ? []
-            : (parseEvents(readFileSync(join(folder, "events.ndjson"), "utf8")).outages ?? []);
-    } catch {
-        return [];
-    }
-}
-
 /** A display without `counts` gets the request counts as plain lines. */
 type BasicDisplay = Pick<Display, "reporter" | "close"> & Partial<Pick<Display, "counts">>;
 
-function openLines({ stderr }: Io): BasicDisplay {
-    return { reporter: lineReporter((text) => stderr.write(text)), close: () => undefined };
+function openLines({ isRolling, verbose }: DisplayOptions, { stderr }: Io): BasicDisplay {
+    const lines = lineReporter((text) => stderr.write(text));
+    if (verbose || !isRolling) return { reporter: lines, close: () => undefined };
+    const [reporter, printDue] = withoutShortWaits(lines, systemClock);
+    const timer = setInterval(printDue, REDRAW_MILLISECONDS).unref();
+    return { reporter, close: () => clearInterval(timer) };
 }
 
 function openTable({ plan, sequences }: DisplayOptions, { stderr, environment }: Io): BasicDisplay {
@@ -108,7 +99,7 @@ function openTable({ plan, sequences }: DisplayOptions, { stderr, environment }:
  * Best effort: on a full disk, the log has a gap. A resume needs only the journal, and nothing is changed unless that
  * is written.
  */
-function record(folder: string | undefined, file: string, text: string): void {
+export function record(folder: string | undefined, file: string, text: string): void {
     try {
         if (folder !== undefined) appendWholeTo(join(folder, file), text);
     } catch {

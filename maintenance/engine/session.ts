@@ -9,9 +9,12 @@ import type { IngressRoute } from "../ports/hosts";
 import type { LaneSources } from "../ports/laneSources";
 import type { NodeEvents } from "../ports/nodes";
 import type { RecoveryPorts } from "../ports/recoveryPorts";
+import type { ProbeReport } from "../probe/reportShape";
 import type { RequestCounts } from "../probe/requestCounts";
 import type { RouteRequest } from "../probe/routes/chooseRoutes";
 import type { RouteChoice } from "../probe/routes/routeChoice";
+import type { ServicesReport } from "../probe/services/outages";
+import type { OutageJudge, ServiceWatch, WatchedRun } from "../probe/services/serviceWatch";
 import type { DataFormat } from "../report/dataText";
 import type { Notifier } from "./notifier";
 import type { Supervisor } from "./unattended/supervisor";
@@ -41,11 +44,11 @@ export interface Session {
     /** Why there is no prober, unless the operator has turned it off. */
     readonly whyUnmeasured?: string;
     /**
-     * Returns once the prober sends requests; undefined if it can measure nothing from here.
+     * Returns once the prober sends requests.
      * @param folder the run's directory
      */
     readonly startProber?:
-        ((folder: string, write: (text: string) => unknown) => Promise<Prober | undefined>) | undefined;
+        ((folder: string, write: (text: string) => unknown, judge?: OutageJudge) => Promise<Prober>) | undefined;
 }
 
 /** A cluster that is reached over SSH alone. */
@@ -70,6 +73,8 @@ export interface MaintenanceCluster extends SshCluster {
     isApiRelayed?(): Promise<boolean>;
     /** Chooses the routes to measure, with real requests to them. */
     chooseRoutes?(request: RouteRequest): Promise<RouteChoice>;
+    /** Starts watching the endpoints of all Services. */
+    watchServices?(run: WatchedRun): Promise<ServiceWatch>;
     faults(): FaultControl;
     /** The client certificate of the kubeconfig in use. */
     ownCertificates(): readonly CertificateFacts[];
@@ -80,9 +85,11 @@ export interface MaintenanceCluster extends SshCluster {
 /** `quorate probe`, running concurrently with a run. */
 export interface Prober {
     /** Stops it and waits for its report. */
-    stop(): Promise<ProberResult>;
+    stop(run?: ProbeReport["run"]): Promise<ProberResult>;
     /** How the error budget is exceeded by now; empty if it is not. @throws Error if the prober does not respond */
     exceededSoFar?(): Promise<string>;
+    /** The Services whose announced outage has not ended, and is not overdue. @param since when the run began to wait */
+    awaitedServices?(since: number): Promise<string[]>;
     /** Calls the listener once a second, and before each response to {@link exceededSoFar}. */
     onCounts?(listener: (counts: RequestCounts) => void): void;
 }
@@ -94,8 +101,9 @@ export interface ProberResult {
     readonly summary: string;
     /** How the error budget is exceeded, also in an inconclusive measurement. */
     readonly exceeded?: string;
-    /** No application was measured. */
+    /** No application was measured, and no Service was watched. */
     readonly isApiOnly?: boolean;
+    readonly services?: ServicesReport | undefined;
     /** Why its samples or its report could not be saved. */
     readonly unsaved?: string | undefined;
     /** Path of the report page. */

@@ -53,7 +53,7 @@ export interface RunSettings extends DisruptionSettings {
     readonly outOfService?: readonly string[] | undefined;
     /** The health checks' warnings when the run was planned. If this is missing, no warning stops the run. */
     readonly healthWarnings?: string[] | undefined;
-    /** The workloads whose outage the plan has announced, as `namespace/Kind/name`. */
+    /** Whose outage the plan has announced: Services as `namespace/name`, or workloads as `namespace/Kind/name`. */
     readonly announced?: readonly string[] | undefined;
     /** Earlier runs whose faults were gone or accepted when this one was planned. */
     readonly settledRuns?: readonly string[] | undefined;

@@ -61,6 +61,16 @@ export function pauseText({ by, reason, until }: Pause): string {
     return `paused by ${by} until ${until}: ${verbatim(reason)}`;
 }
 
+/** Whether failed requests or an outage have caused a fault. Such a fault does not stop the renewal of certificates. */
+export function isOfBudget({ reason }: Pick<RunFault, "reason">): boolean {
+    return reason.includes("; the error budget is ");
+}
+
+/** The first of two faults, unless only the second stops every timer. */
+export function worseFault(first: RunFault | undefined, second: RunFault | undefined): RunFault | undefined {
+    return first === undefined || (second !== undefined && isOfBudget(first) && !isOfBudget(second)) ? second : first;
+}
+
 /** Describes a fault. Completes the sentence "unattended runs are ...". */
 export function faultText({ runId, reason }: RunFault): string {
     return `stopped since run ${runId}: ${reason}`;

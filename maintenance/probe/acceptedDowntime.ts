@@ -1,4 +1,4 @@
-import { excusedSpans } from "./announcedOutages";
+import { excusedSpans } from "./excusedSpans";
 import type { DowntimeEvents, PhaseEvent } from "./maintenanceEvents";
 import type { Measurement } from "./measurement";
 import type { Sample } from "./sample";

@@ -10,10 +10,21 @@ import { webSocketCaller } from "./webSocketClient";
 /**
  * Opens the client for a target's protocol. With HTTP/1.1, each keep-alive connection has its own agent. A request
  * whose connection is busy opens another, as in any client's pool, so no request waits for the previous one.
+ * @param isTaken whether the run is working on the node with this address
  */
-export function openCaller(target: Target, secure: boolean, moment: () => Moment): Caller {
-    const { protocol, connection, channels, naive, alternatives } = target;
-    if (alternatives !== undefined) return failoverCaller(alternatives, moment);
+export function openCaller(
+    target: Target,
+    secure: boolean,
+    moment: () => Moment,
+    isTaken: (address: string) => boolean = () => false,
+): Caller {
+    const { protocol, connection, channels, naive, alternatives, isLocal } = target;
+    if (alternatives !== undefined)
+        return failoverCaller(
+            alternatives,
+            moment,
+            (node, { error }) => (isLocal && error === "timeout") || isTaken(node),
+        );
     if (protocol === "HTTP/2") return http2Caller(connection, moment);
     if (protocol === "WebSocket") return webSocketCaller(moment);
     const Agent = secure ? https.Agent : http.Agent;

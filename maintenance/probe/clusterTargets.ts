@@ -58,8 +58,8 @@ export function ingressTargets(
         const prefix = index === 0 ? "ingress" : `ingress-${index + 1}`;
         const { protocol: scheme, pathname } = new URL(application.url);
         const url = `${scheme}//${application.host ?? hostHeader(endpoint)}${pathname}`;
-        const namespaces = plan.choice?.namespacesOfUrls?.[index];
-        return targets.map((target) => ({ ...target, name: `${prefix}/${target.name}`, url, namespaces }));
+        const behind = plan.choice?.behindUrls?.[index] ?? undefined;
+        return targets.map((target) => ({ ...target, name: `${prefix}/${target.name}`, url, behind }));
     });
     const [first] = overHttp;
     return [...counted, ...(first ? backendTargets(inventory, parseEndpoint(first.url, first.host), plan) : [])];

@@ -108,25 +108,37 @@ export interface Caller {
 }
 
 /**
- * A client for a port that several nodes serve, any of which may be down for maintenance. Like a load balancer, it
- * stays with a node while that responds, and otherwise repeats the request at the other nodes. Only for GETs.
+ * A client for a port that several nodes serve. It stays with a node while that responds, and otherwise repeats the
+ * request at the other nodes. Only for GETs.
+ * @param isExcused whether a load balancer would have left this node; if not, its failure is the result
  */
-export function failoverCaller(addresses: readonly string[], moment: () => Moment): Caller {
+export function failoverCaller(
+    addresses: readonly string[],
+    moment: () => Moment,
+    isExcused: (address: string, failure: Exchange) => boolean = () => true,
+): Caller {
+    /** Undefined until a node has responded. */
     let current: string | undefined;
     return {
         async call(request, _channel, timeoutMs) {
-            const host = current ?? request.host;
+            const [host, isSearching] = [current ?? request.host, current === undefined];
             const first = await exchange({ ...request, host }, false, timeoutMs, moment);
-            if (first.error === null) return { ...first, retriedOnFreshConnection: false };
+            if (first.error === null) {
+                current ??= host;
+                return { ...first, retriedOnFreshConnection: false };
+            }
             const retry = async (other: string) => {
                 const result = await exchange({ ...request, host: other }, false, timeoutMs, moment);
                 if (result.error !== null) throw new Error(result.detail);
                 return { other, result };
             };
-            const others = addresses.filter((address) => address !== host);
-            const found = await Promise.any(others.map(retry)).catch(() => undefined);
+            const counts = !isSearching && !isExcused(host, first);
+            const found = await Promise.any(addresses.filter((each) => each !== host).map(retry)).catch(
+                () => undefined,
+            );
             current = found?.other ?? current;
-            return { ...(found?.result ?? first), retriedOnFreshConnection: others.length > 0 };
+            const result = counts ? undefined : found?.result;
+            return { ...(result ?? first), retriedOnFreshConnection: result !== undefined };
         },
         close: () => undefined,
     };

@@ -1,4 +1,7 @@
+import { existsSync } from "node:fs";
 import { z } from "zod";
+import { readTextFile } from "../base/textFile";
+import { type ServiceOutage, serviceOutageSchema } from "./services/outages";
 
 /** Milliseconds since 1970, or ISO 8601. */
 const time = z.union([z.number(), z.iso.datetime({ offset: true }).transform((text) => Date.parse(text))]);
@@ -24,32 +27,21 @@ const laneEvent = z.object({
     value: z.string(),
 });
 
-const outageEvent = z.object({
-    time,
-    /** A workload whose outage the plan has announced. */
-    namespace: z.string(),
-    owner: z.string(),
-    host: z.string(),
-    /** The UID of the evicted pod, which identifies the outage. */
-    pod: z.string(),
-    /** `expected`: the pod is about to be evicted. `overdue`: the run has given up waiting for its replacement. */
-    outage: z.enum(["expected", "down", "over", "overdue"]),
-});
+/** The latest state of a Service's outage. */
+const outageEvent = z.object({ time, outage: serviceOutageSchema });
 
 const eventSchema = z.union([phaseEvent, laneEvent, outageEvent]);
 
 export type MaintenanceEvent = z.output<typeof eventSchema>;
 export type PhaseEvent = z.output<typeof phaseEvent>;
 export type LaneEvent = z.output<typeof laneEvent>;
-/** A change in an outage that the plan has announced. */
-export type OutageEvent = z.output<typeof outageEvent>;
 
 /** What an events file holds. */
 export interface MaintenanceEvents {
     readonly phases: readonly PhaseEvent[];
     readonly lanes: readonly LaneEvent[];
     /** Missing means none. */
-    readonly outages?: readonly OutageEvent[];
+    readonly outages?: readonly ServiceOutage[];
     /** The number of invalid lines. They are no error, because the writer may have been killed in mid-line. */
     readonly unreadableLines: number;
 }
@@ -62,9 +54,20 @@ export function parseEvents(text: string): MaintenanceEvents {
     return {
         phases: sorted.filter((event): event is PhaseEvent => "phase" in event),
         lanes: sorted.filter((event): event is LaneEvent => "lane" in event),
-        outages: sorted.filter((event): event is OutageEvent => "outage" in event),
+        outages: sorted.flatMap((event) => ("outage" in event ? event.outage : [])),
         unreadableLines: lines.length - events.length,
     };
+}
+
+/** The events of a file so far. */
+export function readEvents(path: string | undefined): MaintenanceEvents {
+    return parseEvents(eventsText(path));
+}
+
+/** Another process may still be writing the file, or may never have created it. */
+export function eventsText(path: string | undefined): string {
+    if (path === undefined || !existsSync(path)) return "";
+    return readTextFile(path, { source: "--events", maxMiB: 256, lenient: true });
 }
 
 /** The events that can excuse a failed request. */

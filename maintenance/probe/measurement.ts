@@ -1,5 +1,6 @@
 import type { MaintenanceEvents } from "./maintenanceEvents";
 import type { Pause, SessionCounts } from "./reportShape";
+import type { ServicesReport } from "./services/outages";
 import type { Tally } from "./tally";
 import type { Target } from "./target";
 
@@ -33,4 +34,5 @@ export interface Measurement {
         readonly waitedSeconds: number | null;
     };
     readonly events: MaintenanceEvents;
+    readonly services?: ServicesReport | undefined;
 }

@@ -9,6 +9,8 @@ export interface Lane {
     readonly channels: number;
     /** Its requests are so few that one may be sent as late as the timeout allows. */
     readonly isSparse?: boolean;
+    /** Whether it sends no further request. */
+    isOver?(): boolean;
     /** Sends a request, and resolves when its outcome is recorded. */
     send(request: PlannedRequest): Promise<void>;
 }
@@ -69,6 +71,7 @@ export async function openLoop(loop: OpenLoop): Promise<Map<string, Dispatch>> {
 function sendDue(loop: OpenLoop, cursors: readonly Cursor[], inFlight: Set<Promise<void>>): void {
     const now = preciseNow();
     for (const cursor of cursors) {
+        if (cursor.lane.isOver?.()) cursor.next = Infinity;
         for (; cursor.next <= now && cursor.next < loop.end && !loop.stop.aborted; advance(loop, cursor)) {
             if (now - cursor.next > (cursor.lane.isSparse ? loop.timeoutMs : loop.latest)) {
                 cursor.missed += 1;

@@ -43,6 +43,8 @@ export interface ProbeRun {
      */
     started(measurement: Pick<Measurement, "targets" | "tally">, checkRoutes: () => Promise<void>): void;
     warn(line: string): void;
+    /** Whether the run is working on the node with this address. */
+    readonly isTaken?: (address: string) => boolean;
 }
 
 /** Tokens of credential plugins are valid for at least 15 minutes. */
@@ -61,18 +63,23 @@ export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">>
         tally.add(sample);
         run.log.add(sample);
     };
-    const open = openLanes(run, ingress, api, { add, moment: stalls.moment });
+    const open = openLanes(run, ingress, api, {
+        add,
+        moment: stalls.moment,
+        ...(run.isTaken && { isTaken: run.isTaken }),
+    });
     const cost = watchCost();
     const start = preciseNow();
     const tally = new Tally(open.targets, start, run.deadline.milliseconds);
     const loop = loopOf(run, start);
     const stopped = timeOfAbort(run.stop);
     const routes = open.lanes.filter(({ isSparse }) => isSparse);
-    let checks = 0;
+    const checks = new Map<string, number>();
     const checkRoutes = async (): Promise<void> => {
         const request = { channel: 0, planned: preciseNow(), timeoutMs: run.deadline.milliseconds };
-        await Promise.all(routes.map((lane) => lane.send(request)));
-        checks += 1;
+        const measured = routes.filter((lane) => !lane.isOver?.());
+        await Promise.all(measured.map((lane) => lane.send(request)));
+        for (const { name } of measured) checks.set(name, (checks.get(name) ?? 0) + 1);
     };
     run.started({ targets: open.targets, tally }, checkRoutes);
     const renewal = setInterval(() => {
@@ -86,8 +93,7 @@ export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">>
         if (open.watch !== undefined) dispatch.set("api-watch", await open.watch.finish());
         await readOnceMore(open.lanes, dispatch, run.deadline);
         for (const [name, sent] of dispatch)
-            if (routes.some((lane) => lane.name === name))
-                dispatch.set(name, { ...sent, planned: sent.planned + checks });
+            dispatch.set(name, { ...sent, planned: sent.planned + (checks.get(name) ?? 0) });
         return {
             cluster: run.inventory.clusterName,
             seed: run.seed,

@@ -1,10 +1,10 @@
 import { suspectFinder } from "./suspectPhases";
 import { exceeded, invalidReasons, type Budget, type Spending } from "./budget";
 import { acceptedFailures } from "./acceptedDowntime";
-import { announcedOutages } from "./announcedOutages";
 import type { Measurement } from "./measurement";
 import { PROBE_SCHEMA_VERSION, type ProbeReport, type ReportedFailure, type TargetReport } from "./reportShape";
 import { isFailure } from "./sample";
+import { exceededByServices } from "./services/outages";
 import { laneSpans, phaseSpans, type PhaseSpan } from "./spans";
 import { spending, summarise } from "./targetSummary";
 
@@ -15,11 +15,8 @@ export function probeReport(run: Measurement, budget: Budget): ProbeReport {
     const summaries = targetSummaries(run);
     const targets = summaries.map(({ reported }) => reported);
     const invalid = invalidReasons(run, targets, budget);
-    const outages = announcedOutages(run.events.outages, run);
     const over = [
-        ...outages.flatMap(({ workload, state }) =>
-            state === "overdue" ? `the outage of ${workload} did not end` : [],
-        ),
+        ...exceededByServices(run.services, budget.outage),
         ...exceeded(
             summaries.map(({ budgeted }) => budgeted),
             budget,
@@ -43,7 +40,7 @@ export function probeReport(run: Measurement, budget: Budget): ProbeReport {
         exceeded: over,
         budget: { failed: budget.failed, outage: budget.outage?.milliseconds ?? null, minRate: budget.minRate },
         targets,
-        ...(outages.length > 0 && { announcedOutages: outages }),
+        ...(run.services && { services: run.services }),
         closedLoop: closedLoops(run),
         watch: run.watch === null ? null : { opened: run.watch.opened, gaps: [...run.watch.gaps] },
         stalls: [...run.stalls],

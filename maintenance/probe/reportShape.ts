@@ -2,20 +2,16 @@ import { z } from "zod";
 import { refuseNewerFormat, STORED_FORMATS } from "../../model/storedFormat";
 import { suspectSchema } from "./suspectPhases";
 import { sampleSchema } from "./sample";
+import { servicesReportSchema } from "./services/outages";
 import { laneSpanSchema, phaseSpanSchema } from "./spans";
 import { PROTOCOLS } from "./target";
 
 const announcedOutageSchema = z.object({
-    /** As in `StatefulSet shop/db`. */
     workload: z.string(),
     host: z.string(),
-    /** How long it had no ready pod. */
     milliseconds: z.number(),
-    /** `down`: the run has ended without waiting for it, as a drain does. `overdue`: it did not end in time. */
     state: z.enum(["over", "down", "overdue"]),
 });
-/** An outage that the plan has announced, as it has happened. */
-export type AnnouncedOutage = z.output<typeof announcedOutageSchema>;
 
 /** The schema version of report.json. Raise it when a field changes its meaning or is removed. */
 export const PROBE_SCHEMA_VERSION = STORED_FORMATS.probeReport.version;
@@ -82,6 +78,8 @@ const suggestedApplication = z.object({ url: z.string(), hostHeader: z.string().
 export const probeReportSchema = z.object({
     schemaVersion: z.literal(PROBE_SCHEMA_VERSION),
     cluster: z.string(),
+    /** The run that was measured, if any. */
+    run: z.object({ id: z.string(), command: z.string() }).optional(),
     startedAt: z.iso.datetime(),
     endedAt: z.iso.datetime(),
     start: z.number(),
@@ -97,10 +95,13 @@ export const probeReportSchema = z.object({
     targets: z.array(targetReport),
     /** Only in reports of earlier releases, which chose no routes. */
     suggestedApplication: suggestedApplication.optional(),
-    /** Routes that were not measured, each with its reason. Missing if there are none, as are the next two. */
-    unmeasured: z.array(z.string()).optional(),
+    /** Only in reports of earlier releases, which watched announced workloads instead of Services. */
     announcedOutages: z.array(announcedOutageSchema).optional(),
-    /** Why samples.ndjson is incomplete, or the report's files are missing. */
+    /** Missing with `--no-api`, and if the run was killed. */
+    services: servicesReportSchema.optional(),
+    /** Routes that were not measured, each with its reason. Missing if there are none. */
+    unmeasured: z.array(z.string()).optional(),
+    /** Why samples.ndjson is incomplete, or the report's files are missing. Missing otherwise. */
     unsaved: z.string().optional(),
     closedLoop: z.array(z.object({ target: z.string(), requests: count, failed: count })),
     /** Null if the API was not probed. A gap lasts from a watch's close until it is reopened. */

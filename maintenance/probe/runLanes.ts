@@ -5,6 +5,7 @@ import type { Call, HttpRequest } from "./httpExchange";
 import { type KeptWrites, type State, writtenData } from "./keptWrites";
 import type { Lane } from "./openLoop";
 import type { Sample } from "./sample";
+import { TOO_MANY_REQUESTS } from "./servedStatuses";
 import type { Moment } from "./stallTracker";
 import type { HttpTarget, Target } from "./target";
 import { toSample } from "./toSample";
@@ -18,7 +19,9 @@ export interface OpenLane extends Lane {
 /** Collects samples, and provides the clock that tracks stalls of this process. */
 export interface Recorder {
     add(sample: Sample): void;
-    moment(): Moment;
+    readonly moment: () => Moment;
+    /** Whether the run is working on the node with this address. */
+    readonly isTaken?: (address: string) => boolean;
 }
 
 /** The state that the API lanes share: the session, the prober's ConfigMaps, and the writes to them. */
@@ -72,16 +75,21 @@ export function writeLane(
 
 type Send = (request: HttpRequest) => Promise<{ readonly sample: Sample; readonly answer: Call }>;
 
-function lane(target: Target, { moment }: Recorder, secure: boolean, perform: (call: Send) => Promise<void>): OpenLane {
-    const caller = openCaller(target, secure, moment);
+function lane(target: Target, recorder: Recorder, secure: boolean, perform: (call: Send) => Promise<void>): OpenLane {
+    const caller = openCaller(target, secure, recorder.moment, recorder.isTaken);
+    const isChosen = target.workload !== undefined;
+    let isLimited = false;
     return {
         name: target.name,
         rate: target.rate,
         channels: target.channels,
-        isSparse: target.workload !== undefined,
+        isSparse: isChosen,
+        isOver: () => isLimited,
         send: (request) =>
             perform(async (outgoing) => {
                 const answer = await caller.call(outgoing, request.channel, request.timeoutMs);
+                // More requests would use up the limit that its users share.
+                isLimited ||= isChosen && answer.status === TOO_MANY_REQUESTS;
                 return { sample: toSample(target, request, answer), answer };
             }),
         close: () => caller.close(),

@@ -24,3 +24,6 @@ export function servedStatuses(text: string): ServedStatuses {
 
 /** A redirect is not a success, because its target may be down. */
 export const SUCCESS = servedStatuses("2xx");
+
+/** The status of a rate limit. It ends the measurement of a chosen route, and is no failure there. */
+export const TOO_MANY_REQUESTS = 429;

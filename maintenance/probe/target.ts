@@ -9,6 +9,12 @@ export type TargetKind = "ingress" | "api-read" | "api-write" | "api-watch" | "r
 export const PROTOCOLS = ["HTTP/1.1", "HTTP/2", "WebSocket"] as const;
 export type Protocol = (typeof PROTOCOLS)[number];
 
+/** The Service of an application and that of its ingress controller, each as `namespace/name`. */
+export interface RouteServices {
+    readonly service: string;
+    readonly controller?: string | undefined;
+}
+
 /** A stream of repeated requests whose results are evaluated together. */
 export interface Target {
     /** Unique in a run, for example `ingress/new`, `api-write/reused`, `backend/cp1`. */
@@ -20,10 +26,12 @@ export interface Target {
     readonly url?: string;
     /** Only for a route that quorate has chosen: its workload, as in `Deployment shop/web`. */
     readonly workload?: string;
-    /** An announced outage in one of these namespaces excuses its failures. */
-    readonly namespaces?: readonly string[] | undefined;
-    /** Addresses of nodes that all serve it. A request fails only if none of them responds. */
+    /** The Services that its requests pass, whose outages can excuse its failures. */
+    readonly behind?: RouteServices | undefined;
+    /** Addresses of nodes that all serve it, for when the run takes one of them down. */
     readonly alternatives?: readonly string[];
+    /** With `externalTrafficPolicy: Local`: a node without a pod drops its requests. */
+    readonly isLocal?: boolean | undefined;
     /** Whether each request opens a new connection, or uses a keep-alive connection. */
     readonly connection: "new" | "reused";
     /** The number of keep-alive connections or WebSocket sessions; 1 for new connections. */

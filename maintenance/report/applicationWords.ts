@@ -1,8 +1,15 @@
 import type { TargetReport } from "../probe/reportShape";
 
+/** A target as its user knows it: a chosen route has its workload's name. */
+export function labelOf({ name, workload }: Pick<TargetReport, "name" | "workload">): string {
+    return workload ?? name;
+}
+
 /** Legend lines of the form `APPLICATION is URL`. A probe target's name starts with its application. Empty for a single application. */
 export function applicationLines(targets: readonly TargetReport[]): string[] {
-    const lines = new Set(targets.flatMap(({ name, url }) => (url ? [`${name.split("/")[0]} is ${url}`] : [])));
+    const lines = new Set(
+        targets.flatMap(({ name, workload, url }) => (url ? [`${workload ?? name.split("/")[0]} is ${url}`] : [])),
+    );
     return lines.size > 1 ? [...lines] : [];
 }
 

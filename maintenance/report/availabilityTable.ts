@@ -1,6 +1,6 @@
 import type { ProbeReport, TargetReport } from "../probe/reportShape";
 import { statusCodesText } from "./statusCodesText";
-import { applicationLines, formatSessions } from "./applicationWords";
+import { applicationLines, formatSessions, labelOf } from "./applicationWords";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
 import { printable } from "../base/printable";
@@ -52,7 +52,7 @@ function targetTable({ targets }: ProbeReport, paint: Paint): string {
 function row({ latency, ...target }: TargetReport, paint: Paint): string[] {
     const failed = target.failed === 0 ? paint.good : target.counted ? paint.bad : paint.warn;
     return [
-        target.counted ? target.name : `${target.name} *`,
+        target.counted ? labelOf(target) : `${target.name} *`,
         target.protocol,
         String(target.planned),
         String(target.sent),
@@ -65,12 +65,15 @@ function row({ latency, ...target }: TargetReport, paint: Paint): string[] {
     ];
 }
 
-function failureLines({ failures, start }: ProbeReport, paint: Paint): string[] {
+function failureLines({ failures, start, targets }: ProbeReport, paint: Paint): string[] {
     const counted = failures.filter((failure) => failure.counted);
     if (counted.length === 0) return [];
+    const labels = new Map(targets.map((target) => [target.name, labelOf(target)]));
     const lines = counted.slice(0, SHOWN).map(({ planned, target, error, detail, phases: [phase] }) => {
         const cause = phase === undefined ? "" : `, ${phase.relation} ${phase.phase} on ${phase.host}`;
-        return printable(`  ${((planned - start) / 1000).toFixed(1)} s  ${target}: ${error} ${detail}${cause}`);
+        return printable(
+            `  ${((planned - start) / 1000).toFixed(1)} s  ${labels.get(target) ?? target}: ${error} ${detail}${cause}`,
+        );
     });
     const more = counted.length > SHOWN ? [`  and ${counted.length - SHOWN} more`] : [];
     return [`${paint.title("Failures")}\n${[...lines, ...more].join("\n")}`];

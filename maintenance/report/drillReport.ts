@@ -1,10 +1,12 @@
 import type { AvailabilityGap } from "../ports/gaps";
 import type { ClientImpact } from "../probe/impact";
+import type { ServicesReport } from "../probe/services/outages";
 import { markup, type Markup, nothing } from "./availability/markup";
 import { clockTime, plural } from "./availability/words";
 import { gapsText } from "./gapsText";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
+import { serviceLines } from "./runVerdict";
 import { printable } from "../base/printable";
 
 /** `quorate drill -o json` */
@@ -16,6 +18,7 @@ export interface DrillReport {
     /** True if every drill has passed or was skipped. */
     readonly passed: boolean;
     readonly drills: readonly DrillResult[];
+    readonly services?: ServicesReport;
 }
 
 /** One execution of one drill. */
@@ -110,6 +113,7 @@ export function drillTable(report: DrillReport, paint: Paint): string {
         table,
         "",
         ...reasons,
+        ...serviceLines(report.services).map(printable),
         ...(fixes === "" ? [] : ["", fixes, ""]),
         `${drillSummary(report)} (seed ${report.seed})`,
     ].join("\n");

@@ -31,6 +31,27 @@ export function lineReporter(write: Write): RunReporter {
     };
 }
 
+/** How long a phase waits before that is worth a line, and then another. In milliseconds. */
+const WAIT_LINE = { first: 30_000, next: 60_000 };
+
+/** Passes on only the waits that last. @returns the reporter, and a function to call every few seconds */
+export function withoutShortWaits(reporter: RunReporter, clock: Clock): [RunReporter, () => void] {
+    const waits = new Map<string, { due: number; text?: string }>();
+    const printDue = (): void => {
+        for (const [host, wait] of waits) {
+            if (wait.text === undefined || clock.monotonic() < wait.due) continue;
+            reporter.observed(host, wait.text);
+            waits.set(host, { due: clock.monotonic() + WAIT_LINE.next });
+        }
+    };
+    const event: RunReporter["event"] = (event) => (waits.delete(event.host), reporter.event(event));
+    const observed: RunReporter["observed"] = (host, text) => {
+        waits.set(host, { due: waits.get(host)?.due ?? clock.monotonic() + WAIT_LINE.first, text });
+        printDue();
+    };
+    return [{ ...reporter, event, observed }, printDue];
+}
+
 /** Writes only the events, as data, for scripts and the prober. */
 export function eventReporter(write: (event: object) => unknown): RunReporter {
     return {

@@ -1,10 +1,12 @@
 import { printable } from "../base/printable";
 import { MAX_LISTED } from "../base/shortList";
-import type { AnnouncedOutage, ProbeReport, TargetReport } from "../probe/reportShape";
+import type { ProbeReport, TargetReport } from "../probe/reportShape";
+import { TOO_MANY_REQUESTS } from "../probe/servedStatuses";
+import { isOfRun, type ServiceOutage, type ServicesReport } from "../probe/services/outages";
 import { protocolFigures, formatRequests } from "./applicationWords";
 import { formatLength, plural } from "./availability/words";
 
-/** The last lines of a run: the applications, the announced outages, the API and the error budget, without a final newline. */
+/** The last lines of a run: the applications, the Services, the API and the error budget, without a final newline. */
 export function runVerdict(report: ProbeReport): string {
     const counted = report.targets.filter((target) => target.counted);
     const application = counted.filter(({ kind }) => kind === "ingress");
@@ -14,16 +16,21 @@ export function runVerdict(report: ProbeReport): string {
         reason === undefined ? "" : ` (${reason}${others.length > 0 ? `; ${others.length} more in the report` : ""})`;
     const seconds = Math.round((report.end - report.start) / 1000);
     const routes = application.filter(({ workload }) => workload !== undefined).length;
-    const measured = routes > 0 ? plural(routes, "application") : "the application";
-    const both = routes > 0 ? `${measured} and the API` : "both";
+    const { watched = 0 } = report.services ?? {};
+    const measured = [
+        ...(routes > 0 ? [plural(routes, "application")] : application.length > 0 ? ["the application"] : []),
+        ...(watched > 0 ? [plural(watched, "Service")] : []),
+        ...(api.length > 0 ? ["the API"] : []),
+    ];
+    const scope = `${measured.length === 1 ? "only " : ""}${new Intl.ListFormat("en-GB").format(measured) || "nothing"}`;
     return [
-        isApiOnly(report)
-            ? "Applications: not measured, because no steady route was found; name one with --probe-ingress URL"
+        application.length === 0
+            ? "Applications: no request was sent; name one with --probe-ingress URL"
             : `Application${routes > 0 ? "s" : ""}: ${result(report, application, formatRequests(application))}`,
         ...routeLines(report).map((line) => `  ${line}`),
-        ...outageLines(report.announcedOutages ?? []),
+        ...serviceLines(report.services),
         `Kubernetes API: ${api.length === 0 ? "not measured" : result(report, api, "reads, writes, a watch")}`,
-        `Measured ${isApiOnly(report) ? "only the API" : api.length === 0 ? `only ${measured}` : both} for ${seconds} s: ${formatVerdict(report)}${why}`,
+        `Measured ${scope} for ${seconds} s: ${formatVerdict(report)}${why}`,
     ]
         .map(printable)
         .join("\n");
@@ -45,9 +52,9 @@ function result(report: ProbeReport, targets: TargetReport[], requests: string):
     ].join("; ");
 }
 
-/** Whether no request went to an application. */
-export function isApiOnly({ targets }: ProbeReport): boolean {
-    return !targets.some(({ kind }) => kind === "ingress");
+/** Whether no request went to an application, and no Service was watched. */
+export function isApiOnly({ targets, services }: ProbeReport): boolean {
+    return !services?.watched && !targets.some(({ kind }) => kind === "ingress");
 }
 
 /** What a report covers and what it does not, for the table and the page. */
@@ -55,15 +62,16 @@ export function scopeLines(report: ProbeReport): string[] {
     return [
         ...(isApiOnly(report) ? ["Only the API was measured, no application."] : []),
         ...routeLines(report),
-        ...outageLines(report.announcedOutages ?? []),
+        ...serviceLines(report.services),
     ];
 }
 
 /** Each chosen route with its result, and then those that were not measured. */
 function routeLines({ targets, failures, unmeasured = [] }: ProbeReport): string[] {
     const routes = targets.filter(({ workload }) => workload !== undefined);
-    const lines = routes.map(({ name, workload, url, ok, failed, accepted = 0, longestOutage }) => {
-        const count = `${workload} at ${url}: ${failed} of ${ok + failed} failed`;
+    const lines = routes.map(({ name, workload, url, ok, failed, accepted = 0, longestOutage, answers }) => {
+        const isLimited = answers.some(({ answer }) => answer === `${TOO_MANY_REQUESTS}`);
+        const count = `${workload} at ${url}: ${failed} of ${ok + failed} failed${isLimited ? " until its rate limit (HTTP 429)" : ""}`;
         const last = failures.findLast(({ target }) => target === name);
         if (last === undefined) return count;
         const cause = last.error === "status" ? `HTTP ${last.status}` : last.error;
@@ -73,30 +81,62 @@ function routeLines({ targets, failures, unmeasured = [] }: ProbeReport): string
     return [...lines, ...unmeasured.map((text) => `not measured: ${text}`)];
 }
 
-/** The announced outages: those that have not ended, and then the longest. */
-export function outageLines(outages: readonly AnnouncedOutage[]): string[] {
+const CAUSES: Readonly<Record<ServiceOutage["cause"], (host: string) => string>> = {
+    unannounced: (host) => `caused by the run on ${host}`,
+    announced: (host) => `announced, on ${host}`,
+    other: () => "not caused by a run",
+    removed: () => "not caused by a run: its pods were removed",
+};
+
+/** How many Services were watched, and then those that had no ready pod: the run's first, and the longest first. */
+export function serviceLines(services: ServicesReport | undefined): string[] {
+    if (services === undefined) return [];
+    const { watched, failure, lowest, outages, gaps } = services;
+    if (failure !== undefined) return [`Services: not watched (${failure})`];
+    const affected = new Set(outages.map(({ service }) => service)).size;
+    const figures = [
+        `${watched} watched`,
+        affected === 0
+            ? "none lost its last ready pod"
+            : `${affected} lost ${affected === 1 ? "its" : "their"} last ready pod`,
+        ...(lowest
+            ? [
+                  `the lowest share${affected ? " of the others" : ""} was ${lowest.ready} of ${lowest.before} pods, in ${lowest.service}`,
+              ]
+            : []),
+    ];
+    const rank = ({ cause, state }: ServiceOutage) => (state === "overdue" ? 0 : Object.keys(CAUSES).indexOf(cause));
     const lines = outages
-        .toSorted((a, b) => Number(a.state === "over") - Number(b.state === "over") || b.milliseconds - a.milliseconds)
-        .map(({ workload, host, milliseconds, state }) => {
+        .toSorted((a, b) => rank(a) - rank(b) || b.milliseconds - a.milliseconds)
+        .map(({ service, cause, host = "", milliseconds, state }) => {
             const length = `${state === "over" ? "was down for" : "is still down after"} ${formatLength(milliseconds)}`;
-            return `Announced outage: ${workload} ${length} (evicted from ${host})`;
+            return `  ${service} ${length} (${CAUSES[cause](host)})`;
         });
-    const more = lines.length - MAX_LISTED;
-    return [...lines.slice(0, MAX_LISTED), ...(more > 0 ? [`Announced outages: ${more} more in report.json`] : [])];
+    const unseen = gaps.reduce((sum, { milliseconds }) => sum + milliseconds, 0);
+    return [
+        `Services: ${figures.join("; ")}`,
+        ...lines.slice(0, MAX_LISTED),
+        ...(lines.length > MAX_LISTED ? [`  ${lines.length - MAX_LISTED} more in report.json`] : []),
+        ...(gaps.length === 0 ? [] : [`  not watched for ${formatLength(unseen)}, in ${plural(gaps.length, "gap")}`]),
+    ];
 }
 
 /** The verdict, with the failures that it tolerates. Without an application, it is no success for applications. */
 export function formatVerdict(report: ProbeReport): string {
-    const { verdict, targets, budget, announcedOutages } = report;
+    const { verdict, targets, budget, services } = report;
     if (verdict !== "within budget") return verdict;
     const allowed = budget.failed > 0 ? ` (up to ${budget.failed} may fail)` : "";
     const excused =
-        announcedOutages || targets.some(({ accepted }) => accepted) ? `, apart from ${excuse(report)}` : "";
+        services?.outages.some(isOfRun) || targets.some(({ accepted }) => accepted)
+            ? `, apart from ${excuse(report)}`
+            : "";
     return `${isApiOnly(report) ? "applications not measured; the API is " : ""}${verdict}${allowed}${excused}`;
 }
 
-function excuse({ announcedOutages }: ProbeReport): string {
-    return announcedOutages ? "the announced downtime" : "the accepted downtime";
+function excuse({ services }: ProbeReport): string {
+    return services?.outages.some(({ cause }) => cause === "announced")
+        ? "the announced downtime"
+        : "the accepted downtime";
 }
 
 /** Sums over the targets that count against the error budget. */

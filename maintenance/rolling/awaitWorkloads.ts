@@ -16,6 +16,8 @@ import { unsettled, countReplicas } from "../drain/replacements/missingReplicas"
 
 /** Polls get rarer as a wait gets long: a check may list thousands of objects. */
 const intervalAfter = (waited: number): number => Math.min(Math.max(1000, waited / 20), 10_000);
+/** The least milliseconds between two lines about one wait. */
+const LINE_EVERY = 10_000;
 /** Requests in flight. With more conditions than this, one list of each resource serves them all. */
 const PARALLEL = 20;
 
@@ -139,7 +141,7 @@ async function awaitAll(
     const failed = (error: unknown): Pending[] => pending([errorLine(error)], settings.deadlines.ready);
     const start = ports.clock.monotonic();
     let open = conditions;
-    let reported = "";
+    let reported = { line: "", next: 0 };
     let overdueSince: number | undefined;
     for (;;) {
         const waited = ports.clock.monotonic() - start;
@@ -153,8 +155,10 @@ async function awaitAll(
         overdueSince = overdue && (overdueSince ?? waited);
         if (overdue && waited - (overdueSince ?? waited) >= AFTER_SLEEP.milliseconds)
             return `timed out after ${overdue.timeout} waiting for workloads to recover: ${line}${overdue.advice ? `; ${overdue.advice}` : ""}`;
-        if (line !== reported) reporter.line(`waiting: ${line}`);
-        reported = line;
+        if (line !== reported.line && waited >= reported.next) {
+            reporter.line(`waiting: ${line}`);
+            reported = { line, next: waited + LINE_EVERY };
+        }
         await ports.clock.pause(intervalAfter(waited));
     }
 }

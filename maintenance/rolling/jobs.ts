@@ -18,7 +18,7 @@ import { announcedOutages } from "./preflight/acceptedOutages";
 import { runsToSettle } from "./preflight/earlierFaults";
 import { refuseUnknownGates } from "./preflight/gates";
 import { operatorAddress } from "../base/operator";
-import { consentOf, type OfferedLosses } from "../drain/checks/losses";
+import type { OfferedLosses } from "../drain/checks/losses";
 import { offeredLosses, plannedImpact } from "./preflight/losses";
 import { preflight, refuseProblems } from "./preflight/preflight";
 import { tryVerification, type Verification } from "./preflight/verification";
@@ -33,8 +33,8 @@ import {
     withoutDeclared,
     withoutWorkers,
 } from "./outOfService";
-import { announcedWorkloads } from "./outageWatch";
 import { planNotice } from "./planNotice";
+import { announcedServices } from "./serviceOutages";
 import { servingPodLines } from "./servingPodNotice";
 import { planHeading, planText } from "./planText";
 import { lanesOf, openRolling, refuseUnknownHosts, type RollingAction } from "./rolling";
@@ -172,7 +172,8 @@ export function leaseJob(
             const found = await checkPlan(draft, confirmed, request, io);
             const trial = await tryVerification(draft.planned, made.verification);
             refuseProblems(action.noun, [...found, ...trial.findings]).forEach((warning) => warn(warning));
-            const learned = { ...trial.stored, ...confirmed, ...(settledRuns && { settledRuns }) };
+            const { services: announced, lines = [] } = (draft.run && (await announcedServices(draft.run))) ?? {};
+            const learned = { ...trial.stored, ...confirmed, ...(settledRuns && { settledRuns }), announced };
             return {
                 ...opened,
                 context: { ...hosts.context, settings: storedSettings(draft, learned, io) },
@@ -181,7 +182,7 @@ export function leaseJob(
                 text: [made.text, ...(offered?.lines ?? [])].join("\n"),
                 disposable: offered?.entries,
                 heading: planHeading(action),
-                ...(await describeImpact(draft, found)),
+                ...(await describeImpact(draft, found, lines)),
             };
         },
     };
@@ -254,16 +255,16 @@ function storedSettings({ planned, run }: Draft, learned: Partial<RunSettings>, 
     return {
         ...settings,
         ...((settings.disposable ?? learned.confirmedLosses) && { operator: operatorAddress(environment) }),
-        announced: facts && announcedWorkloads(facts, planned.plan, consentOf(planned)),
         healthWarnings: facts?.health && healthWarnings(facts.health),
     };
 }
 
 /** What users will notice of the run, as it is printed below the plan. */
-async function describeImpact({ planned, run }: Draft, found: readonly Finding[]) {
+async function describeImpact({ planned, run }: Draft, found: readonly Finding[], services: readonly string[]) {
     const outages = run ? announcedOutages(run) : [];
-    if (!run?.drains) return planNotice(planned, outages, undefined, [], undefined);
-    return planNotice(planned, outages, run.facts, await servingPodLines(run), await plannedImpact(run, found));
+    if (!run?.drains) return planNotice(planned, outages, undefined, services, undefined);
+    const lines = [...(await servingPodLines(run)), ...services];
+    return planNotice(planned, outages, run.facts, lines, await plannedImpact(run, found));
 }
 
 /** The hosts that a new run relies on, and the workers that are down. */

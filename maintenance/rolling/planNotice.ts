@@ -14,14 +14,14 @@ export function planNotice(
     { inventory, settings, plan }: RollingContext & { readonly plan: Plan },
     downtime: readonly Outage[],
     facts: DisruptionFacts | undefined,
-    servingPods: readonly string[],
+    services: readonly string[],
     impact: readonly Impact[] | undefined,
 ): { readonly notice: string; readonly data: object } {
     const healthChecks = healthSummaries(facts?.health ?? []);
     const lines = [
         ...outageLines(downtime),
         ...(isSingleNode(inventory) ? [] : sigtermLines(plan, settings, facts)),
-        ...servingPods,
+        ...services,
         ...healthChecks.map(healthLine),
         impactText(impact ?? [], "What users will notice:", "--dry-run -o json"),
     ];

@@ -19,13 +19,13 @@ import { guardedPorts } from "./guardedPorts";
 import { withHooks } from "./hooks";
 import { mirroredJournal } from "../engine/journal/mirroredJournal";
 import { leaseRequest } from "../engine/lock/clusterLock";
-import { watchOutages } from "./outageWatch";
 import { withoutWorkers } from "./outOfService";
 import { type PlanStep, subjectOf, withLast } from "../engine/plan";
 import { type ActionWords } from "./planText";
 import type { MaintenanceCluster } from "../engine/session";
 import { readSettings, type RunSettings, writeSettings } from "../phases/runSettings";
 import { type ScheduledAction, SCHEDULER } from "./scheduler";
+import { outageJudge } from "./serviceOutages";
 import { settleAfter } from "./settle";
 import { STUCK_HOSTS } from "./stuckHosts";
 
@@ -46,7 +46,7 @@ export function rollingAction(
         journal: { write: writeSettings, read: readSettings },
         equip: withFenceAndMirror,
         verify: settleAfter,
-        watchOutages,
+        outageJudge,
         scheduler: SCHEDULER,
         stuckHosts: STUCK_HOSTS,
         summary(outcome) {

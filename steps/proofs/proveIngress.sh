@@ -6,12 +6,17 @@ prove() {
     choose "$@"
     for _ in $(seq "$answers"); do
         code=$(ask "$url" "$through")
+        # Only a route has a rate limit.
+        [ "$code" != 429 ] || continue
+        result="returns $code"
+        [ "$code" != 000 ] || result="gets no response"
         if [ -n "$expected" ]; then
             [ "$code" = "$expected" ] && continue
-            echo "failed $url through $through returns $code, through $reference $expected"
+            [ "$expected" = 429 ] && [ "$code" -ge 200 ] && [ "$code" -lt 404 ] && continue
+            echo "failed $url through $through $result, through $reference $expected"
         else
             [ "$code" -ge 100 ] && [ "$code" -lt 400 ] && continue
-            echo "failed $url through $through returns $code"
+            echo "failed $url through $through $result"
         fi
         return 0
     done

@@ -256,6 +256,12 @@ describe("personal kubeconfigs, on a real API server with quorate's audit policy
         assert.equal(await state(), before);
     });
 
+    it("shows a role on one line, whatever its name is", async () => {
+        await add("lee --role view");
+        await kubectl("create rolebinding odd -n shop --clusterrole=a\nquorate: --serviceaccount=quorate-users:lee");
+        assert.doesNotMatch((await quorate("users revoke lee")).err, /^quorate: in shop/m);
+    });
+
     it("shows and keeps a binding that another tool has created", async () => {
         await add("max --role view");
         await kubectl("create rolebinding extra -n shop --clusterrole=admin --serviceaccount=quorate-users:max");

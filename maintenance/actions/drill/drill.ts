@@ -18,7 +18,7 @@ import { firstRoute, type Repeatable } from "../../probe/applications";
 import { alertGates } from "./alertWatch";
 import { AT_ONCE, type Drill, DRILLS, type Scenario, scenarioOf } from "./drills";
 import { type DrillContext, gatherDrillFacts, trialSequence } from "./phases";
-import { lifetimeOf, placeFaults, targetsOf } from "./plan";
+import { hostsOf, lifetimeOf, placeFaults, targetsOf } from "./plan";
 import { drillBlockers, type DrillFacts } from "./targets";
 import type { Trial } from "./verdict";
 
@@ -193,15 +193,22 @@ function actionOf(trials: readonly Trial[]): Action<DrillContext> {
         sequences: Object.fromEntries(
             trials.map((trial) => [`${trial.scenario.name}/${trial.round}`, trialSequence(trial)]),
         ),
+        outageJudge: () => ({
+            causeOf: (_, { host = "" }) => (trials.some((trial) => isHitting(trial, host)) ? "announced" : undefined),
+        }),
         summary: (outcome) => (outcome.kind === "finished" ? "" : `${outcome.why}; the remaining drills were not run`),
     };
+}
+
+function isHitting({ faults, healthyAt }: Trial, host: string): boolean {
+    return healthyAt === undefined && hostsOf(faults).includes(host);
 }
 
 function planText({ seed, repeat, drills }: DrillPlan, { probeIngress, requireAlert }: DrillRequest): string {
     const rounds = repeat === 1 ? "" : `, ${repeat} times`;
     const quorum = "; THE API STOPS, AND A STACKED ETCD LOSES QUORUM";
     return [
-        `Would inject these faults, one at a time${rounds} (seed ${seed}). Requests may fail.`,
+        `Would inject these faults, one at a time${rounds} (seed ${seed}). Requests may fail, and Services may lose their pods.`,
         ...drills
             .filter(({ skipped }) => skipped === null)
             .map(
@@ -210,6 +217,6 @@ function planText({ seed, repeat, drills }: DrillPlan, { probeIngress, requireAl
             ),
         ...drills.flatMap(({ name, skipped }) => (skipped === null ? [] : [`Skipped: ${name} (${skipped})`])),
         ...(requireAlert ? [`Each fault lasts until a new alert fires, for at most ${requireAlert}.`] : []),
-        ...(probeIngress === undefined ? ["Only the API is measured; add an application with --probe-ingress."] : []),
+        ...(probeIngress === undefined ? ["Only the API gets requests; add an application with --probe-ingress."] : []),
     ].join("\n");
 }

@@ -44,31 +44,32 @@ export async function selectRoutes(api: ApiCaller, byObject: readonly DeclaredRo
     ranked.sort((left, right) => group(left.route) - group(right.route) || left.rank - right.rank);
     const different = new Map(ranked.map(({ route }) => [`${route.hostHeader ?? ""}${route.path}`, route]));
     const requests = [...different.values()].slice(0, MAX_ROUTES).map(async (route) => {
-        const path = await harmlessPath(api, route);
+        const path = (await harmlessPaths(api, route).next()).value;
         return path === undefined ? [] : [{ hostHeader: matchingName(route.hostHeader), path }];
     });
     return (await Promise.all(requests)).flat();
 }
 
 /**
- * A path of the route that is meant to be requested: `/`, or that of its backend's readiness probe. Any other may start
- * work. A probe's query may hold a secret, so such a probe does not count.
+ * The paths of a route that are meant to be requested: `/`, and that of its backend's readiness probe. Any other may
+ * start work. A probe's query may hold a secret, so such a probe does not count.
  */
-export async function harmlessPath(
+export async function* harmlessPaths(
     api: ApiCaller,
     route: Pick<DeclaredRoute, "path" | "service">,
-): Promise<string | undefined> {
+): AsyncGenerator<string, undefined> {
     const prefix = literalPath(route.path);
-    if (prefix === "/") return prefix;
+    if (prefix === "/") yield prefix;
     const [namespace, name] = route.service?.split("/") ?? [];
-    if (prefix === undefined || name === undefined) return undefined;
+    if (prefix === undefined || name === undefined) return;
     const reads = freshReads(api);
     const matchLabels = (await reads.read("v1/services", name, namespace))?.spec?.selector ?? {};
-    if (Object.keys(matchLabels).length === 0) return undefined;
+    if (Object.keys(matchLabels).length === 0) return;
     const [pod] = await reads.list("v1/pods", { namespace, labels: { matchLabels } });
-    return pod?.spec?.containers
+    const probed = pod?.spec?.containers
         .flatMap(({ readinessProbe }) => readinessProbe?.httpGet?.path ?? [])
-        .find((path) => literalPath(path) === path && isBelow(path, prefix));
+        .find((path) => path !== "/" && literalPath(path) === path && isBelow(path, prefix));
+    if (probed !== undefined) yield probed;
 }
 
 /** Whether a prefix matches a path, segment by segment. */

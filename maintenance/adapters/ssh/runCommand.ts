@@ -108,7 +108,9 @@ class Run {
             const onTimeout = () =>
                 reject(new RemoteError(host.name, `timed out after ${timeout} running: ${summary(command)}`));
             const lost = () =>
-                reject(new BrokenConnectionError(host.name, `the connection was lost during: ${summary(command)}`));
+                reject(
+                    new BrokenConnectionError(host.name, `the connection was lost while running ${summary(command)}`),
+                );
             const endTimeout = suspendSafeTimeout(onTimeout, timeout.milliseconds);
             this.session.exit.finally(endTimeout).then((code) => (code === undefined ? lost() : resolve(code)), reject);
         });
@@ -197,6 +199,7 @@ function commandResult(host: RemoteHost, { code, stdout, stderr }: ExecResult): 
 }
 
 function summary(command: string): string {
-    const firstLine = command.trim().split("\n", 1)[0] ?? "";
+    // A script's first line is a comment with its name.
+    const firstLine = (command.trim().split("\n", 1)[0] ?? "").replace(/^# quorate: /, "the script ");
     return firstLine.length > 80 ? `${firstLine.slice(0, 80)}...` : firstLine;
 }

@@ -79,6 +79,6 @@ function renewCommand(io: Io): Command {
     return command.action(async (_hosts: unknown, options: CertsRequest & RunOptions) => {
         const { renewCerts } = require("../session") as typeof import("../session");
         const { runRolling } = require("../unattended") as typeof import("../unattended");
-        io.exit(await runRolling({ name: "certs", reboots: false, run: renewCerts }, options, io));
+        io.exit(await runRolling({ name: "certs", reboots: false, renews: true, run: renewCerts }, options, io));
     });
 }

@@ -13,6 +13,7 @@ import { refuseUnwritable, replaceFile } from "../../base/replaceFile";
 import type { ProberResult, Session } from "../../engine/session";
 import { run } from "../../engine/run";
 import { parseProbeReport } from "../../probe/reportShape";
+import { NO_ROUTES } from "../../probe/routes/routeChoice";
 import type { Sample } from "../../probe/sample";
 import { availabilityPage } from "../../report/availabilityPage";
 import { dataText } from "../../report/dataText";
@@ -23,6 +24,7 @@ import { knownDrains, withoutDrained } from "../../rolling/drained";
 import { dataFormat } from "../options/commonOptions";
 import type { SessionOptions } from "../options/runOptions";
 import { startProber } from "../proberProcess";
+import { servicesOfRun } from "../routesOfRun";
 import { RELAYED, sessionOf, withCluster } from "../session";
 
 /** Options of `quorate drill`. */
@@ -59,11 +61,12 @@ export async function runDrill(names: readonly string[], options: DrillOptions, 
         let result: ProberResult | undefined;
         const session: Session = {
             ...sessionOf(options, io),
-            async startProber(folder, write) {
-                const prober = await startProber(folder, { ...options, ...PROBER }, write);
+            async startProber(folder, write, judge) {
+                const services = await servicesOfRun(cluster, NO_ROUTES, folder, judge);
+                const prober = await startProber(folder, { ...options, ...PROBER }, write, { services });
                 return {
-                    async stop() {
-                        const { report, unsaved } = await prober.stop();
+                    async stop(run) {
+                        const { report, unsaved } = await prober.stop(run);
                         return (result = { code: 0, summary: "", report, unsaved });
                     },
                 };
@@ -124,7 +127,8 @@ export async function concludeDrills(
     }
     const nextFault = (index: number) => trials.slice(index + 1).find((next) => next.injectedAt)?.injectedAt;
     const drills = trials.map((trial, index) => evaluateTrial(trial, samples, nextFault(index)));
-    const report = { ...head, passed: drills.every(({ verdict }) => ["passed", "skipped"].includes(verdict)), drills };
+    const passed = drills.every(({ verdict }) => ["passed", "skipped"].includes(verdict));
+    const report = { ...head, passed, drills, ...(measured?.services && { services: measured.services }) };
     show(report);
     if (measured === undefined) return report;
     replaceFile(file("drills.json"), dataText(report, "json"));

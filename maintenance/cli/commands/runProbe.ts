@@ -1,5 +1,5 @@
 import { randomInt } from "node:crypto";
-import { existsSync, mkdirSync, rmSync } from "node:fs";
+import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { ConfigError } from "../../../model/configError";
@@ -12,24 +12,27 @@ import type { Io } from "../../base/io";
 import { replaceFile } from "../../base/replaceFile";
 import { readTextFile } from "../../base/textFile";
 import { printable } from "../../base/printable";
-import { isRecovering } from "../../probe/announcedOutages";
+import { isRecovering } from "../../probe/excusedSpans";
 import type { Repeatable } from "../../probe/applications";
 import { readCaFile } from "../../probe/caFile";
 import { ingressTargets, type ProbePlan } from "../../probe/clusterTargets";
 import { type IngressRequests, type Method, readBody } from "../../probe/ingressRequests";
 import { BUDGET_QUERY, exceededSoFar } from "../../probe/interimBudget";
-import { followEvents, parseEvents } from "../../probe/maintenanceEvents";
+import { type DowntimeEvents, eventsText, followEvents, readEvents } from "../../probe/maintenanceEvents";
 import type { Measurement } from "../../probe/measurement";
 import { preciseNow } from "../../probe/preciseClock";
 import { probe } from "../../probe/probe";
 import { probeReport } from "../../probe/probeReport";
-import { PROBE_EXIT, type ProbeReport } from "../../probe/reportShape";
+import { PROBE_EXIT, type ProbeReport, probeReportSchema } from "../../probe/reportShape";
 import { COUNTS_REPORT, requestCounter } from "../../probe/requestCounts";
 import { chooseRoutes } from "../../probe/routes/chooseRoutes";
 import { openRouteReader } from "../../probe/routes/clusterRoutes";
 import { NO_ROUTES, type RouteChoice, routeChoiceSchema } from "../../probe/routes/routeChoice";
 import { openSampleLog } from "../../probe/sampleLog";
 import type { ServedStatuses } from "../../probe/servedStatuses";
+import { watchServices } from "../../probe/services/serviceWatch";
+import { phaseSpans } from "../../probe/spans";
+import { suspectPhases } from "../../probe/suspectPhases";
 import type { Target } from "../../probe/target";
 import { availabilityPage } from "../../report/availabilityPage";
 import { availabilityTable } from "../../report/availabilityTable";
@@ -92,10 +95,13 @@ async function measure(options: ProbeOptions, io: Io): Promise<ProbeReport> {
     if (out !== undefined) makeFolder(out);
     const stop = new AbortController();
     let lastCheck = (): Promise<void> => Promise.resolve();
-    if (options.untilInputEnds) onStdinClose(() => void lastCheck().finally(() => stop.abort()), io);
+    const input = options.untilInputEnds ? inputOfRun(io) : undefined;
+    if (input) void input.then(() => lastCheck()).finally(() => stop.abort());
     else io.onInterrupt?.(() => stop.abort());
+    const follow = followEvents(() => eventsText(events));
     const choice = given.choice ?? (await ownChoice(given, outputs, access));
     const log = openSampleLog(out === undefined ? undefined : join(out, "samples.ndjson"));
+    const own = access && !input ? await watchServices(access, outputs.inventory) : undefined;
     let failure: string | undefined;
     const measured = await probe({
         inventory: outputs.inventory,
@@ -110,13 +116,17 @@ async function measure(options: ProbeOptions, io: Io): Promise<ProbeReport> {
         log,
         stop: stop.signal,
         started(run, checkRoutes) {
-            if (options.untilInputEnds) lastCheck = reportToRun(run, checkRoutes, options, io);
+            if (options.untilInputEnds) lastCheck = reportToRun(run, checkRoutes, follow, options, io);
             io.stderr.write(`quorate: ${startLine(run.targets, options)}\n`);
         },
         warn: (line) => io.stderr.write(`quorate: warning: ${printable(line)}\n`),
-    }).finally(async () => (failure = await log.close()));
+        isTaken: (address) => isTaken(address, outputs, follow()),
+    }).finally(async () => (own?.stop.abort(), (failure = await log.close())));
+    const ofRun = probeReportSchema.pick({ run: true, services: true }).parse(JSON.parse((await input) || "{}"));
+    const services = ofRun.services ?? (await own?.report());
     const report = {
-        ...probeReport({ ...measured, events: parseEvents(eventsText(events)) }, budgetOf(options)),
+        ...probeReport({ ...measured, events: readEvents(events), services }, budgetOf(options)),
+        ...(ofRun.run && { run: ofRun.run }),
         ...(choice.unmeasured.length > 0 && { unmeasured: choice.unmeasured }),
         ...(failure !== undefined && { unsaved: `the samples in ${out} are incomplete (${failure})` }),
     };
@@ -129,14 +139,21 @@ async function ownChoice(plan: ProbePlan, { inventory }: StackOutputs, access?: 
     return chooseRoutes(inventory, openRouteReader(access, inventory), { named: [] });
 }
 
+/** Whether a phase is in progress on the node with this address, or has just ended there. */
+function isTaken(address: string, { inventory }: StackOutputs, { phases }: DowntimeEvents): boolean {
+    const [name, now] = [inventory.hosts.find((host) => host.address === address)?.name, preciseNow()];
+    const own = phases.filter(({ host }) => host === name);
+    return suspectPhases({ planned: now, end: now }, phaseSpans(own, now)).length > 0;
+}
+
 /**
- * Calls `end` when standard input closes, and ignores signals. A signal to the whole process group is meant for the
- * parent run, which keeps working for a while and must be measured to its end.
+ * What the run writes before it closes standard input: its name, and the report of its Services. Signals are ignored: one to the whole
+ * process group is meant for the run, which keeps working for a while and must be measured to its end.
  */
-function onStdinClose(end: () => void, io: Io): void {
-    void io.readStdin().then(end, end);
+function inputOfRun(io: Io): Promise<string> {
     const leaveIt = () => undefined;
     io.onInterrupt?.(leaveIt, leaveIt);
+    return io.readStdin().catch(() => "");
 }
 
 /**
@@ -147,10 +164,10 @@ function onStdinClose(end: () => void, io: Io): void {
 function reportToRun(
     run: Pick<Measurement, "targets" | "tally">,
     checkRoutes: () => Promise<void>,
+    events: () => DowntimeEvents,
     options: ProbeOptions,
     io: Io,
 ): () => Promise<void> {
-    const events = followEvents(() => eventsText(options.events));
     const count = requestCounter(run, options.budgetFailed, events);
     const reportCounts = () => io.stderr.write(`${COUNTS_REPORT.prefix} ${JSON.stringify(count())}\n`);
     setInterval(reportCounts, COUNTS_REPORT.everyMilliseconds).unref();
@@ -181,7 +198,7 @@ function planOf(options: ProbeOptions, { inventory }: StackOutputs): ProbePlan {
         apiRate: options.api ? options.apiRate : 0,
         backendRate: options.backendRate,
     };
-    if (ingressTargets(inventory, plan).length === 0 && !plan.choice?.routes.length && !options.api) {
+    if (ingressTargets(inventory, plan).length === 0 && !plan.choice && !options.api) {
         throw new ConfigError("command line", [
             {
                 path: "--ingress-url",
@@ -214,12 +231,6 @@ function startLine(targets: readonly Target[], { duration }: ProbeOptions): stri
     const rate = Math.round(targets.reduce((sum, target) => sum + target.rate, 0));
     const end = duration === undefined ? "until stopped (SIGINT or SIGTERM)" : `for ${duration}`;
     return `probing ${targets.length} targets, ${rate} requests per second, ${end}`;
-}
-
-/** Another process may still be writing the file, or may never have created it. */
-function eventsText(path: string | undefined): string {
-    if (path === undefined || !existsSync(path)) return "";
-    return readTextFile(path, { source: "--events", maxMiB: 256, lenient: true });
 }
 
 function makeFolder(path: string): void {

@@ -5,6 +5,7 @@ import { listUsers, roleOf, type User, type UserRole } from "../../adapters/user
 import { clusterEntry, personalKubeconfig } from "../../adapters/users/personalKubeconfig";
 import { revokeUser, type UserBindings } from "../../adapters/users/revokeUser";
 import { type Io, makeOutputPrivate } from "../../base/io";
+import { oneLine } from "../../base/printable";
 import { verbatim } from "../../base/verbatim";
 import { dataText } from "../../report/dataText";
 import { type Paint, paintFor } from "../../report/paint";
@@ -83,7 +84,7 @@ function warnOfExternal({ external }: UserBindings, effect: string, { stderr }: 
         const { name, namespace } = binding.metadata;
         const kind = namespace === undefined ? "ClusterRoleBinding" : "RoleBinding";
         stderr.write(
-            `quorate: warning: the ${kind} ${verbatim(name)}, which quorate does not manage, ${effect} the role ${roleText(roleOf(binding))}\n`,
+            `quorate: warning: the ${kind} ${verbatim(oneLine(name))}, which quorate does not manage, ${effect} the role ${roleText(roleOf(binding))}\n`,
         );
     }
 }
@@ -101,7 +102,7 @@ function userTable({ users }: UserList, paint: Paint): string {
 }
 
 function roleText({ role, namespace }: UserRole): string {
-    return `${role} in ${namespace ?? "all namespaces"}`;
+    return `${verbatim(oneLine(role))} in ${namespace ?? "all namespaces"}`;
 }
 
 function timeText(iso: string): string {

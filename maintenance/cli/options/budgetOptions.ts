@@ -21,7 +21,7 @@ export function budgetOptions(): Option[] {
         ),
         durationOption(
             "--budget-outage <duration>",
-            "longest time allowed from a failure to the next success, for each target",
+            "longest outage allowed, of each target and of a Service (default for a Service: none)",
         ),
         numberOption(
             "--min-rate <share>",

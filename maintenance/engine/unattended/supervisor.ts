@@ -7,11 +7,13 @@ import type { ClusterPorts } from "../../ports/clusterPorts";
 import {
     activePause,
     faultText,
+    isOfBudget,
     MAX_REASON,
     pauseText,
     type RunFault,
     type Schedule,
     type UnattendedState,
+    worseFault,
 } from "../../ports/unattended";
 import { queryEach } from "../../base/concurrently";
 import type { Journal } from "../journal/journal";
@@ -33,25 +35,31 @@ interface SupervisedRun {
 export class Supervisor {
     /** Shared by the rollback of the previous run and the new run, so that a signal stops both. */
     readonly stop = new StopRequest();
-    /** The fault of this or an earlier invocation. */
+    /** The fault of this or an earlier invocation, if it stops this timer. */
     fault: RunFault | undefined;
     private unpublished: RunFault | undefined;
     private run: (SupervisedRun & { readonly startedAt: string }) | undefined;
     private checked: readonly string[] = [];
 
-    /** @param schedule the timer's name, and whether it reboots every host that requires it */
+    /** @param schedule the timer's name, whether it reboots every host that requires it, and whether it renews certificates */
     constructor(
         private readonly ports: Pick<ClusterPorts, "unattended" | "hosts" | "clock">,
         readonly ownRuns: OwnRuns,
-        private readonly schedule: { readonly name: string; readonly reboots: boolean },
+        private readonly schedule: { readonly name: string; readonly reboots: boolean; readonly renews?: true },
         private readonly warn: (line: string) => void,
     ) {
-        this.fault = this.unpublished = ownRuns.pendingFault();
+        this.unpublished = ownRuns.pendingFault();
+        this.fault = this.stopping(this.unpublished);
     }
 
     /** Whether this invocation has started a new run. */
     get hasRun(): boolean {
         return this.run !== undefined;
+    }
+
+    /** The fault, unless this timer runs in spite of it. */
+    stopping(fault: RunFault | undefined): RunFault | undefined {
+        return this.schedule.renews && fault && isOfBudget(fault) ? undefined : fault;
     }
 
     /** Registers a new run. Call it before the run changes anything. */
@@ -73,7 +81,7 @@ export class Supervisor {
         try {
             await this.checkRebooted();
             const state = await this.reportWithRetries();
-            if (state.fault) return { kind: "refused", why: `unattended runs are ${faultText(state.fault)}` };
+            if (this.fault) return { kind: "refused", why: `unattended runs are ${faultText(this.fault)}` };
             const pause = activePause(state, this.ports.clock.now());
             return pause && { kind: "window-closed", why: `unattended runs are ${pauseText(pause)}` };
         } catch (error) {
@@ -90,12 +98,12 @@ export class Supervisor {
             const after = { ...before, seenAt, waitingSince: this.waitingSince(before), ...change(before) };
             return {
                 ...found,
-                fault: found.fault ?? this.unpublished,
+                fault: worseFault(found.fault, this.unpublished),
                 schedules: { ...found.schedules, [name]: after },
             };
         });
         if (this.unpublished) this.ownRuns.markPublished(this.unpublished);
-        [this.fault, this.unpublished] = [state.fault, undefined];
+        [this.fault, this.unpublished] = [this.stopping(state.fault), undefined];
         return state;
     }
 

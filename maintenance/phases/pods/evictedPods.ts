@@ -19,9 +19,9 @@ export function evictedBefore({ notes }: HostScope, only?: EvictionNote): readon
     return wanted.flatMap((note) => JSON.parse(notes.read(note) ?? "[]") as EvictedPod[]);
 }
 
-/** The pods that a journal note records as evicted; none for any other note. */
-export function evictedIn({ key, value }: { readonly key: string; readonly value: string }): readonly EvictedPod[] {
-    return NOTES.some((note) => note === key) ? (JSON.parse(value) as EvictedPod[]) : [];
+/** The pods that a journal note records as evicted or replaced first; none for any other note. */
+export function podsIn({ key, value }: { readonly key: string; readonly value: string }): readonly EvictedPod[] {
+    return [...NOTES, SURGED_NOTE].includes(key) ? (JSON.parse(value) as EvictedPod[]) : [];
 }
 
 /**

@@ -184,7 +184,7 @@ export class SigtermDelay {
             clock: ports.clock,
             observe,
             satisfied: (pods) => pods.length === 0,
-            describe: (pods) => `waiting for ${podNames(pods)} to terminate before the next eviction`,
+            describe: (pods) => `${podNames(pods)} must terminate before the next eviction`,
             report: (line) => progress.report(line),
         });
         for (const { uid } of timed) this.overdue.add(uid);
@@ -242,7 +242,7 @@ export class SigtermDelay {
         const { host, ports, progress } = this.scope;
         const { clock } = ports;
         await ports.kubelets.resume(host.name).catch((error: unknown) => {
-            progress.report(`waiting for the host to resume kubelet: ${unlessLockLost(error)}`);
+            progress.report(`the host has not resumed kubelet yet: ${unlessLockLost(error)}`);
             return clock.pause(Math.max(0, end - clock.monotonic()));
         });
         this.restUntil = clock.monotonic() + REST_MILLISECONDS;

@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import type { ApiCaller } from "../../adapters/kubernetes/client/apiCaller";
-import { harmlessPath, isBelow } from "../../adapters/proofs/ingressRoutes";
+import { harmlessPaths, isBelow } from "../../adapters/proofs/ingressRoutes";
 import { errorLine } from "../../base/errors";
 import { shortList } from "../../base/shortList";
 import { qualifiedName } from "../../drain/objects/podView";
@@ -9,10 +9,9 @@ import type { Application } from "../applications";
 import {
     candidatesOf,
     type ClusterRoutes,
-    namespaceOf,
-    namespacesOfUrl,
     readClusterRoutes,
     selectsPods,
+    servicesOfUrl,
     workloadBehind,
 } from "./clusterRoutes";
 import { EntryPoints } from "./entryPoints";
@@ -38,9 +37,10 @@ export async function chooseRoutes(
     { named, earlier }: RouteRequest,
 ): Promise<RouteChoice> {
     const cluster = await readClusterRoutes(api);
+    const entries = new EntryPoints(inventory, cluster.services);
     if (named.length > 0)
-        return { routes: [], unmeasured: [], namespacesOfUrls: named.map((each) => namespacesOfUrl(cluster, each)) };
-    const candidates = candidatesOf(cluster, new EntryPoints(inventory, cluster.services));
+        return { routes: [], unmeasured: [], behindUrls: named.map((each) => servicesOfUrl(cluster, entries, each)) };
+    const candidates = candidatesOf(cluster, entries);
     // A route that the run has broken does not respond, so a new choice would hide it.
     const kept = (earlier?.routes ?? []).filter(
         (route) => cluster.unread.length > 0 || candidates.some((candidate) => isSameRoute(candidate, route)),
@@ -63,24 +63,29 @@ export async function chooseRoutes(
 }
 
 function isSameRoute(candidate: Candidate, { service, hostHeader, path }: ChosenRoute): boolean {
-    return candidate.service === service && candidate.hostHeader === hostHeader && isBelow(path, candidate.path);
+    const isSameHost = candidate.entries.some((entry) => hostHeader === entry.hostHeader) && !candidate.hostHeader;
+    return (
+        candidate.service === service &&
+        (candidate.hostHeader === hostHeader || isSameHost) &&
+        isBelow(path, candidate.path)
+    );
 }
 
 /** `covered` has the Services whose workload is measured, and `failed` why a Service's first route is not. */
-async function search(api: ApiCaller, { routes: declared, services }: ClusterRoutes, candidates: readonly Candidate[]) {
-    const trials = new RouteTrials(declared.some(({ hostHeader }) => hostHeader === undefined));
+async function search(api: ApiCaller, { services }: ClusterRoutes, candidates: readonly Candidate[]) {
+    const trials = new RouteTrials();
     const objects = new Map(services.map((service) => [qualifiedName(service), service]));
     const tryOne = async (candidate: Candidate): Promise<ChosenRoute | string> => {
-        const { service, hostHeader } = candidate;
-        const path = await harmlessPath(api, candidate);
-        if (path === undefined) return "its route covers neither / nor the path of its readiness probe";
-        const trial = await trials.try({ ...candidate, path });
-        if ("why" in trial) return trial.why;
+        const { service } = candidate;
+        // First, because a request would wake an application that is scaled to zero.
         const workload = await workloadBehind(api, objects.get(service) ?? {}).catch(() => `Service ${service}`);
         if (workload === undefined) return "no ready pod";
-        const { secure, addresses, port, namespace = namespaceOf(service) } = trial.entry;
-        const namespaces = [...new Set([namespaceOf(service), namespace])];
-        return { workload, service, namespaces, secure, addresses, port, hostHeader, path, status: trial.status };
+        const trial = await trials.try(candidate, harmlessPaths(api, candidate));
+        if ("why" in trial) return trial.why;
+        const { entry, path, status } = trial;
+        const { secure, addresses, port, service: controller, isLocal } = entry;
+        const hostHeader = candidate.hostHeader ?? entry.hostHeader;
+        return { workload, service, controller, isLocal, secure, addresses, port, hostHeader, path, status };
     };
     const [routes, failed, covered] = [[] as ChosenRoute[], new Map<string, string>(), new Set<string>()];
     const end = performance.now() + SEARCH.time.milliseconds;

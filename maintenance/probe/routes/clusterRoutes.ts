@@ -16,6 +16,8 @@ import {
 } from "../../adapters/proofs/ingressRoutes";
 import { errorLine } from "../../base/errors";
 import type { Application } from "../applications";
+import { namespaceOf } from "../services/outages";
+import type { RouteServices } from "../target";
 import type { EntryPoints } from "./entryPoints";
 import type { Candidate } from "./tryRoute";
 
@@ -51,11 +53,6 @@ export async function readClusterRoutes(api: ApiCaller): Promise<ClusterRoutes> 
 /** Whether a Service leads to pods of this cluster. */
 export function selectsPods({ spec }: V1Service): boolean {
     return spec?.type !== "ExternalName" && Object.keys(spec?.selector ?? {}).length > 0;
-}
-
-/** The namespace of a Service with such a name. */
-export function namespaceOf(service: string): string {
-    return service.slice(0, service.indexOf("/"));
 }
 
 /**
@@ -101,14 +98,18 @@ export async function workloadBehind(api: ApiCaller, { metadata, spec }: V1Servi
     return ownerLabel({ namespace, owner: owner || `Pod/${pod.metadata?.name}` });
 }
 
-/** The namespace of the route that serves an application's URL, if any does. */
-export function namespacesOfUrl({ routes }: ClusterRoutes, { url, host }: Application): string[] {
-    if (!URL.canParse(url)) return [];
+/** The Services of the route that serves an application's URL; null if none does. */
+export function servicesOfUrl(
+    { routes }: ClusterRoutes,
+    entries: EntryPoints,
+    { url, host }: Application,
+): RouteServices | null {
+    if (!URL.canParse(url)) return null;
     const { hostname, pathname } = new URL(url);
     const name = host?.replace(/:\d+$/, "") ?? hostname;
-    return routes
+    const [route] = routes
         .filter(({ hostHeader, path }) => hostHeader === name && pathname.startsWith(literalPath(path) ?? path))
-        .sort((left, right) => right.path.length - left.path.length)
-        .slice(0, 1)
-        .flatMap(({ service }) => (service === undefined ? [] : namespaceOf(service)));
+        .sort((left, right) => right.path.length - left.path.length);
+    if (route?.service === undefined) return null;
+    return { service: route.service, controller: entries.ofRoute(route).find(({ service }) => service)?.service };
 }

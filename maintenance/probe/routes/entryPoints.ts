@@ -3,12 +3,20 @@ import type { V1Service, V1ServicePort } from "@kubernetes/client-node";
 import { type ClusterInventory, inventoryNodes } from "../../../model/inventory";
 import type { DeclaredRoute } from "../../adapters/proofs/ingressRoutes";
 import { vipOf } from "../../adapters/loadBalancers/design";
+import { qualifiedName } from "../../drain/objects/podView";
 import type { RouteAddress } from "./routeChoice";
 
 /** A port at which requests enter the cluster. */
-export interface EntryPoint extends Pick<RouteAddress, "secure" | "addresses" | "port"> {
-    /** That of the Service behind it, if one is known. */
-    readonly namespace?: string | undefined;
+export interface EntryPoint extends Pick<RouteAddress, "secure" | "addresses" | "port" | "hostHeader"> {
+    /** The Service behind it, as `namespace/name`, if one is known. */
+    readonly service?: string | undefined;
+    /** Only the nodes with a pod of that Service respond. */
+    readonly isLocal?: boolean;
+}
+
+/** A port of the load balancers, and the NodePorts to which it leads. */
+interface Frontend extends EntryPoint {
+    readonly backends: readonly { readonly nodePort: number; readonly hostHeader?: string | undefined }[];
 }
 
 /** When a node does not respond, a request is repeated at up to this many. */
@@ -30,7 +38,7 @@ export class EntryPoints {
     private readonly nodes: readonly string[];
     private readonly byAddress: ReadonlyMap<string, readonly { readonly service: V1Service }[]>;
     private readonly controllers: readonly V1Service[];
-    private readonly frontends: readonly (EntryPoint & { readonly nodePorts: readonly number[] })[];
+    private readonly frontends: readonly Frontend[];
 
     constructor(
         private readonly inventory: ClusterInventory,
@@ -47,9 +55,9 @@ export class EntryPoints {
         this.controllers = [...controllers].filter((each) => nodePortsOf(each).length > 0).slice(0, 3);
         this.frontends = this.readFrontends().map((frontend) => {
             const service = services.find((each) =>
-                nodePortsOf(each).some((port) => frontend.nodePorts.includes(port)),
+                frontend.backends.some(({ nodePort }) => nodePortsOf(each).includes(nodePort)),
             );
-            return { ...frontend, namespace: service?.metadata?.namespace };
+            return { ...frontend, service: service && qualifiedName(service) };
         });
     }
 
@@ -71,26 +79,30 @@ export class EntryPoints {
     ofService(service: V1Service): EntryPoint[] {
         if (isController(service)) return [];
         const own = nodePortsOf(service);
-        // A frontend with several backends chooses by rules that are unknown here.
-        const frontends = this.frontends.filter(
-            ({ nodePorts }) => nodePorts.length > 0 && nodePorts.every((port) => own.includes(port)),
-        );
+        const frontends = this.frontends.flatMap(({ backends, ...entry }): EntryPoint[] => {
+            const its = backends.filter(({ nodePort }) => own.includes(nodePort));
+            const name = its.find(({ hostHeader }) => hostHeader !== undefined)?.hostHeader;
+            // Without a host name, it is unknown by which rules a frontend chooses among several backends.
+            if (its.length === 0 || (name === undefined && its.length < backends.length)) return [];
+            return [{ ...entry, service: qualifiedName(service), hostHeader: name === "*" ? undefined : name }];
+        });
         return [...frontends, ...this.atAddress(service), ...this.atNodes(service)];
     }
 
     private atAddress(service: V1Service): EntryPoint[] {
-        const { namespace } = service.metadata ?? {};
+        const name = qualifiedName(service);
         return this.addressesOf(service)
             .slice(0, 1)
             .flatMap((ip) =>
-                this.webPorts(service).map(({ secure, port }) => ({ secure, addresses: [ip], port, namespace })),
+                this.webPorts(service).map(({ secure, port }) => ({ secure, addresses: [ip], port, service: name })),
             );
     }
 
     private atNodes(service: V1Service): EntryPoint[] {
         // With this policy, only a node that has a pod responds, and pods move during a run.
-        if (service.spec?.externalTrafficPolicy === "Local" && this.nodes.length > MAX_NODES) return [];
-        const shared = { addresses: this.nodes.slice(0, MAX_NODES), namespace: service.metadata?.namespace };
+        const isLocal = service.spec?.externalTrafficPolicy === "Local";
+        if (isLocal && this.nodes.length > MAX_NODES) return [];
+        const shared = { addresses: this.nodes.slice(0, MAX_NODES), service: qualifiedName(service), isLocal };
         return this.webPorts(service).flatMap(({ secure, nodePort: port }) =>
             port ? { ...shared, secure, port } : [],
         );
@@ -123,18 +135,22 @@ export class EntryPoints {
         return (balancer?.backends ?? []).filter(({ purpose, servers }) => purpose === "ingress" && servers.length > 0);
     }
 
-    private readFrontends(): (EntryPoint & { readonly nodePorts: readonly number[] })[] {
+    private readFrontends(): Frontend[] {
         const { endpoint, loadBalancers } = this.inventory;
         const addresses = [endpoint.address];
         // The configuration of an external load balancer is unknown.
         if (loadBalancers.length === 0 && vipOf(this.inventory) === undefined && !this.nodes.includes(endpoint.address))
-            return WEB_PORTS.map((port) => ({ secure: port === 443, addresses, port, nodePorts: [] }));
+            return WEB_PORTS.map((port) => ({ secure: port === 443, addresses, port, backends: [] }));
         return [...Map.groupBy(loadBalancers[0]?.frontends ?? [], ({ port }) => port)].flatMap(([port, frontends]) => {
             const backends = this.backends().filter(({ name }) => frontends.some(({ backend }) => backend === name));
             const [first] = backends.filter(({ unprobed }) => !unprobed || WEB_PORTS.includes(port));
             if (first === undefined) return [];
             const secure = port === 443 || (port !== 80 && first.protocol === "tcp");
-            return [{ secure, addresses, port, nodePorts: backends.flatMap(({ servers }) => servers[0]?.port ?? []) }];
+            const leadsTo = backends.map(({ servers, hostHeader }) => ({
+                nodePort: servers[0]?.port ?? 0,
+                hostHeader,
+            }));
+            return [{ secure, addresses, port, backends: leadsTo }];
         });
     }
 }

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { QUORATE_VERSION } from "../../../model/quorateVersion";
-import { servedStatuses } from "../servedStatuses";
+import { servedStatuses, TOO_MANY_REQUESTS } from "../servedStatuses";
 import { hostHeader, type HttpEndpoint, type HttpTarget } from "../target";
 
 const chosenRoute = z.object({
@@ -8,8 +8,10 @@ const chosenRoute = z.object({
     workload: z.string(),
     /** As `namespace/name`. */
     service: z.string(),
-    /** Those of its Service and of its ingress controller. */
-    namespaces: z.array(z.string()),
+    /** The Service of its ingress controller. */
+    controller: z.string().optional(),
+    /** It is measured at the nodes, of which only those with a pod respond. */
+    isLocal: z.boolean().optional(),
     secure: z.boolean(),
     /** One address of a load balancer, or several of nodes. */
     addresses: z.array(z.union([z.ipv4(), z.ipv6()])).min(1),
@@ -25,8 +27,8 @@ export const routeChoiceSchema = z.object({
     routes: z.array(chosenRoute),
     /** What is not measured, each with its reason. */
     unmeasured: z.array(z.string()),
-    /** For each application that the operator has named, the namespaces of the Services behind its URL. */
-    namespacesOfUrls: z.array(z.array(z.string())).optional(),
+    /** For each application that the operator has named, the Services behind its URL, if a route has them. */
+    behindUrls: z.array(chosenRoute.pick({ service: true, controller: true }).nullable()).optional(),
 });
 
 /** A route that responded steadily before the run. */
@@ -60,12 +62,13 @@ export function routeUrl(route: RouteAddress): string {
 
 /** One GET a second, each on a new connection. Nothing of a response is kept but its status. */
 export function routeTarget(route: ChosenRoute, index: number): HttpTarget {
-    const { workload, namespaces, addresses, status } = route;
+    const { workload, service, controller, isLocal, addresses, status } = route;
     return {
-        ...{ name: `route-${index + 1}/new`, kind: "ingress", url: routeUrl(route), workload, namespaces },
+        ...{ name: `route-${index + 1}/new`, kind: "ingress", url: routeUrl(route), workload, isLocal },
+        behind: { service, controller },
         ...{ connection: "new", channels: 1, rate: 1, counted: true, confidential: true },
         ...(addresses.length > 1 && { alternatives: addresses }),
-        served: servedStatuses(`2xx,${status}`),
+        served: servedStatuses(`2xx,${status},${TOO_MANY_REQUESTS}`),
         endpoint: routeEndpoint(route),
     };
 }
@@ -74,7 +77,7 @@ export function routeTarget(route: ChosenRoute, index: number): HttpTarget {
 export function choiceLines({ routes, unmeasured }: RouteChoice): string[] {
     return [
         ...routes.map(measuredLine),
-        ...(routes.length === 0 ? ["measures no application; name one with --probe-ingress URL"] : []),
+        ...(routes.length === 0 ? ["sends no request to an application; name one with --probe-ingress URL"] : []),
         ...unmeasured.map((text) => `does not measure ${text}`),
     ];
 }

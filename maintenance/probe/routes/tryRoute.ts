@@ -12,7 +12,8 @@ export interface Candidate extends Pick<RouteAddress, "hostHeader" | "path"> {
 }
 
 /** Where a route responds steadily, or why it is not measured. */
-export type Trial = { readonly entry: EntryPoint; readonly status: number } | { readonly why: string };
+export type Trial =
+    { readonly entry: EntryPoint; readonly path: string; readonly status: number } | { readonly why: string };
 
 /** A steady route returns the same status this many times in a row, each within the timeout. In milliseconds. */
 const STEADY = { responses: 5, pause: 150, timeout: 3000 };
@@ -20,50 +21,50 @@ const STEADY = { responses: 5, pause: 150, timeout: 3000 };
 const MAX_BYTES = 2 ** 20;
 /** A host name that no DNS zone has (RFC 6761), so no route matches it by accident. */
 const UNKNOWN_HOST = "nobody.quorate.invalid";
-/** Statuses that say that the request was wrong or too frequent, and nothing about the application. */
-const USELESS = [400, 408, 421, 429];
 
 /** Tries routes with real requests, and remembers how each entry point responds to an unknown host name. */
 export class RouteTrials {
-    private readonly callers = new Map<string, { readonly caller: Caller; unknown?: Promise<Exchange> }>();
+    private readonly callers = new Map<string, { readonly caller: Caller; unknown?: Promise<Exchange[]> }>();
 
-    /** @param hasCatchAll whether a route without a host name exists, which also serves unknown names */
-    constructor(private readonly hasCatchAll: boolean) {}
-
-    /** Never throws. */
-    async try(candidate: Candidate): Promise<Trial> {
-        const attempts = candidate.entries.map((entry) => ({ entry, result: this.firstResponse(candidate, entry) }));
-        const reasons: string[] = [];
-        for (const { entry, result } of attempts) {
-            const first = await result;
-            if (typeof first === "number") return this.steady(candidate, entry, first);
-            reasons.push(first);
+    /** Tries the next path only if the entry points answer for this one, but not as the application would. */
+    async try(route: Candidate, paths: AsyncIterable<string>): Promise<Trial> {
+        let why = "its route covers neither / nor the path of its readiness probe";
+        for await (const path of paths) {
+            const candidate = { ...route, path };
+            const attempts = route.entries.map((entry) => ({ entry, result: this.firstResponse(candidate, entry) }));
+            const reasons: string[] = [];
+            for (const { entry, result } of attempts) {
+                const first = await result;
+                if (typeof first === "number") return this.steady(candidate, entry, first);
+                reasons.push(first);
+            }
+            why = reasons.find((each) => /^HTTP 5/.test(each)) ?? reasons[0] ?? "no known entry point";
+            if (!reasons.some((each) => /^HTTP [234]/.test(each))) break;
         }
-        return { why: reasons.find((why) => /^HTTP 5/.test(why)) ?? reasons[0] ?? "no known entry point" };
+        return { why };
     }
 
     /** The application's status, or why the response is not one. */
     private async firstResponse(candidate: Candidate, entry: EntryPoint): Promise<number | string> {
         const { hostHeader } = candidate;
         const state = this.stateOf(entry);
-        const unknown =
-            hostHeader === undefined
-                ? undefined
-                : await (state.unknown ??= this.get({ hostHeader: UNKNOWN_HOST, path: "/" }, entry));
+        const unknowns = hostHeader === undefined ? [] : await (state.unknown ??= this.unknownHost(entry));
+        const [unknown] = unknowns;
         // A thousand routes behind a closed port must not each wait for it.
         if (unknown?.error && ["refused", "timeout", "unreachable"].includes(unknown.error))
             return `${entry.addresses[0]} port ${entry.port}: ${unknown.error}`;
         const response = await this.get(candidate, entry);
-        const { status, error, headers, body } = response;
-        if (status === null || error !== null || status < 200 || status >= 500 || USELESS.includes(status))
-            return outcomeOf(response);
+        const { status, error, headers } = response;
+        if (status === null || error !== null || status < 200 || status >= 500) return outcomeOf(response);
         if (Number(headers["content-length"]) > MAX_BYTES) return "its response is too large";
-        if (!entry.secure && isRedirectToTls(response, candidate)) return "only a redirect to HTTPS";
-        const isOwn =
-            status === 404
-                ? unknown?.status === 404 && body !== unknown.body
-                : status !== unknown?.status || this.hasCatchAll;
+        // An ingress controller sends a redirect, 401 or 403 by itself, also while the application is down.
+        const isOwn = status < 300 && differs(response, unknowns);
         return isOwn ? status : `HTTP ${status}, which may not come from the application`;
+    }
+
+    /** Two responses, because a catch-all route's body may change each time. */
+    private unknownHost(entry: EntryPoint): Promise<Exchange[]> {
+        return Promise.all([1, 2].map(() => this.get({ hostHeader: UNKNOWN_HOST, path: "/" }, entry)));
     }
 
     private async steady(candidate: Candidate, entry: EntryPoint, status: number): Promise<Trial> {
@@ -73,12 +74,12 @@ export class RouteTrials {
             if (next.error !== null || next.status !== status)
                 return { why: `HTTP ${status}, then ${outcomeOf(next)}` };
         }
-        return { entry, status };
+        return { entry, path: candidate.path, status };
     }
 
     private get({ hostHeader, path }: Pick<Candidate, "hostHeader" | "path">, entry: EntryPoint): Promise<Exchange> {
-        const request = { ...routeEndpoint({ ...entry, hostHeader, path }), method: "GET" } as const;
-        return this.stateOf(entry).caller.call(request, 0, STEADY.timeout);
+        const request = routeEndpoint({ ...entry, hostHeader: hostHeader ?? entry.hostHeader, path });
+        return this.stateOf(entry).caller.call({ ...request, method: "GET" }, 0, STEADY.timeout);
     }
 
     private stateOf({ secure, addresses, port }: EntryPoint) {
@@ -93,9 +94,10 @@ function outcomeOf({ status, error }: Exchange): string {
     return error ?? `HTTP ${status}`;
 }
 
-/** An ingress controller sends this redirect by itself, also while the application is down. */
-function isRedirectToTls({ headers: { location = "" } }: Exchange, { hostHeader, path }: Candidate): boolean {
-    if (!URL.canParse(location)) return false;
-    const { protocol, hostname, pathname } = new URL(location);
-    return protocol === "https:" && hostname === (hostHeader ?? hostname) && pathname === path;
+/** Whether a response differs from those for an unknown host name, in something that those have in common. */
+function differs(response: Exchange, [first, second]: readonly Exchange[]): boolean {
+    if (first === undefined || second === undefined) return true;
+    const traits = ({ status, headers, body }: Exchange) => [status, Object.keys(headers).sort().join(), body];
+    const [own, one, other] = [traits(response), traits(first), traits(second)];
+    return own.some((trait, index) => one[index] === other[index] && trait !== one[index]);
 }

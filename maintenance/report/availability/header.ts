@@ -1,4 +1,5 @@
 import type { ProbeReport } from "../../probe/reportShape";
+import { labelOf } from "../applicationWords";
 import { formatVerdict, isApiOnly, scopeLines, totals } from "../runVerdict";
 import { markup, nothing, type Markup } from "./markup";
 import { formatCount, formatLength, plural } from "./words";
@@ -14,7 +15,7 @@ export function header(report: ProbeReport): Markup {
     const { judged, failed } = totals(report);
     const tone = isApiOnly(report) && report.verdict === "within budget" ? "warn" : VERDICT_CLASSES[report.verdict];
     const reasons = [...scopeLines(report), ...report.invalid, ...report.exceeded];
-    return markup`<header><p class="cluster">Availability of cluster <b>${report.cluster}</b></p>
+    return markup`<header><p class="cluster">Availability of cluster <b>${report.cluster}</b>${report.run ? ` during ${report.run.command}, run ${report.run.id}` : ""}</p>
 <h1><span class="number">${formatCount(failed)}</span> of ${plural(judged, "request")} failed</h1>
 <p class="verdict ${tone}"><strong>${formatVerdict(report)}</strong> ${period(report)}</p>
 ${reasons.length === 0 ? nothing : markup`<ul class="reasons">${reasons.map((reason) => markup`<li>${reason}</li>`)}</ul>`}
@@ -42,12 +43,12 @@ function tiles(report: ProbeReport): Tile[] {
         {
             term: "Longest outage",
             value: outage === undefined || outage.longestOutage === 0 ? "none" : formatLength(outage.longestOutage),
-            note: outage === undefined || outage.longestOutage === 0 ? "at any target" : `at ${outage.name}`,
+            note: outage === undefined || outage.longestOutage === 0 ? "at any target" : `at ${labelOf(outage)}`,
         },
         {
             term: "99th percentile",
             value: slow === undefined ? "-" : formatLength(slow.latency.p99),
-            note: slow === undefined ? "" : `slowest target: ${slow.name}`,
+            note: slow === undefined ? "" : `slowest target: ${labelOf(slow)}`,
         },
         { term: "Requests a second", value: formatCount(Math.round(rate)), note: "open loop, at planned times" },
         {

@@ -97,7 +97,7 @@ th, td { text-align: left; padding: 6px 12px 6px 0; border-bottom: 1px solid var
 thead th { color: var(--faint); font-size: 12.5px; white-space: nowrap; }
 .n { text-align: right; }
 tbody th, td.n { white-space: nowrap; }
-.failing th, .failing td:nth-of-type(3) { color: var(--bad); font-weight: 650; }
+.failing th, .failing td:nth-of-type(4) { color: var(--bad); font-weight: 650; }
 .uncounted, .faint { color: var(--faint); }
 .more td { padding-top: 0; }
 tbody tr:has(+ .more) td { border-bottom: 0; }

@@ -1,5 +1,5 @@
 import type { ProbeReport, ReportedFailure } from "../../probe/reportShape";
-import { applicationLines, formatSessions } from "../applicationWords";
+import { applicationLines, formatSessions, labelOf } from "../applicationWords";
 import { statusCodesText } from "../statusCodesText";
 import { markup, nothing, type Markup } from "./markup";
 import { clockTime, formatCount, elapsed, formatLength, plural } from "./words";
@@ -20,7 +20,10 @@ const MAX_GAP_MS = 2000;
 
 /** The counted failures, grouped into bursts, each with the phase in which it happened. */
 export function failureTable(report: ProbeReport): Markup {
-    const counted = report.failures.filter((failure) => failure.counted);
+    const labels = new Map(report.targets.map((target) => [target.name, labelOf(target)]));
+    const counted = report.failures
+        .filter((failure) => failure.counted)
+        .map((failure) => ({ ...failure, target: labels.get(failure.target) ?? failure.target }));
     const rows = bursts(counted).map((burst) => burstRow(burst, report.start));
     const table = markup`<table><thead><tr><th scope="col">When</th><th scope="col" class="n">Failed</th><th scope="col">Over</th><th scope="col">Phase</th><th scope="col">Target</th><th scope="col">How</th></tr></thead>${rows}</table>`;
     return markup`<section aria-labelledby="failures"><h2 id="failures">Failures</h2>
@@ -101,7 +104,7 @@ export function targetTable({ targets }: ProbeReport): Markup {
             formatCount(target.notJudged),
         ].map((cell) => markup`<td class="n">${cell}</td>`);
         const cssClass = target.counted ? (target.failed > 0 ? "failing" : "") : "uncounted";
-        return markup`<tr class="${cssClass}"><th scope="row">${target.name}</th><td>${target.protocol}</td>${cells}<td>${statusCodesText(target)}</td></tr>`;
+        return markup`<tr class="${cssClass}"><th scope="row">${labelOf(target)}</th><td>${target.protocol}</td>${cells}<td>${statusCodesText(target)}</td></tr>`;
     });
     const notes = [...applicationLines(targets), formatSessions(targets) ?? []].flat();
     return markup`<section aria-labelledby="requests"><h2 id="requests">Requests</h2><div class="scroll"><table><thead><tr>${heads}<th scope="col">Status codes</th></tr></thead><tbody>${rows}</tbody></table></div>

@@ -55,7 +55,9 @@ export async function runsToSettle(run: PlannedRun): Promise<string[]> {
 
 /**
  * Whether the check applies: to a run that drains or upgrades a node, and to an unattended run that changes any host.
+ * No workload's fault may block a renewal of certificates, and other checks cover the hosts.
  */
-function applies({ plan, drains, isUnattended }: PlannedRun): boolean {
+function applies({ action, plan, drains, isUnattended }: PlannedRun): boolean {
+    if (action.name.startsWith("certs")) return false;
     return isUnattended ? plannedHosts(plan).length > 0 : drains && plannedNodes(plan).length > 0;
 }

@@ -1,6 +1,7 @@
 import { createServer } from "node:https";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { SliceApi } from "./sliceApi";
 import type { TestCa } from "../../fakes/testCertificates";
 
 /** An API server that can create, read, patch, watch and delete ConfigMaps. */
@@ -22,6 +23,8 @@ export class ApiState {
     readonly watches = new Set<ServerResponse>();
     /** The objects of other resources, such as `ingresses`. Listing any other resource is forbidden. */
     lists: Record<string, { metadata?: { namespace?: string; labels?: Record<string, string> } }[]> = {};
+    /** Forbidden until it has a slice. */
+    slices = new SliceApi();
     patches = 0;
     /** The name of the object that each numbered write went to. */
     readonly written = new Map<number, string>();
@@ -93,6 +96,7 @@ function serve(state: ApiState, request: IncomingMessage, response: ServerRespon
     const name = url.pathname.split("/")[6];
     const respond = (status: number, object: unknown) => void response.writeHead(status).end(JSON.stringify(object));
     if (url.pathname === "/readyz") return void response.end("ok");
+    if (url.pathname.endsWith("/endpointslices")) return state.slices.serve(url, response);
     if (url.pathname.includes("/services/"))
         return respond(
             200,

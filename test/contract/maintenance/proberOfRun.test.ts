@@ -72,17 +72,16 @@ describe("the prober of a run", function () {
     it("waits for a route to recover from an announced outage before it responds, and then excuses nothing", async () => {
         const { folder, outputs, web } = cluster;
         const given = { outputs, cwd: folder, json: false, timeout: Duration.seconds(10), probe: true };
-        const route = { workload: "Deployment shop/web", service: "shop/web", namespaces: ["shop"], status: 200 };
+        const route = { workload: "Deployment shop/web", service: "shop/web", status: 200 };
         const routes = [{ ...route, secure: false, addresses: ["127.0.0.1"], port: web.port, path: "/" }];
         const options = { ...given, maxStall: Duration.seconds(60), probeTimeout: Duration.seconds(60) };
         const prober = await startProber(folder, options, () => undefined, { choice: { routes, unmeasured: [] } });
-        const database = { namespace: "shop", owner: "StatefulSet/db", host: "w1", pod: "a" };
-        const record = (outage) =>
-            appendFileSync(
-                join(folder, "events.ndjson"),
-                `${JSON.stringify({ ...database, outage, time: Date.now() })}\n`,
-            );
-        ["expected", "down"].forEach(record);
+        const database = { service: "shop/db", cause: "announced", start: Date.now() };
+        const record = (state) => {
+            const outage = { ...database, state, milliseconds: Date.now() - database.start };
+            appendFileSync(join(folder, "events.ndjson"), `${JSON.stringify({ outage, time: Date.now() })}\n`);
+        };
+        record("down");
         web.handler = badGateway;
         assert.equal(await prober.exceededSoFar(), "");
         record("over");
@@ -91,7 +90,7 @@ describe("the prober of a run", function () {
         assert.equal(await prober.exceededSoFar(), "");
         web.handler = badGateway;
         assert.match(await prober.exceededSoFar(), /^\d+ failed requests \(\d+ to Deployment shop\/web at /);
-        assert.match((await prober.stop()).summary, /\nAnnounced outage: StatefulSet shop\/db was down for /);
+        assert.match((await prober.stop()).summary, /\(HTTP 502; \d+ expected\)/);
     });
 
     it("has its verdict although it cannot save its report", async () => {

@@ -260,6 +260,8 @@ describe("unattended runs", () => {
             await exits(75, ...PATCH);
             assert.deepEqual([cordonedNodes().length, outcomes()], [1, ["started", "refused 75 not measured"]]);
             assert.match(await status(), /upgrade is blocked since/);
+            await exits(0, "unpause");
+            assert.doesNotMatch(await status(), /upgrade is blocked since/);
             await exits(0, "abort");
             await exits(0, ...PATCH);
             assert.equal(await status(), "");
@@ -304,6 +306,8 @@ describe("unattended runs", () => {
                     cluster.operator = () => (pod.isBroken = total() > 0);
                     await exits(4, ...REBOOT, "--health-timeout", "10s");
                     await staysStopped(REBOOT);
+                    world.hosts.get("cp1").certificatesEnd = world.now + 24 * HOUR;
+                    await exits(0, "certs", "renew", "--unattended", "--dry-run");
                     cluster.operator = () => (pod.isBroken = false);
                     await exits(0, ...REBOOT);
                     assert.equal(total(), 2);
@@ -351,6 +355,15 @@ describe("unattended runs", () => {
             assert.match(await exits(4, ...REBOOT), /w1 still requires a reboot/);
             await staysStopped(REBOOT);
         });
+    });
+
+    it("renew certificates after an exceeded error budget, which still stops the others", async () => {
+        host.exceeded = () => (total() > 0 ? "3 failed requests; the error budget is 0" : "");
+        await exits(4, ...PATCH);
+        host.exceeded = () => "";
+        for (const each of world.hosts.values()) each.certificatesEnd = world.now + 24 * HOUR;
+        assert.match(await exits(0, "certs", "renew", "--unattended"), /is new/);
+        await exits(4, ...PATCH);
     });
 
     describe("and quorate pause", () => {

@@ -55,8 +55,8 @@ export async function ensureTraefikImage(): Promise<string> {
     return ensureImageArchive(IMAGE, layers);
 }
 
-// Without a request, they get almost no CPU time while other pods start, and time out whatever the drain does.
-const CONTAINER = {
+/** A container of that image. Without a request, it gets almost no CPU time while other pods start, and times out whatever the drain does. */
+export const IN_IMAGE = {
     image: IMAGE.reference,
     securityContext: { runAsUser: 65534 },
     resources: { requests: { cpu: "100m" } },
@@ -64,7 +64,7 @@ const CONTAINER = {
 
 /** In place of the ordinary application: nginx, behind Traefik on its NodePort. Neither has a preStop hook or a PDB. */
 export function nginxBehindTraefik(): object[] {
-    const nginx = { ...CONTAINER, args: ["/usr/sbin/nginx", "-e", "stderr"] };
+    const nginx = { ...IN_IMAGE, args: ["/usr/sbin/nginx", "-e", "stderr"] };
     return [
         // For any host, because HAProxy's health check sends none.
         ...ordinaryObjects({ ...ORDINARY, host: "" }, { container: nginx }),
@@ -89,7 +89,7 @@ export function traefikObjects(namespace: string, nodePort: number, flags: reado
     const resources = { requests: { cpu: "500m" } };
     const [, deployment, service] = ordinaryObjects(
         { namespace, name: "traefik", host: "" },
-        { replicas: 2, nodePort, container: { ...CONTAINER, args, readinessProbe, resources } },
+        { replicas: 2, nodePort, container: { ...IN_IMAGE, args, readinessProbe, resources } },
     );
     service.spec.externalTrafficPolicy = "Local";
     const rbac = { apiVersion: "rbac.authorization.k8s.io/v1", metadata: { name: "traefik" } };

@@ -2,6 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import { Duration } from "../../../../model/duration";
 import { InterruptedError } from "../../../base/errors";
 import { verifyLock } from "../../../base/lockGuard";
+import { oneLine } from "../../../base/printable";
 import { verbatim } from "../../../base/verbatim";
 import { type ApiCause, ApiError, NoAnswerError, SERVER_ERROR, UNAUTHORIZED } from "../../../ports/apiErrors";
 import { ApiConnections, type ApiRequest, type ApiResponse } from "./apiConnections";
@@ -194,7 +195,7 @@ function apiError({ status: code, body }: ApiResponse): ApiError {
     const causes = status?.details?.causes ?? [];
     return new ApiError(
         code,
-        verbatim(String(status?.message ?? text.trim().slice(0, 200))),
-        causes.map(({ reason = "", message = "", field = "" }) => ({ reason, message, field })),
+        verbatim(oneLine(String(status?.message ?? text.slice(0, 200))).trim()),
+        causes.map(({ reason = "", message = "", field = "" }) => ({ reason, message: oneLine(message), field })),
     );
 }

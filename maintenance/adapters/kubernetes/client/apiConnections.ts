@@ -1,5 +1,6 @@
 import { type IncomingHttpHeaders, request as requestPlainly } from "node:http";
 import { Agent, request as requestSafely } from "node:https";
+import { createInterface } from "node:readline";
 import { checkServerIdentity, type SecureContext } from "node:tls";
 import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
@@ -25,6 +26,9 @@ export interface ApiRequest {
     readonly body?: string | undefined;
     /** The body's type; JSON by default. */
     readonly contentType?: string | undefined;
+    /** For a watch: receives each line of a successful response as it arrives. The body is then empty. */
+    readonly onLine?: (line: string) => void;
+    readonly signal?: AbortSignal | undefined;
 }
 
 /** A response of any status, with its body decompressed. */
@@ -72,20 +76,26 @@ export class ApiConnections {
 
     private exchange(request: ApiRequest, { server, credentials, isShared, limit }: Attempt): Promise<ApiResponse> {
         const { method, path, query = {}, accept = "application/json", contentType = "application/json" } = request;
+        const { onLine, signal } = request;
         const url = new URL(server.replace(/\/+$/, "") + path);
         for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
         const body = request.body === undefined ? undefined : Buffer.from(request.body);
         const headers = {
             ...credentials.headers,
             accept,
-            "accept-encoding": "gzip",
+            "accept-encoding": onLine ? "identity" : "gzip",
             "user-agent": USER_AGENT,
             ...(body && { "content-type": contentType, "content-length": body.length }),
         };
         const outgoing =
             url.protocol === "https:"
-                ? requestSafely(url, { method, headers, agent: this.agent(credentials.secureContext, isShared) })
-                : requestPlainly(url, { method, headers, agent: false });
+                ? requestSafely(url, {
+                      method,
+                      headers,
+                      signal,
+                      agent: this.agent(credentials.secureContext, isShared),
+                  })
+                : requestPlainly(url, { method, headers, signal, agent: false });
         let timer: NodeJS.Timeout | undefined;
         return new Promise<ApiResponse>((resolve, reject) => {
             timer = setTimeout(() => {
@@ -95,9 +105,12 @@ export class ApiConnections {
             outgoing.on("response", (response) => {
                 const chunks: Buffer[] = [];
                 const { statusCode: status = 0 } = response;
-                response.on("data", (chunk: Buffer) => chunks.push(chunk));
-                response.on("error", reject);
-                response.on("end", () => resolve({ status, headers: response.headers, body: Buffer.concat(chunks) }));
+                const read = async (): Promise<ApiResponse> => {
+                    if (onLine && status === 200) for await (const line of createInterface(response)) onLine(line);
+                    else for await (const chunk of response) chunks.push(chunk as Buffer);
+                    return { status, headers: response.headers, body: Buffer.concat(chunks) };
+                };
+                read().then(resolve, (error: Error) => (reject(error), outgoing.destroy()));
             });
             outgoing.on("error", reject).end(body);
         }).finally(() => clearTimeout(timer));

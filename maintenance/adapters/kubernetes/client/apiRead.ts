@@ -4,7 +4,7 @@ import type { ApiRequest } from "./apiConnections";
 import { stringifyExact } from "./exactJson";
 
 /** A GET request. */
-export type GetRequest = Pick<ApiRequest, "path" | "query" | "accept">;
+export type GetRequest = Pick<ApiRequest, "path" | "query" | "accept" | "signal">;
 
 /** A request that creates, changes or deletes an object. */
 interface WriteRequest {

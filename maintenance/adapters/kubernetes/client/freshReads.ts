@@ -44,8 +44,8 @@ function pathOf(resource: keyof Resources, namespace: string | undefined): strin
 
 /** Objects per page, as in client-go (tools/pager). */
 const PAGE = 500;
-/** 410 Gone: the continue token has expired. */
-const EXPIRED = 410;
+/** 410 Gone: a continue token or a resource version has expired. */
+export const EXPIRED = 410;
 
 /** One response to a list request. */
 interface Page<T> {

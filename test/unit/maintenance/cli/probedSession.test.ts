@@ -17,20 +17,8 @@ describe("the prober of a run", () => {
         assert.deepEqual([typeof startProber, err], ["function", ""]);
     });
 
-    it("does not start behind a jump host, and reports why", async () => {
-        const { startProber, whyUnmeasured, err } = await session(true);
-        assert.equal(await startProber("/nonexistent", () => undefined), undefined);
-        assert.ok(err.includes(`will not be measured: ${whyUnmeasured}`), err);
-    });
-
-    it("does not start if the jump host is detected only once the API is back", async () => {
-        const { io, printed } = fakeIo();
-        let isBack = false;
-        const { startProber } = await probedSession({ isApiRelayed: async () => isBack }, { probe: true }, io);
-        isBack = true;
-        for (let host = 0; host < 2; host++)
-            assert.equal(await startProber("/nonexistent", () => undefined), undefined);
-        assert.equal(printed().err.match(/will not be measured/g).length, 1);
+    it("says that it cannot measure the API behind a jump host", async () => {
+        assert.match((await session(true)).err, /API availability will not be measured: .* only through SSH/);
     });
 
     it("still measures an application there, and claims nothing about the API", async () => {

@@ -101,7 +101,7 @@ describe("personal kubeconfigs", function () {
     it("that were revoked are named in the plan of a restore", () => {
         const snapshot = { name: "s", takenAt: new Date().toISOString(), database: { revision: 1 } };
         const text = restorePlanText({ snapshot, hosts: ["cp1"], objects: [] }, new Date());
-        assert.match(text, /revoked since then work again.*`quorate users list`/);
+        assert.match(text, /stay revoked, unless the API is down/);
     });
 
     it("are refused by a run that could outlast them", async () => {

@@ -34,6 +34,17 @@ const reboot = {
 };
 
 describe("the availability page", () => {
+    it("names the run and the application, and marks the failed requests", () => {
+        const run = { id: "20270109-1200", command: "reboot" };
+        const report = reportOf(failing);
+        const targets = report.targets.map((each) => ({ ...each, workload: "Deployment shop/web" }));
+        const page = availabilityPage({ ...report, run, targets });
+        assert.match(page, /during reboot, run 20270109-1200/);
+        assert.match(page, /<tr class="failing"><th scope="row">[^<]*shop\/web/);
+        const heads = [...page.slice(page.indexOf('id="requests"')).matchAll(/<th scope="col"[^>]*>([^<]*)/g)];
+        assert.equal(heads[Number(/\.failing td:nth-of-type\((\d)\)/.exec(page)[1])][1], "Failed");
+    });
+
     it("shows the run's verdict", () => {
         assert.match(pageOf(every(100)), /<span class="number">0<\/span> of 100 requests failed/);
         assert.match(pageOf(every(100)), /class="verdict good"><strong>within budget/);

@@ -19,7 +19,7 @@ describe("the verdict of a run", () => {
         assert.deepEqual(runVerdict({ ...GOOD, targets }).split("\n"), [
             "Application: 0 of 200 requests failed (GET, POST over HTTP/1.1)",
             "Kubernetes API: 0 of 7 requests failed (reads, writes, a watch)",
-            "Measured both for 10 s: within budget",
+            "Measured the application and the API for 10 s: within budget",
         ]);
     });
 
@@ -48,7 +48,7 @@ describe("the verdict of a run", () => {
         const report = { ...GOOD, targets: [API], unmeasured: ["Service shop/web (HTTP 503)"] };
         assert.match(
             runVerdict(report),
-            /^Applications: not measured.*\n {2}not measured: Service shop\/web \(HTTP 503\)\n/,
+            /^Applications: no request was sent.*\n {2}not measured: Service shop\/web \(HTTP 503\)\n/,
         );
         for (const text of [runVerdict(report), availabilityTable(report, noColours), availabilityPage(report)]) {
             assert.match(text, /applications not measured; the API is within budget/);
@@ -56,24 +56,25 @@ describe("the verdict of a run", () => {
         }
     });
 
-    it("lists the outages that have not ended, then the longest, and counts the rest", () => {
+    it("lists the outages that exceed the budget, then the longest, and counts the rest", () => {
         const over = Array.from({ length: 12 }, (_, index) => ({
-            workload: `StatefulSet a/db${index}`,
+            service: `a/db${index}`,
+            cause: "announced",
             host: "w1",
             milliseconds: 1000 * (index + 1),
             state: "over",
         }));
-        const announcedOutages = [
-            ...over,
-            { workload: "StatefulSet a/slow", host: "w2", milliseconds: 500, state: "down" },
-        ];
-        const lines = runVerdict({ ...GOOD, announcedOutages }).split("\n");
-        assert.deepEqual(lines.slice(1, 3), [
-            "Announced outage: StatefulSet a/slow is still down after 500 ms (evicted from w2)",
-            "Announced outage: StatefulSet a/db11 was down for 12 s (evicted from w1)",
+        const outages = [...over, { ...over[0], service: "a/slow", host: "w2", state: "overdue" }];
+        const services = { watched: 40, outages, gaps: [{ at: 0, milliseconds: 12_000 }] };
+        const lines = runVerdict({ ...GOOD, services }).split("\n");
+        assert.deepEqual(lines.slice(1, 4), [
+            "Services: 40 watched; 13 lost their last ready pod",
+            "  a/slow is still down after 1.0 s (announced, on w2)",
+            "  a/db11 was down for 12 s (announced, on w1)",
         ]);
-        assert.equal(lines[11], "Announced outages: 3 more in report.json");
-        assert.match(lines.at(-1), /within budget, apart from the announced downtime$/);
+        assert.deepEqual(lines.slice(12, 14), ["  3 more in report.json", "  not watched for 12 s, in 1 gap"]);
+        assert.match(lines.at(-1), /application and 40 Services .*within budget, apart from the announced downtime$/);
+        assert.match(availabilityPage({ ...GOOD, services }), /a\/slow is still down/);
     });
 
     it("has details in standard terms", () => {

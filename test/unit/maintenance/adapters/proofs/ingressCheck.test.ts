@@ -49,6 +49,13 @@ describe("the ingress check of a host, without a given route @slow", () => {
         );
     });
 
+    it("takes a 429 of either host as the route's rate limit", async () => {
+        const limited: Routes = (_, path) => (path === "/api" ? 429 : 404);
+        assert.ok((await startProxies({ cp1: LOADED, cp2: limited }).verify(WEB)).passed);
+        assert.ok((await startProxies({ cp1: limited, cp2: LOADED }).verify(WEB)).passed);
+        assert.ok(!(await startProxies({ cp1: limited, cp2: EMPTY }).verify(WEB)).passed);
+    });
+
     it("reports each port that fails, so that a dead one does not hide another", async () => {
         const backendOf = async (cp1: Routes, cp2: Routes) =>
             (await startProxies({ cp1, cp2 }).inventory()).loadBalancers[0].backends[0];

@@ -308,7 +308,7 @@ describe("the SSH port", () => {
     it("reports a connection that broke during a command", async () => {
         await assert.rejects(open().exec(server.asHost("cp1"), "break"), (error: Error) => {
             assert.ok(error instanceof BrokenConnectionError);
-            assert.equal(error.message, "cp1: the connection was lost during: break");
+            assert.equal(error.message, "cp1: the connection was lost while running break");
             return true;
         });
     });

@@ -9,10 +9,10 @@ import { testCa } from "../../../../../fakes/testCertificates";
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 
 describe("a kubeconfig that the API refuses", () => {
-    const refusalOf = async (notAfter: Date) => {
+    const refusalOf = async (notAfter: Date, message = "Unauthorized") => {
         const ca = testCa();
         const path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/quorate-maintenance";
-        const server = await startApiServer(ca, { [path]: { status: 401, body: { message: "Unauthorized" } } });
+        const server = await startApiServer(ca, { [path]: { status: 401, body: { message } } });
         const { cert, key } = ca.issue("127.0.0.1", notAfter);
         const text = JSON.stringify({
             clusters: [{ name: "c", cluster: { server: server.url, "certificate-authority-data": base64(ca.pem) } }],
@@ -36,6 +36,10 @@ describe("a kubeconfig that the API refuses", () => {
             await refusalOf(new Date("2026-01-02T00:00:00Z")),
             /401: Unauthorized; the certificate in your kubeconfig expired on 2026-01-02: run `pulumi up`/,
         );
+    });
+
+    it("is reported on one line, whatever the server's message is", async () => {
+        assert.match(await refusalOf(new Date(Date.now() + 3_600_000), "no\nquorate: done"), /^.*no.+quorate: done$/);
     });
 
     it("is only reported as refused while its certificate is valid", async () => {

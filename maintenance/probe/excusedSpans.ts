@@ -1,0 +1,49 @@
+import type { Span } from "./impact";
+import type { Measurement } from "./measurement";
+import { latestOutages, namespaceOf, type ServiceOutage } from "./services/outages";
+import type { Target } from "./target";
+import { RECOVERY } from "./targetTally";
+
+/** Requests can fail for this many milliseconds before an EndpointSlice shows why. */
+const LAG = 2000;
+
+/** By target, when the outages of Services excuse its failures. */
+export function excusedSpans(
+    { targets, tally }: Pick<Measurement, "targets" | "tally">,
+    records: readonly ServiceOutage[] | undefined,
+): ReadonlyMap<string, readonly Span[]> {
+    const outages = latestOutages(records);
+    const spanOf = (name: string, { start, milliseconds, state }: ServiceOutage): Span => {
+        if (state !== "over") return { start: start - LAG, end: Infinity };
+        const over = start + milliseconds;
+        const success = tally
+            .of(name)
+            .samples.reduce(
+                (first, { ok, planned }) => (ok && planned >= over ? Math.min(first, planned) : first),
+                Infinity,
+            );
+        return { start: start - LAG, end: Math.min(success + RECOVERY.afterSuccess, over + RECOVERY.atMost) };
+    };
+    return new Map(
+        targets.map((target) => [
+            target.name,
+            outages.filter((outage) => excuses(outage, target)).map((outage) => spanOf(target.name, outage)),
+        ]),
+    );
+}
+
+/** An announced outage covers its whole namespace, because an application fails with its database. */
+function excuses({ service, cause }: ServiceOutage, { behind }: Target): boolean {
+    if (behind === undefined) return false;
+    if (service === behind.service || service === behind.controller) return ["announced", "removed"].includes(cause);
+    return cause === "announced" && namespaceOf(service) === namespaceOf(behind.service);
+}
+
+/** Whether an outage is over, but still excuses failures, so that it is too early to say that all is well. */
+export function isRecovering(
+    run: Pick<Measurement, "targets" | "tally">,
+    records: readonly ServiceOutage[] | undefined,
+    now: number,
+): boolean {
+    return [...excusedSpans(run, records).values()].flat().some(({ end }) => end > now && end < Infinity);
+}
