@@ -118,11 +118,10 @@ function entryOf(name: string, configuration: RuleConfiguration): RuleEntry {
 }
 
 function explain(explained: Map<string, Set<GraphResource>>, check: string, findings: readonly Finding[]): void {
-    const known = explained.get(check) ?? new Set();
+    const known = explained.getOrInsert(check, new Set());
     // Many PDBs can share one list.
     for (const list of new Set(findings.map(({ resource, explains }) => explains ?? [resource])))
         for (const resource of list) known.add(resource);
-    explained.set(check, known);
 }
 
 /** One finding for each object, volume and fix. */

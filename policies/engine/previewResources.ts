@@ -25,8 +25,7 @@ export class PreviewResources {
     async read({ urn, type, name, props, opts }: PolicyArgs): Promise<GraphResource> {
         const known = this.inputs.get(urn) ?? props;
         const isUnknown = isObject(type) && Object.keys(known).length === 0;
-        const converted = this.converted.get(known) ?? plainProperties(known);
-        this.converted.set(known, converted);
+        const converted = this.converted.getOrInsertComputed(known, plainProperties);
         const properties: Value = isUnknown ? UNKNOWN : await converted;
         const deleteBeforeReplace = opts.deleteBeforeReplace === true;
         return { urn, type, name, properties, protect: opts.protect, deleteBeforeReplace };

@@ -73,13 +73,6 @@ export function both(one: Match, other: Match): Match {
     return one === "yes" && other === "yes" ? "yes" : "maybe";
 }
 
-/** The first few of many matches. */
-export function firstOf<T>(all: Iterable<T>, most: number): T[] {
-    const first: T[] = [];
-    for (const one of all) if (first.push(one) >= most) break;
-    return first;
-}
-
 /** Matches every selector against every target. A target may be listed several times, with different labels. */
 export function relate<S, T>(
     selectors: readonly (readonly [S, readonly Requirement[]])[],
@@ -115,17 +108,15 @@ interface Alike<Member, Shape, Other> {
 function grouped<Member, Shape, Other>(all: readonly (readonly [Member, Shape])[]): Alike<Member, Shape, Other>[] {
     const groups = new Map<string, Alike<Member, Shape, Other>>();
     for (const [member, shape] of all) {
-        const key = JSON.stringify(shape);
-        const alike = groups.get(key) ?? { shape, members: [], group: new Group<Other>() };
+        const alike = groups.getOrInsert(JSON.stringify(shape), { shape, members: [], group: new Group<Other>() });
         alike.members.push(member);
-        groups.set(key, alike);
     }
     return [...groups.values()];
 }
 
 function lookupOf<Member, Other>(all: readonly Alike<Member, unknown, Other>[]): (member: Member) => Matches<Other> {
     const byMember = new Map<Member, Group<Other>[]>();
-    for (const { members, group } of all) for (const member of members) append(byMember, member, group);
+    for (const { members, group } of all) for (const member of members) byMember.getOrInsert(member, []).push(group);
     return (member) => {
         const groups = byMember.get(member) ?? [];
         if (groups.length === 1 && groups[0] !== undefined) return groups[0];
@@ -138,19 +129,15 @@ function lookupOf<Member, Other>(all: readonly Alike<Member, unknown, Other>[]):
     };
 }
 
-function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
-    if (lists.get(key)?.push(value) === undefined) lists.set(key, [value]);
-}
-
 /** Returns the targets that may meet a selector's rarest requirement. */
 function indexOf<T extends { readonly shape: Target }>(all: readonly T[]): (of: readonly Requirement[]) => Iterable<T> {
     const index = new Map<string, T[]>();
     for (const target of all) {
         const { labels, fixed } = target.shape;
-        if (labels === UNKNOWN) append(index, "", target);
+        if (labels === UNKNOWN) index.getOrInsert("", []).push(target);
         for (const [key, value] of [...fields(labels), ...fields(fixed)]) {
-            append(index, key, target);
-            append(index, entryOf(key, value), target);
+            index.getOrInsert(key, []).push(target);
+            index.getOrInsert(entryOf(key, value), []).push(target);
         }
     }
     const listsOf = ({ key, operator, values }: Requirement): T[][] | undefined => {

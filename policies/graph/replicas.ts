@@ -88,11 +88,7 @@ export interface Selected {
 /** Returns a function that adds up the replicas of a selector's matches, once for equal selectors. */
 export function replicaTotals(): (matches: Matches<Counted>) => Selected {
     const known = new Map<Matches<Counted>, Selected>();
-    return (matches) => {
-        const selected = known.get(matches) ?? selectedOf(matches.sure);
-        known.set(matches, selected);
-        return selected;
-    };
+    return (matches) => known.getOrInsertComputed(matches, ({ sure }) => selectedOf(sure));
 }
 
 function selectedOf(all: Iterable<Counted>): Selected {

@@ -15,7 +15,6 @@ export const apiReadiness = resourceRule({
     advice: "Write option httpchk GET /readyz and default-server check check-ssl verify none in the backend.",
     level: "mandatory",
     severity: "high",
-    settings: {},
     concerns: sendsText,
     reads: sentValues,
     check: (resource) =>

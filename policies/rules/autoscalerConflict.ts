@@ -31,7 +31,6 @@ export const autoscalerConflict = stackRule({
     advice: 'Leave that resource out of controlledResources, set updateMode: "Off", or scale on another metric.',
     level: "advisory",
     severity: "medium",
-    settings: {},
     consequence: { effect: "risk", heading: "Has two autoscalers that work against each other" },
     concerns: (resource) => isVertical(resource) || isAutoscaler(resource) || isReplicated(resource),
     check: (resources) => {

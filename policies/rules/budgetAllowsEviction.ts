@@ -24,7 +24,6 @@ export const budgetAllowsEviction = stackRule({
     advice: "Write maxUnavailable: 1, or a minAvailable below the minimum number of replicas.",
     level: "mandatory",
     severity: "high",
-    settings: {},
     supersedes: "blocking-budget",
     consequence: { effect: "blocks-drain", heading: "Blocks a drain" },
     concerns: (resource) => isBudget(resource) || replacesPods(resource) || mayScale(resource),
@@ -39,9 +38,8 @@ export const budgetAllowsEviction = stackRule({
         return budgets.flatMap((budget) => {
             const matches = selections.targetsOf(budget);
             const [selected, count] = [totalOf(matches), copies.get(copyKey(budget))?.length ?? 1];
-            const byCount = summaries.get(selected) ?? new Map<number, Summary>();
-            const summary = byCount.get(count) ?? summaryOf(selected, count, isLive);
-            summaries.set(selected, byCount.set(count, summary));
+            const byCount = summaries.getOrInsert(selected, new Map());
+            const summary = byCount.getOrInsertComputed(count, () => summaryOf(selected, count, isLive));
             const allowance = allowanceOf(budget);
             if (allowsNoEviction(allowance)) return blocked(budget, summary, "");
             const { least } = summary;

@@ -1,4 +1,3 @@
-import { firstOf } from "../graph/matching";
 import { type GraphResource, kindOf, nameOf, unknownIn } from "../graph/resource";
 import { isBudget, selectionsOf } from "../graph/selectors";
 import { UNKNOWN } from "../graph/value";
@@ -18,7 +17,6 @@ export const budgetOverlap = stackRule({
     advice: "Keep one PodDisruptionBudget for each workload and make the selectors narrower.",
     level: "mandatory",
     severity: "high",
-    settings: {},
     supersedes: "blocking-budget",
     consequence: { effect: "blocks-drain", heading: "Blocks a drain" },
     concerns: (resource) => isBudget(resource) || (makesPods(resource) && kindOf(resource) !== "DaemonSet"),
@@ -27,7 +25,7 @@ export const budgetOverlap = stackRule({
         const selections = selectionsOf(distinct(resources.filter(isBudget)), workloads);
         return workloads.flatMap((workload) => {
             const { sure, maybe } = selections.selectorsOf(workload);
-            const [first, second, ...more] = firstOf(sure, NAMED);
+            const [first, second, ...more] = Iterator.from(sure).take(NAMED);
             if (first === undefined || second === undefined)
                 return skipIf(workload.resource, maybe && unknownIn(maybe));
             if (workload.namespace === UNKNOWN) return skipIf(workload.resource, UNKNOWN_VALUES);

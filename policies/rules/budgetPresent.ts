@@ -1,5 +1,4 @@
 import { allowanceOf, evictable } from "../graph/budgets";
-import { firstOf } from "../graph/matching";
 import { type Counted, countedOf, mayScale } from "../graph/replicas";
 import { type GraphResource, nameOf, unknownIn } from "../graph/resource";
 import { isBudget, partialSelectionsOf, selectionsOf } from "../graph/selectors";
@@ -21,7 +20,6 @@ export const budgetPresent = stackRule({
     advice: "Add a PodDisruptionBudget with maxUnavailable: 1 and the workload's labels.",
     level: "advisory",
     severity: "medium",
-    settings: {},
     consequence: { effect: "risk", heading: "A drain can evict all replicas at once" },
     concerns: (resource) => replacesPods(resource) || isBudget(resource) || mayScale(resource),
     check: (resources) => {
@@ -33,7 +31,7 @@ export const budgetPresent = stackRule({
             const replicas = Math.max(least ?? 2, resource.live?.readyReplicas ?? 0);
             if (replicas < 2 || runsToCompletion(workload)) return [];
             const { sure, maybe } = anyPod.selectorsOf(workload);
-            const [budget, second] = firstOf(sure, 2);
+            const [budget, second] = sure;
             if (budget === undefined) {
                 if (maybe !== undefined)
                     return skipIf(resource, workload.labels === UNKNOWN ? UNKNOWN_VALUES : unknownIn(maybe));
@@ -41,7 +39,8 @@ export const budgetPresent = stackRule({
                 const fix = "add one with maxUnavailable: 1 and unhealthyPodEvictionPolicy: AlwaysAllow";
                 return unprotected(workload, "no PodDisruptionBudget selects its pods", fix);
             }
-            const isOwn = (second ?? budget) === budget && firstOf(allPods.targetsOf(budget).sure, 2).length === 1;
+            const [selected, another] = allPods.targetsOf(budget).sure;
+            const isOwn = (second ?? budget) === budget && selected !== undefined && another === undefined;
             return isOwn && least !== undefined ? tooLoose(workload, budget, replicas) : [];
         });
     },

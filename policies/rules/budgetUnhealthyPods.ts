@@ -14,7 +14,6 @@ export const budgetUnhealthyPods = resourceRule({
     advice: "Write unhealthyPodEvictionPolicy: AlwaysAllow; or set the rule to remediate.",
     level: "advisory",
     severity: "medium",
-    settings: {},
     consequence: { effect: "risk", heading: "Blocks a drain while a pod is broken" },
     concerns: isBudget,
     reads: ({ properties }) => at(properties, ...PATH),

@@ -39,7 +39,6 @@ export const commandSecrets = resourceRule({
     advice: "Send it as stdin: pulumi.secret(...), and read it in the script; set logging to none if it is printed.",
     level: "mandatory",
     severity: "critical",
-    settings: {},
     concerns: sendsText,
     reads: (resource) => [sentValues(resource), at(resource.properties, "delete")],
     check: (resource) => [

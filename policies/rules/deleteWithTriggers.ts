@@ -17,7 +17,6 @@ export const deleteWithTriggers = resourceRule({
     advice: "Drop triggers and let the changed text run update; or set deleteBeforeReplace: true if both are intended.",
     level: "mandatory",
     severity: "high",
-    settings: {},
     concerns: isCommand,
     reads: ({ properties, deleteBeforeReplace }) =>
         deleteBeforeReplace || isAbsent(at(properties, "delete")) || Array.isArray(at(properties, "triggers"))

@@ -33,7 +33,6 @@ export const etcdProtected = resourceRule({
     advice: "Set protect: true on the resource; for quorate's own components that is protect: true in quorate:cluster.",
     level: "mandatory",
     severity: "critical",
-    settings: {},
     concerns: sendsText,
     reads: (resource) => (resource.protect ? [] : [sentValues(resource), at(resource.properties, "delete")]),
     check: (resource) => {

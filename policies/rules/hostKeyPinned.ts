@@ -15,7 +15,6 @@ export const hostKeyPinned = resourceRule({
     advice: "Write connection.hostKey, one line as in authorized_keys, read with ssh-keyscan in a network that you trust.",
     level: "mandatory",
     severity: "critical",
-    settings: {},
     concerns: isRemote,
     reads: ({ properties }) => [
         at(properties, "connection", "hostKey"),

@@ -18,7 +18,6 @@ export const imageTag = resourceRule({
     advice: "Write the version's tag, or the digest.",
     level: "mandatory",
     severity: "medium",
-    settings: {},
     consequence: { effect: "risk", heading: "Can start another version on a new node" },
     concerns: makesPods,
     reads: (resource) => containerFields(resource, "image"),

@@ -19,7 +19,6 @@ export const livenessPatience = resourceRule({
     advice: "Raise failureThreshold or periodSeconds of the liveness probe, use a simpler check, or remove the probe.",
     level: "advisory",
     severity: "medium",
-    settings: {},
     consequence: { effect: "risk", heading: "Restarts when it should only leave its Service" },
     concerns: isServiceKind,
     reads: (resource) => containerFields(resource, "livenessProbe", "readinessProbe"),

@@ -21,7 +21,6 @@ export const localData = resourceRule({
     advice: "Keep data that matters in a PersistentVolumeClaim.",
     level: "advisory",
     severity: "high",
-    settings: {},
     consequence: { effect: "loses-data", heading: "Loses local data" },
     concerns: makesPods,
     check: (resource) => {

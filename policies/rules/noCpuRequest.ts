@@ -22,7 +22,6 @@ export const noCpuRequest = resourceRule({
     advice: "Write resources.requests.cpu: 100m.",
     level: "advisory",
     severity: "medium",
-    settings: {},
     consequence: { effect: "risk", heading: "Can fail requests on a busy node" },
     concerns: (resource) => kindOf(resource) === "DaemonSet",
     reads: (resource) => containerFields(resource, "name", "resources"),

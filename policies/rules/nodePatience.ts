@@ -14,7 +14,6 @@ export const nodePatience = stackRule({
     advice: "Raise --node-monitor-grace-period, or shorten HTTP2_READ_IDLE_TIMEOUT_SECONDS and HTTP2_PING_TIMEOUT_SECONDS in the environment of every kubelet.",
     level: "advisory",
     severity: "medium",
-    settings: {},
     concerns: sendsText,
     reads: sentValues,
     check: (resources) => {

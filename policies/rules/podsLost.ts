@@ -20,7 +20,6 @@ export const podsLost = resourceRule({
     advice: "Run the pod from a Deployment or a Job.",
     level: "advisory",
     severity: "medium",
-    settings: {},
     consequence: { effect: "loses-work", heading: "Loses running work" },
     concerns: makesPods,
     check: (resource) => {

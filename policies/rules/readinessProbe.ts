@@ -20,7 +20,6 @@ export const readinessProbe = stackRule({
     advice: "Add a readinessProbe with a path that succeeds only while the container can serve requests.",
     level: "mandatory",
     severity: "high",
-    settings: {},
     consequence: { effect: "fails-requests", heading: "No readiness probe, so new pods get requests too early" },
     concerns: carriesTraffic,
     check: (resources) => [

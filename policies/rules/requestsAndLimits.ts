@@ -24,7 +24,6 @@ export const requestsAndLimits = resourceRule({
     advice: "Write resources.requests.cpu, resources.requests.memory and resources.limits.memory.",
     level: "advisory",
     severity: "medium",
-    settings: {},
     consequence: { effect: "risk", heading: "Lacks requests or a memory limit" },
     concerns: isServiceKind,
     reads: (resource) => [containerFields(resource, "resources"), at(workloadOf(resource)?.podSpec, "resources")],

@@ -17,7 +17,6 @@ export const rollingUpdate = stackRule({
     advice: "Use the strategy RollingUpdate with a smaller maxUnavailable, if two versions may run at once.",
     level: "mandatory",
     severity: "high",
-    settings: {},
     consequence: { effect: "risk", heading: "Down during every rollout" },
     concerns: carriesTraffic,
     check: (resources) =>

@@ -92,14 +92,17 @@ export interface StackRule<S extends Settings = Settings> extends StackCheck<S>,
 /** One rule of the pack. */
 export type Rule = ResourceRule | StackRule;
 
+/** A rule as it is written. Most rules have no settings. */
+type Definition<R, S> = Omit<R, "scope" | "settings"> & { readonly settings?: S };
+
 /** Defines a rule about single resources, with typed settings. */
-export function resourceRule<S extends Settings>(rule: Omit<ResourceRule<S>, "scope">): ResourceRule<S> & WorkloadText {
-    return { scope: "resource", consequence: riskOf(rule), ...rule };
+export function resourceRule<S extends Settings>(rule: Definition<ResourceRule<S>, S>): ResourceRule<S> & WorkloadText {
+    return { scope: "resource", settings: {} as S, consequence: riskOf(rule), ...rule };
 }
 
 /** Defines a rule about a whole stack, with typed settings. */
-export function stackRule<S extends Settings>(rule: Omit<StackRule<S>, "scope">): StackRule<S> & WorkloadText {
-    return { scope: "stack", consequence: riskOf(rule), ...rule };
+export function stackRule<S extends Settings>(rule: Definition<StackRule<S>, S>): StackRule<S> & WorkloadText {
+    return { scope: "stack", settings: {} as S, consequence: riskOf(rule), ...rule };
 }
 
 /** What one rule says about a stack. */
@@ -136,15 +139,6 @@ export function evaluate(rule: Check, resources: readonly GraphResource[], optio
         exempted: found.get(true) ?? [],
         skipped: [...new Map(skips.map((skip) => [skip.resource, skip])).values()],
     };
-}
-
-/** The findings of {@link evaluate}. */
-export function findingsOf(
-    rule: Check,
-    resources: readonly GraphResource[],
-    options: RuleOptions = {},
-): readonly Finding[] {
-    return evaluate(rule, resources, options).findings;
 }
 
 function riskOf({ wants }: RuleText): Consequence {

@@ -28,7 +28,6 @@ export const selectorMatches = stackRule({
     advice: "Use labels of a pod template in the same namespace; pods of another stack are fine.",
     level: "advisory",
     severity: "medium",
-    settings: {},
     consequence: { effect: "risk", heading: "Selects no pods" },
     concerns: (resource) => isService(resource) || isBudget(resource) || makesPods(resource) || hidesPods(resource),
     check: (resources) => {

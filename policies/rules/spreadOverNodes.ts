@@ -25,7 +25,6 @@ export const spreadOverNodes = stackRule({
     advice: "Add topologySpreadConstraints over kubernetes.io/hostname, or an anti-affinity over it.",
     level: "mandatory",
     severity: "high",
-    settings: {},
     consequence: { effect: "risk", heading: "All replicas can be on one node" },
     concerns: carriesTraffic,
     check: (resources) =>

@@ -9,9 +9,9 @@ import type { GraphResource } from "../../../policies/graph/resource";
 import type { Value } from "../../../policies/graph/value";
 import { apiBackends } from "../../../policies/rules/apiBackends";
 import { RULES } from "../../../policies/rules/rules";
-import { findingsOf } from "../../../policies/rules/rule";
 import { framed } from "../../fakes/remoteHost";
 import { configWith, onControlPlanes, withExternalEtcd } from "../../unit/model/sampleConfig";
+import { findingsOf } from "../../unit/policies/sample";
 import { RecordedProgram, settled } from "../components/support/recordedProgram";
 import { graphResources } from "./graphResources";
 

@@ -8,11 +8,10 @@ import { statusReport } from "../../../maintenance/report/statusReport";
 import { parseClusterConfig } from "../../../model/clusterConfig";
 import { refuseNewerFormat } from "../../../model/storedFormat";
 import { budgetPresent } from "../../../policies/rules/budgetPresent";
-import { findingsOf } from "../../../policies/rules/rule";
 import { NOW, observation, sampleBackups } from "../../fakes/sampleFacts";
 import { workloadArgs } from "../components/workload/sampleArgs";
 import { kubernetes } from "../maintenance/checks/changes";
-import { deployment } from "../policies/sample";
+import { deployment, findingsOf } from "../policies/sample";
 import { fenced, read } from "./manualText";
 
 function errorOf(work: () => unknown): Error {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { GraphResource } from "../../../policies/graph/resource";
 import { UNKNOWN, type Value, isRecord } from "../../../policies/graph/value";
 import { RULES } from "../../../policies/rules/rules";
-import { evaluate, findingsOf } from "../../../policies/rules/rule";
+import { evaluate } from "../../../policies/rules/rule";
 import {
     autoscaler,
     budget,
@@ -16,6 +16,7 @@ import {
     object,
     podSpec,
     service,
+    findingsOf,
 } from "./sample";
 
 /** The same value once for each of its parts, with that part unknown. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { rulesTable } from "../../../docs/generate/policies";
 import { RULES } from "../../../policies/rules/rules";
-import { rulesTable } from "../../../policies/rulesTable";
 
 describe("the table of policy rules", () => {
     it("has one row for each rule, and no cell that breaks it", () => {

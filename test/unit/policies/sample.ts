@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { GraphResource } from "../../../policies/graph/resource";
 import type { Fields, Value } from "../../../policies/graph/value";
-import { type Rule, type RuleOptions, findingsOf } from "../../../policies/rules/rule";
+import { type Check, type Finding, type Rule, type RuleOptions, evaluate } from "../../../policies/rules/rule";
 
 const HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExampleX";
 
@@ -177,4 +177,13 @@ export function assertFindings(
     const messages = findingsOf(rule, resources, configured).map(({ message }) => message);
     assert.equal(messages.length, expected.length, `${rule.name}:\n${messages.join("\n")}`);
     expected.forEach((words, index) => assert.match(messages[index] ?? "", words));
+}
+
+/** What a rule reports for a stack, without what is exempt or not checked. */
+export function findingsOf(
+    rule: Check,
+    resources: readonly GraphResource[],
+    options?: RuleOptions,
+): readonly Finding[] {
+    return evaluate(rule, resources, options).findings;
 }

@@ -5,12 +5,11 @@ import { commandSecrets } from "../../../../policies/rules/commandSecrets";
 import { deleteWithTriggers } from "../../../../policies/rules/deleteWithTriggers";
 import { etcdProtected } from "../../../../policies/rules/etcdProtected";
 import { hostKeyPinned } from "../../../../policies/rules/hostKeyPinned";
-import { findingsOf } from "../../../../policies/rules/rule";
 import { renderBootstrap } from "../../../../steps/controlPlane/controlPlaneScripts";
 import { renderHostScript } from "../../../../steps/hostScript";
 import { remoteCommand, remoteInput } from "../../../../steps/remoteCommand";
 import { configWith } from "../../model/sampleConfig";
-import { assertFindings, command, file, pinnedConnection, resource } from "../sample";
+import { assertFindings, command, file, findingsOf, pinnedConnection, resource } from "../sample";
 
 describe("host-key-pinned", () => {
     const resourceWithConnection = (connection: Parameters<typeof resource>[2], type = "command:remote:Command") =>
