@@ -1,6 +1,7 @@
 import { isIP } from "node:net";
 import * as ipaddr from "ipaddr.js";
 import { z } from "zod";
+import { checkedWith, parsedWith } from "./refinements";
 
 /** An IPv4 address in dotted form, for example `10.89.0.21`. */
 export const addressSchema = z
@@ -63,20 +64,10 @@ export class Cidr {
 const networkSchema = z.string().meta({ pattern: "^\\d+(\\.\\d+){3}/\\d+$" });
 
 /** A network in a configuration file. */
-export const cidrSchema = networkSchema.transform((text, context) => {
-    try {
-        return Cidr.parse(text);
-    } catch (error) {
-        context.addIssue({ code: "custom", message: (error as Error).message });
-        return z.NEVER;
-    }
-});
+export const cidrSchema = networkSchema.transform(parsedWith((text: string) => Cidr.parse(text)));
 
 /** An IPv4 or IPv6 address or network, in the notation that nft reads the same way. */
-export const sourceSchema = z.string().superRefine((text, context) => {
-    const message = sourceProblem(text);
-    if (message !== undefined) context.addIssue({ code: "custom", message });
-});
+export const sourceSchema = z.string().superRefine(checkedWith(sourceProblem));
 
 function sourceProblem(text: string): string | undefined {
     const [, address = "", prefix] = /^([\da-fA-F:]+|[\d.]+)(?:\/(0|[1-9]\d*))?$/.exec(text) ?? [];

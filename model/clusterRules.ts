@@ -13,7 +13,7 @@ import {
 } from "./networkRules";
 import { frontendNames, freePorts } from "./portRules";
 import { repeated } from "./repeated";
-import { type ConfigProblem, pathsDownTo, problem } from "./configError";
+import { type ConfigProblem, pathsDownTo, problem, problemIf } from "./configError";
 import { noticesWithin } from "./healthCheck";
 import { ingressHosts, isInService, nodeHosts } from "./hosts";
 import { POD_GRACE } from "./podEnd";
@@ -155,40 +155,32 @@ function ingressInService(config: ClusterConfig): ConfigProblem[] {
 /** The load balancer must see `/readyz` fail before the API server stops accepting connections (TRAPS 18). */
 function shutdownDelayProblems({ endpoint, apiServer }: ClusterConfig): ConfigProblem[] {
     const detectionTime = noticesWithin(endpoint.apiCheck);
-    const problems: ConfigProblem[] = [];
-    if (!apiServer.shutdownDelay.isLongerThan(detectionTime)) {
-        problems.push(
-            problem(
-                "apiServer.shutdownDelay",
-                `${apiServer.shutdownDelay} is not longer than the ${detectionTime} that a load balancer needs to ` +
-                    "detect a shutdown (fall x (interval + timeout)); increase it",
-            ),
-        );
-    }
-    if (!apiServer.terminationGracePeriod.isLongerThan(apiServer.shutdownDelay)) {
-        problems.push(
-            problem(
-                "apiServer.terminationGracePeriod",
-                `${apiServer.terminationGracePeriod} is not longer than apiServer.shutdownDelay ` +
-                    `${apiServer.shutdownDelay}; increase it`,
-            ),
-        );
-    }
-    return problems;
+    return [
+        ...problemIf(
+            !apiServer.shutdownDelay.isLongerThan(detectionTime),
+            "apiServer.shutdownDelay",
+            `${apiServer.shutdownDelay} is not longer than the ${detectionTime} that a load balancer needs to ` +
+                "detect a shutdown (fall x (interval + timeout)); increase it",
+        ),
+        ...problemIf(
+            !apiServer.terminationGracePeriod.isLongerThan(apiServer.shutdownDelay),
+            "apiServer.terminationGracePeriod",
+            `${apiServer.terminationGracePeriod} is not longer than apiServer.shutdownDelay ` +
+                `${apiServer.shutdownDelay}; increase it`,
+        ),
+    ];
 }
 
 /** client-go pings a connection that has been idle for 30 s, and closes it 15 s later without a response (TRAPS 22). */
 const CLIENT_PING = Duration.seconds(45);
 
 function streamTimeoutProblems({ endpoint: { streamTimeout } }: ClusterConfig): ConfigProblem[] {
-    if (!CLIENT_PING.isLongerThan(streamTimeout)) return [];
-    return [
-        problem(
-            "endpoint.streamTimeout",
-            `${streamTimeout} is shorter than the ${CLIENT_PING} after which clients ping an idle watch; ` +
-                `write ${CLIENT_PING} or more`,
-        ),
-    ];
+    return problemIf(
+        CLIENT_PING.isLongerThan(streamTimeout),
+        "endpoint.streamTimeout",
+        `${streamTimeout} is shorter than the ${CLIENT_PING} after which clients ping an idle watch; ` +
+            `write ${CLIENT_PING} or more`,
+    );
 }
 
 /** Every version that is too old for the configuration that quorate renders. */
@@ -196,34 +188,25 @@ export function minimumVersions({
     artifacts,
     versions,
 }: Pick<ClusterConfig, "artifacts" | "versions">): ConfigProblem[] {
-    const problems: ConfigProblem[] = [];
-    if (versions.kubernetes.major !== 1 || versions.kubernetes.minor < 34) {
-        problems.push(
-            problem(
-                "versions.kubernetes",
-                `${versions.kubernetes} is older than v1.34, the first with anonymous access limited by ` +
-                    "path; write v1.34 or newer",
-            ),
-        );
-    }
-    // A bundle is exempt, because configurations of earlier releases may name any etcd version in one.
-    if (artifacts.source !== "bundle" && versions.etcd.compare(Version.parse("3.6.0-0")) < 0) {
-        problems.push(
-            problem(
-                "versions.etcd",
-                `${versions.etcd} is older than 3.6, whose flags quorate uses; write 3.6 or newer`,
-            ),
-        );
-    }
-    if (versions.containerd.major < 2) {
-        problems.push(
-            problem(
-                "versions.containerd",
-                `${versions.containerd} is older than 2.0, which Kubernetes needs; write 2.x`,
-            ),
-        );
-    }
-    return problems;
+    return [
+        ...problemIf(
+            versions.kubernetes.major !== 1 || versions.kubernetes.minor < 34,
+            "versions.kubernetes",
+            `${versions.kubernetes} is older than v1.34, the first with anonymous access limited by ` +
+                "path; write v1.34 or newer",
+        ),
+        // A bundle is exempt, because configurations of earlier releases may name any etcd version in one.
+        ...problemIf(
+            artifacts.source !== "bundle" && versions.etcd.compare(Version.parse("3.6.0-0")) < 0,
+            "versions.etcd",
+            `${versions.etcd} is older than 3.6, whose flags quorate uses; write 3.6 or newer`,
+        ),
+        ...problemIf(
+            versions.containerd.major < 2,
+            "versions.containerd",
+            `${versions.containerd} is older than 2.0, which Kubernetes needs; write 2.x`,
+        ),
+    ];
 }
 
 function uniquePools({ pools }: ClusterConfig): ConfigProblem[] {
@@ -263,13 +246,11 @@ function uniqueTaints({ pools }: ClusterConfig): ConfigProblem[] {
 /** etcd does not start with an election timeout below five heartbeat intervals. */
 function electionTimeoutProblems({ etcd }: ClusterConfig): ConfigProblem[] {
     const least = etcd.heartbeatInterval.times(5);
-    if (!least.isLongerThan(etcd.electionTimeout)) return [];
-    return [
-        problem(
-            "etcd.electionTimeout",
-            `${etcd.electionTimeout} is shorter than 5 x heartbeatInterval; write ${least} or more`,
-        ),
-    ];
+    return problemIf(
+        least.isLongerThan(etcd.electionTimeout),
+        "etcd.electionTimeout",
+        `${etcd.electionTimeout} is shorter than 5 x heartbeatInterval; write ${least} or more`,
+    );
 }
 
 function noProxyNeedsProxy({ proxy }: ClusterConfig): ConfigProblem[] {
@@ -284,24 +265,18 @@ function noProxyNeedsProxy({ proxy }: ClusterConfig): ConfigProblem[] {
  */
 function nodeShutdownProblems({ apiServer, kubelet }: ClusterConfig): ConfigProblem[] {
     const { shutdownGracePeriod: total, shutdownGracePeriodCriticalPods: critical } = kubelet;
-    const problems: ConfigProblem[] = [];
-    if (apiServer.terminationGracePeriod.isLongerThan(critical)) {
-        problems.push(
-            problem(
-                "kubelet.shutdownGracePeriodCriticalPods",
-                `${critical} is shorter than apiServer.terminationGracePeriod ${apiServer.terminationGracePeriod}; write ${apiServer.terminationGracePeriod} or more`,
-            ),
-        );
-    }
     const least = critical.plus(POD_GRACE);
-    if (least.isLongerThan(total)) {
-        problems.push(
-            problem(
-                "kubelet.shutdownGracePeriod",
-                `${total} leaves ordinary pods less than ${POD_GRACE} before the ${critical} for critical ` +
-                    `pods; write ${least} or more`,
-            ),
-        );
-    }
-    return problems;
+    return [
+        ...problemIf(
+            apiServer.terminationGracePeriod.isLongerThan(critical),
+            "kubelet.shutdownGracePeriodCriticalPods",
+            `${critical} is shorter than apiServer.terminationGracePeriod ${apiServer.terminationGracePeriod}; write ${apiServer.terminationGracePeriod} or more`,
+        ),
+        ...problemIf(
+            least.isLongerThan(total),
+            "kubelet.shutdownGracePeriod",
+            `${total} leaves ordinary pods less than ${POD_GRACE} before the ${critical} for critical ` +
+                `pods; write ${least} or more`,
+        ),
+    ];
 }

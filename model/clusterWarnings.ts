@@ -8,7 +8,7 @@ import { claimWarnings } from "./cluster/oidc";
 import { registryWarnings } from "./cluster/registries";
 import { audienceWarnings } from "./cluster/serviceAccounts";
 import type { ClusterConfig } from "./clusterConfig";
-import { type ConfigProblem, problem } from "./configError";
+import { type ConfigProblem, problemIf } from "./configError";
 import { NODE_PREFIX } from "./networkRules";
 
 const WARNINGS: readonly ((config: ClusterConfig) => ConfigProblem[])[] = [
@@ -41,22 +41,17 @@ function kubeletSettings({ kubelet, pools, network }: ClusterConfig): ConfigProb
         `scheduled but not start; write ${POD_ADDRESSES} or less`;
     return sections.flatMap(([path, fields = {}]) => [
         ...kubeletFieldWarnings(path, fields),
-        ...(!hasOwnCni({ network }) && Number(fields["maxPods"]) > POD_ADDRESSES
-            ? [problem(`${path}.maxPods`, tooMany)]
-            : []),
+        ...problemIf(!hasOwnCni({ network }) && Number(fields["maxPods"]) > POD_ADDRESSES, `${path}.maxPods`, tooMany),
     ]);
 }
 
 function poolsInUse({ hosts, pools }: ClusterConfig): ConfigProblem[] {
     const used = new Set(hosts.filter(({ role }) => role === "worker").map(({ pool = "default" }) => pool));
     return pools.flatMap(({ name }, index) =>
-        used.has(name)
-            ? []
-            : [
-                  problem(
-                      `pools[${index}]`,
-                      `has no host, so it has no effect; set pool: ${name} on a worker, use controlPlanes for control planes, or remove it`,
-                  ),
-              ],
+        problemIf(
+            !used.has(name),
+            `pools[${index}]`,
+            `has no host, so it has no effect; set pool: ${name} on a worker, use controlPlanes for control planes, or remove it`,
+        ),
     );
 }

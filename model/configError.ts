@@ -10,6 +10,11 @@ export function problem(path: string, message: string): ConfigProblem {
     return { path, message };
 }
 
+/** One problem if `wrong` is true, otherwise none. */
+export function problemIf(wrong: boolean, path: string, message: string): ConfigProblem[] {
+    return wrong ? [{ path, message }] : [];
+}
+
 /** A message lists at most this many problems, each with at most this many characters. */
 const LISTED = 30;
 const LONGEST_LINE = 1000;

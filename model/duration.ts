@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { parsedWith } from "./refinements";
 
 /** Milliseconds by the names of a unit. Lower case only, because other tools read `M` as a month. */
 const UNITS: readonly (readonly [names: string, milliseconds: number])[] = [
@@ -86,18 +87,14 @@ const textSchema = z
     })
     .meta({ pattern: NOTATION.source });
 
+function configuredDuration(text: string): Duration {
+    const duration = Duration.parse(text);
+    if (duration.isLongerThan(LONGEST)) throw new RangeError(`"${text}" is too long; write 576h or less`);
+    return duration;
+}
+
 /** A duration in a configuration file. */
-export const durationSchema = textSchema.transform((text, context) => {
-    try {
-        const duration = Duration.parse(text);
-        if (!duration.isLongerThan(LONGEST)) return duration;
-        context.addIssue({ code: "custom", message: `"${text}" is too long; write 576h or less` });
-        return z.NEVER;
-    } catch (error) {
-        context.addIssue({ code: "custom", message: (error as Error).message });
-        return z.NEVER;
-    }
-});
+export const durationSchema = textSchema.transform(parsedWith(configuredDuration));
 
 /** A duration setting that may be left out. */
 export const durationWithDefault = (text: string) => textSchema.default(text).pipe(durationSchema);

@@ -1,6 +1,6 @@
 import { type NodeTimes, leaderTimes, nodeTimes } from "./cluster/failureDetection";
 import type { ClusterConfig } from "./clusterFields";
-import { type ConfigProblem, problem } from "./configError";
+import { type ConfigProblem, problem, problemIf } from "./configError";
 import { Duration } from "./duration";
 
 /**
@@ -8,24 +8,18 @@ import { Duration } from "./duration";
  */
 export function leaseTimes(config: ClusterConfig): ConfigProblem[] {
     const { leaseDuration, renewDeadline, retryPeriod } = leaderTimes(config);
-    const problems: ConfigProblem[] = [];
-    if (!leaseDuration.isLongerThan(renewDeadline)) {
-        problems.push(
-            problem(
-                "leaderElection.leaseDuration",
-                `${leaseDuration} is not longer than renewDeadline ${renewDeadline}; increase it`,
-            ),
-        );
-    }
-    if (!renewDeadline.isLongerThan(retryPeriod.times(1.2))) {
-        problems.push(
-            problem(
-                "leaderElection.renewDeadline",
-                `${renewDeadline} is not longer than 1.2 x retryPeriod ${retryPeriod}; increase it`,
-            ),
-        );
-    }
-    return problems;
+    return [
+        ...problemIf(
+            !leaseDuration.isLongerThan(renewDeadline),
+            "leaderElection.leaseDuration",
+            `${leaseDuration} is not longer than renewDeadline ${renewDeadline}; increase it`,
+        ),
+        ...problemIf(
+            !renewDeadline.isLongerThan(retryPeriod.times(1.2)),
+            "leaderElection.renewDeadline",
+            `${renewDeadline} is not longer than 1.2 x retryPeriod ${retryPeriod}; increase it`,
+        ),
+    ];
 }
 
 /**

@@ -1,6 +1,6 @@
 import { Cidr } from "./address";
 import type { ClusterConfig, HostConfig } from "./clusterFields";
-import { type ConfigProblem, problem } from "./configError";
+import { type ConfigProblem, problem, problemIf } from "./configError";
 import { balancerHosts, hostNetworks, nodeHosts, sshAddressOf, sshLogin } from "./hosts";
 
 /** A configured network, with its key. */
@@ -107,13 +107,11 @@ export function separateNetworks(config: ClusterConfig): ConfigProblem[] {
 export function nodesOnOneLink(config: ClusterConfig): ConfigProblem[] {
     const nodes = nodeHosts(config);
     const used = hostNetworks(config).filter((cidr) => nodes.some(({ address }) => cidr.contains(address)));
-    if (config.network.mode !== "host-gw" || used.length < 2) return [];
-    return [
-        problem(
-            "network.mode",
-            `host-gw needs all nodes in one network, but they are in ${used.join(", ")}; write vxlan`,
-        ),
-    ];
+    return problemIf(
+        config.network.mode === "host-gw" && used.length > 1,
+        "network.mode",
+        `host-gw needs all nodes in one network, but they are in ${used.join(", ")}; write vxlan`,
+    );
 }
 
 /** Special-purpose ranges (RFC 6890). No host, pod or Service can use them, and the API rejects them as endpoints. */

@@ -1,5 +1,5 @@
 import type { ClusterConfig, HostConfig } from "./clusterFields";
-import { type ConfigProblem, problem } from "./configError";
+import { type ConfigProblem, problem, problemIf } from "./configError";
 import { balancerHosts, balancerRole, ingressHosts, isNode, nodeHosts, sshLogin } from "./hosts";
 import { STATUS_PORT, programPorts } from "./ports";
 
@@ -73,13 +73,11 @@ function localBalancerConflicts(config: ClusterConfig): ConfigProblem[] {
 function duplicateFrontendPorts({ endpoint }: ClusterConfig): ConfigProblem[] {
     return endpoint.ingress.flatMap(({ port }, index) => {
         const others = [endpoint.port, STATUS_PORT, ...endpoint.ingress.slice(0, index).map((other) => other.port)];
-        if (!others.includes(port)) return [];
-        return [
-            problem(
-                `endpoint.ingress[${index}].port`,
-                `${port} is in use by another frontend; write a free port, or remove this frontend`,
-            ),
-        ];
+        return problemIf(
+            others.includes(port),
+            `endpoint.ingress[${index}].port`,
+            `${port} is in use by another frontend; write a free port, or remove this frontend`,
+        );
     });
 }
 
@@ -113,15 +111,12 @@ function targetPortFrontendConflicts(config: ClusterConfig): ConfigProblem[] {
     const balancers = balancerHosts(config);
     if (!ingressHosts(config).some((host) => isNode(host) && balancers.includes(host))) return [];
     return endpoint.ingress.flatMap(({ port, targetPort }, index) =>
-        ports.includes(targetPort ?? port)
-            ? [
-                  problem(
-                      `endpoint.ingress[${index}].targetPort`,
-                      `${targetPort ?? port} is a port of the load balancers, which run on the same hosts; ` +
-                          "write another port on which the ingress controller listens",
-                  ),
-              ]
-            : [],
+        problemIf(
+            ports.includes(targetPort ?? port),
+            `endpoint.ingress[${index}].targetPort`,
+            `${targetPort ?? port} is a port of the load balancers, which run on the same hosts; ` +
+                "write another port on which the ingress controller listens",
+        ),
     );
 }
 

@@ -13,8 +13,7 @@ export function repeated<T>(
 ): ConfigProblem[] {
     const firsts = new Map<unknown, number>();
     return items.flatMap((item, index) => {
-        const first = firsts.get(item[key]) ?? index;
-        firsts.set(item[key], first);
+        const first = firsts.getOrInsert(item[key], index);
         if (first === index) return [];
         const message = `${String(item[key])} is already ${list}[${first}]; ${next}`;
         return [{ path: `${list}[${index}].${key}`, message }];

@@ -1,5 +1,5 @@
 import type { ClusterConfig } from "./clusterFields";
-import { type ConfigProblem, problem } from "./configError";
+import { type ConfigProblem, problem, problemIf } from "./configError";
 import { balancerHosts, etcdHosts, hostsWithRole } from "./hosts";
 
 /**
@@ -67,13 +67,11 @@ export function twoLoadBalancers(config: ClusterConfig): ConfigProblem[] {
 
 /** Pound needs dedicated hosts: its sockets and certificates assume that nothing else runs there. */
 export function placementOfPound({ endpoint: { kind, placement } }: ClusterConfig): ConfigProblem[] {
-    if (kind !== "pound" || placement === "own-hosts") return [];
-    return [
-        problem(
-            "endpoint.placement",
-            `${placement}, but Pound runs on hosts with role load-balancer; write own-hosts, or endpoint.kind: haproxy`,
-        ),
-    ];
+    return problemIf(
+        kind === "pound" && placement !== "own-hosts",
+        "endpoint.placement",
+        `${placement}, but Pound runs on hosts with role load-balancer; write own-hosts, or endpoint.kind: haproxy`,
+    );
 }
 
 /**
@@ -90,12 +88,10 @@ export function proxyProtocolOfPound({ endpoint: { kind, ingress } }: ClusterCon
 }
 
 export function hookOfOwnBalancer({ endpoint: { kind, balancerHook } }: ClusterConfig): ConfigProblem[] {
-    if (kind === "external" || balancerHook === undefined) return [];
-    return [
-        problem(
-            "endpoint.balancerHook",
-            `${balancerHook}, but quorate manages these load balancers itself; remove it, or set ` +
-                "endpoint.kind: external",
-        ),
-    ];
+    return problemIf(
+        kind !== "external" && balancerHook !== undefined,
+        "endpoint.balancerHook",
+        `${balancerHook}, but quorate manages these load balancers itself; remove it, or set ` +
+            "endpoint.kind: external",
+    );
 }

@@ -1,5 +1,6 @@
 import * as semver from "semver";
 import { z } from "zod";
+import { parsedWith } from "./refinements";
 
 /** A released version, written with or without a leading `v`; compared by number. */
 export class Version {
@@ -50,14 +51,7 @@ const textSchema = z.string({
 });
 
 /** A version in a configuration file. */
-export const versionSchema = textSchema.transform((text, context) => {
-    try {
-        return Version.parse(text);
-    } catch (error) {
-        context.addIssue({ code: "custom", message: (error as Error).message });
-        return z.NEVER;
-    }
-});
+export const versionSchema = textSchema.transform(parsedWith((text: string) => Version.parse(text)));
 
 /** A version setting that may be left out. */
 export const versionWithDefault = (text: string) => textSchema.default(text).pipe(versionSchema);

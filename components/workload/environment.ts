@@ -1,5 +1,6 @@
 import type { types } from "@pulumi/kubernetes";
 import { z } from "zod";
+import { eachEntry } from "../../model/refinements";
 import { otherObject } from "./fields";
 
 const keyOf = z.strictObject({
@@ -23,18 +24,12 @@ const valueSchema = z.union(
 );
 
 /** A container's environment variables. Secrets are referenced by name, because many users can read a Deployment. */
-export const environmentSchema = z
-    .record(z.string(), valueSchema)
-    .default({})
-    .superRefine((environment, context) => {
-        for (const name of Object.keys(environment).filter((key) => !/^[-._a-zA-Z][-._a-zA-Z0-9]*$/.test(key))) {
-            context.addIssue({
-                code: "custom",
-                path: [name],
-                message: "is not a valid environment variable name; use letters, digits, dots, dashes and underscores",
-            });
-        }
-    });
+export const environmentSchema = z.record(z.string(), valueSchema).default({}).superRefine(eachEntry(nameProblem));
+
+function nameProblem(name: string): string | undefined {
+    if (/^[-._a-zA-Z][-._a-zA-Z0-9]*$/.test(name)) return undefined;
+    return "is not a valid environment variable name; use letters, digits, dots, dashes and underscores";
+}
 export type Environment = z.output<typeof environmentSchema>;
 
 /** The variables in their original order, because later values may refer to earlier ones. */

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { Duration } from "../../model/duration";
 import { isDomain, nameSchema } from "../../model/fields";
 import { labelKeySchema, labelValueSchema } from "../../model/labels";
+import { eachEntry, parsedWith } from "../../model/refinements";
 import { RESERVED_LABELS } from "./labels";
 
 /** Schema options for a required value, whose error says why it is required. */
@@ -51,16 +52,13 @@ export const secondsSchema = z
                 ? "is missing; write a duration, for example 10s"
                 : "is not a duration; write for example 10s",
     })
-    .transform((value, context) => {
-        try {
-            const time = value instanceof Duration ? value : Duration.parse(value);
-            if (time.milliseconds > 0 && time.milliseconds % 1000 === 0) return time;
-            context.addIssue({ code: "custom", message: `${time} cannot be set; write whole seconds, 1s or more` });
-        } catch (error) {
-            context.addIssue({ code: "custom", message: (error as Error).message });
-        }
-        return z.NEVER;
-    });
+    .transform(parsedWith(wholeSeconds));
+
+function wholeSeconds(value: Duration | string): Duration {
+    const time = value instanceof Duration ? value : Duration.parse(value);
+    if (time.milliseconds > 0 && time.milliseconds % 1000 === 0) return time;
+    throw new RangeError(`${time} cannot be set; write whole seconds, 1s or more`);
+}
 
 /** {@link secondsSchema} with a default. */
 export const secondsWithDefault = (text: string) => secondsSchema.prefault(text);
@@ -69,15 +67,11 @@ export const secondsWithDefault = (text: string) => secondsSchema.prefault(text)
 export const labelsSchema = z
     .record(labelKeySchema, labelValueSchema)
     .default({})
-    .superRefine((labels, context) => {
-        for (const key of Object.keys(labels).filter((label) => RESERVED_LABELS.includes(label))) {
-            context.addIssue({
-                code: "custom",
-                path: [key],
-                message: "is set by the component itself; choose another key",
-            });
-        }
-    });
+    .superRefine(
+        eachEntry((key) =>
+            RESERVED_LABELS.includes(key) ? "is set by the component itself; choose another key" : undefined,
+        ),
+    );
 
 export const annotationsSchema = z.record(labelKeySchema, z.string()).default({});
 

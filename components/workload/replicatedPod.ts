@@ -1,4 +1,5 @@
 import type { types } from "@pulumi/kubernetes";
+import { defined } from "../../model/records";
 import { spreadRules } from "../../model/spread";
 import { gracePeriod, pauseBeforeStop } from "./drain";
 import type { OtherContainer } from "./kubernetesFields";
@@ -118,11 +119,6 @@ function withSecurity(own: ReturnType<typeof containerSecurity>, given: OtherCon
         ...defined(given),
         capabilities: { ...own.capabilities, ...defined(given?.capabilities) },
     };
-}
-
-/** An object without its undefined values, which would replace a default when it is spread. */
-function defined<T extends object>(value: T | undefined): { [K in keyof T]?: Exclude<T[K], undefined> } {
-    return Object.fromEntries(Object.entries(value ?? {}).filter(([, member]) => member !== undefined)) as object;
 }
 
 /** What distinguishes the pods of one kind of workload. */

@@ -1,13 +1,10 @@
 import { z } from "zod";
 import { type ConfigProblem, isWithin, keyPath } from "../../model/configError";
 
+export { problemIf } from "../../model/configError";
+
 /** A cross-field validation of arguments that are each valid on their own. */
 export type Rule<T> = (args: T) => readonly ConfigProblem[];
-
-/** One problem if `wrong` is true, otherwise none. */
-export function problemIf(wrong: boolean, path: string, message: string): readonly ConfigProblem[] {
-    return wrong ? [{ path, message }] : [];
-}
 
 /**
  * Adds cross-field rules to a schema. They run together with the field validation, so that all problems are reported at

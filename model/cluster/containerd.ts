@@ -2,6 +2,7 @@ import { parse, type TomlError } from "smol-toml";
 import { z } from "zod";
 import { type ConfigProblem, problem } from "../configError";
 import { nameSchema } from "../fields";
+import { eachEntry } from "../refinements";
 
 const NO_TEXT = /[\0\p{Cs}]/u;
 
@@ -17,18 +18,14 @@ const runtimeSchema = z
     .refine(isToml, {
         error: "has a field without a value, or with a NUL character or invalid Unicode; remove it",
     })
-    .superRefine((fields, context) => {
-        // Reject misspelled fields: containerd would ignore them, and run a pod that asks for a sandbox with plain
-        // runc.
-        for (const key of Object.keys(fields).filter((each) => each === "type" || /[A-Z-]/.test(each))) {
-            const suggestion = /type$/i.test(key) ? "runtime_type" : `options.${key}, or a field in snake_case`;
-            context.addIssue({
-                code: "custom",
-                path: [key],
-                message: `is not a field of a runtime; did you mean ${suggestion}?`,
-            });
-        }
-    });
+    .superRefine(eachEntry(misspelledField));
+
+/** containerd would ignore a misspelled field, and run a pod that asks for a sandbox with plain runc. */
+function misspelledField(key: string): string | undefined {
+    if (key !== "type" && !/[A-Z-]/.test(key)) return undefined;
+    const suggestion = /type$/i.test(key) ? "runtime_type" : `options.${key}, or a field in snake_case`;
+    return `is not a field of a runtime; did you mean ${suggestion}?`;
+}
 
 /** The keys before the first table. */
 const topLevel = (text: string): string => text.split(/^\s*\[/m)[0] ?? "";

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { type ConfigProblem, problem } from "../configError";
 import { withoutCredentials } from "../credentials";
 import { Duration, isGoDuration } from "../duration";
+import { eachEntry } from "../refinements";
 import { parses } from "../storedValues";
 import { similarKubeletField, typedKubeletFields } from "./kubeletFields";
 
@@ -164,16 +165,6 @@ function flagProblem(component: Extensible, name: string, value: unknown): strin
     if (!/^[a-z][a-z0-9-]*$/.test(name))
         return "is not a flag name; write it in lower case and without the leading dashes, as in `max-requests-inflight: 800`";
     return ownedProblem(OWNED_FLAGS[component], name) ?? valueProblem(name, String(value));
-}
-
-/** A check that reports each entry of a map for which `problemOf` has a message. */
-export function eachEntry(problemOf: (name: string, value: unknown) => string | undefined) {
-    return (entries: Readonly<Record<string, unknown>>, context: z.RefinementCtx): void => {
-        for (const [name, value] of Object.entries(entries)) {
-            const message = problemOf(name, value);
-            if (message !== undefined) context.addIssue({ code: "custom", path: [name], message });
-        }
-    };
 }
 
 const flagValueSchema = z.union(

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { atLeast, Duration, optionalDuration, optionalSeconds } from "../duration";
+import { defined } from "../records";
 
 /** Leader election timings of kube-scheduler and kube-controller-manager. */
 export interface LeaderTimes {
@@ -129,7 +130,7 @@ export interface FailureDetectionConfig {
 
 /** The effective leader election timings: the preset, overridden by each key that is set. */
 export function leaderTimes({ failureDetection, leaderElection }: FailureDetectionConfig): LeaderTimes {
-    return { ...PRESETS[failureDetection.preset ?? "default"].leader, ...definedOnly(leaderElection) };
+    return { ...PRESETS[failureDetection.preset ?? "default"].leader, ...defined(leaderElection) };
 }
 
 /**
@@ -138,14 +139,7 @@ export function leaderTimes({ failureDetection, leaderElection }: FailureDetecti
 export function nodeTimes({
     failureDetection: { preset, ...times },
 }: Pick<FailureDetectionConfig, "failureDetection">): NodeTimes | undefined {
-    const overrides = definedOnly(times);
+    const overrides = defined(times);
     if (preset === undefined && Object.keys(overrides).length === 0) return undefined;
     return { ...PRESETS[preset ?? "default"].node, ...overrides };
-}
-
-type Defined<T> = { [K in keyof T]?: Exclude<T[K], undefined> };
-
-/** Drops keys whose value is undefined. */
-function definedOnly<T extends object>(times: T): Defined<T> {
-    return Object.fromEntries(Object.entries(times).filter(([, value]) => value !== undefined)) as Defined<T>;
 }

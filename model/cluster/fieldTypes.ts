@@ -2,6 +2,7 @@
 import { Duration, isGoDuration } from "../duration";
 import { unquoted } from "../parseConfig";
 import { amountOf } from "../quantity";
+import { isRecord } from "../records";
 import { isSimilarKey } from "../similarKey";
 import { parses } from "../storedValues";
 
@@ -20,10 +21,8 @@ export interface ValueType {
 /** A map of fields. */
 export type Fields = Readonly<Record<string, unknown>>;
 
-const isMap = (value: unknown): value is Fields => typeof value === "object" && value !== null && !Array.isArray(value);
-
 /** A map with any content. */
-export const MAP: ValueType = { expected: "a map of keys and values", is: isMap };
+export const MAP: ValueType = { expected: "a map of keys and values", is: isRecord };
 /** A list with any content. */
 export const LIST: ValueType = { expected: "a list", is: Array.isArray };
 /** A finite number. */
@@ -82,7 +81,7 @@ export function similarField({ fields }: ValueType, name: string): string | unde
 export function converted(value: unknown, type: ValueType | undefined): unknown {
     if (type === undefined || value === null || value === undefined) return value;
     if (!type.is(value)) return type.convert?.(value) ?? value;
-    if (!isMap(value)) return value;
+    if (!isRecord(value)) return value;
     return Object.fromEntries(
         Object.entries(value).map(([name, entry]) => [name, converted(entry, type.entries ?? type.fields?.get(name))]),
     );
@@ -108,7 +107,7 @@ export function fieldProblems(value: unknown, type: ValueType, words: FieldWords
         const message = type.mismatch ?? `has a type that ${words.component} cannot read; write ${type.expected}`;
         return [{ keys, message }];
     }
-    if (!isMap(value)) return [];
+    if (!isRecord(value)) return [];
     return Object.entries(value).flatMap(([name, entry]) => {
         const known = type.entries ?? type.fields?.get(name);
         if (known !== undefined) return fieldProblems(entry, known, words, [...keys, name]);

@@ -4,6 +4,7 @@ import { expressionProblem } from "../expression";
 import { nameSchema } from "../fields";
 import { gateKind } from "../gates";
 import { labelKeySchema, labelValueSchema } from "../labels";
+import { checkedWith } from "../refinements";
 import { BUILT_IN_CHECKS, HEALTH_TIMEOUT, storedResourceCheck } from "../resourceChecks";
 import { gateKeys } from "./gates";
 
@@ -19,10 +20,7 @@ function like(pattern: RegExp, what: string, example: string): z.ZodString {
 const expression = z
     .string()
     .max(MAX_EXPRESSION, { error: `is longer than ${MAX_EXPRESSION} characters; split the check`, abort: true })
-    .superRefine((text, context) => {
-        const message = expressionProblem(text);
-        if (message !== undefined) context.addIssue({ code: "custom", message });
-    });
+    .superRefine(checkedWith(expressionProblem));
 
 const check = z.strictObject({
     name: nameSchema.meta({

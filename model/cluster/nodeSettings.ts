@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { type ConfigProblem, problem } from "../configError";
-import { eachEntry, kubeletFlagProblem } from "./extraSettings";
+import { eachEntry } from "../refinements";
+import { kubeletFlagProblem } from "./extraSettings";
 import type { hostSchema } from "./hosts";
 import { type SecurityConfig, securityOf } from "./security";
 

@@ -3,6 +3,7 @@ import { caSchema } from "../caCertificates";
 import { type ConfigProblem, problem } from "../configError";
 import { syntaxProblem } from "../expression";
 import { issuerUrlSchema } from "../fields";
+import { checkedWith } from "../refinements";
 
 /** Keycloak nests its roles in these claims. Any other name with dots may be that of a top-level claim. */
 const NESTED = /^(realm|resource)_access\./;
@@ -43,10 +44,7 @@ const expressionSchema = z
     .string()
     .trim()
     .regex(/^\P{Cc}+$/u, { error: "write a CEL expression in one line, or folded after `>`", abort: true })
-    .superRefine((text, context) => {
-        const message = syntaxProblem(text);
-        if (message !== undefined) context.addIssue({ code: "custom", message });
-    });
+    .superRefine(checkedWith(syntaxProblem));
 
 const ruleSchema = z.strictObject({
     expression: expressionSchema.meta({ description: "A CEL condition on `claims`.", later: "yes" }),

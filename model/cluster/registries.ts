@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { caSchema } from "../caCertificates";
-import { ConfigError, type ConfigProblem, problem } from "../configError";
+import { ConfigError, type ConfigProblem, problem, problemIf } from "../configError";
 import { urlLike } from "../fields";
 import { registryHostSchema } from "../image";
 import { parseConfig } from "../parseConfig";
@@ -98,14 +98,11 @@ export function registryProblems({ registries = [] }: RegistriesConfig): ConfigP
         registries.some(({ host, username }) => username !== undefined && host === parseMirror(url).host);
     const inClear = registries.flatMap(({ mirrors }, entry) =>
         mirrors.flatMap((url, index) =>
-            url.startsWith("http:") && hasPassword(url)
-                ? [
-                      problem(
-                          `registries[${entry}].mirrors[${index}]`,
-                          `${url} would get its password unencrypted; use https`,
-                      ),
-                  ]
-                : [],
+            problemIf(
+                url.startsWith("http:") && hasPassword(url),
+                `registries[${entry}].mirrors[${index}]`,
+                `${url} would get its password unencrypted; use https`,
+            ),
         ),
     );
     return [...repeated("registries", registries, "host", "merge the two"), ...inClear];

@@ -8,6 +8,7 @@ import { withPresetOf } from "../../../model/cluster/security";
 import { takesSnapshots } from "../../../model/cluster/snapshots";
 import { domainSchema } from "../../../model/fields";
 import type { ClusterInventory } from "../../../model/inventory";
+import { isRecord } from "../../../model/records";
 import { parseSnapshotSecrets, SNAPSHOT_SECRETS, type SnapshotSecrets } from "../../../model/snapshotSecrets";
 import { parses } from "../../../model/storedValues";
 import { releaseProblems } from "../../../steps/artifacts/catalogue";
@@ -108,7 +109,7 @@ function secretMap(key: string): unknown {
  * omits.
  */
 export function withRecordedVersions(input: unknown, recorded: ClusterInventory | undefined): unknown {
-    if (recorded === undefined || !isObject(input) || !isObject(input["versions"])) return input;
+    if (recorded === undefined || !isRecord(input) || !isRecord(input["versions"])) return input;
     const { etcd, containerd } = recorded.versions;
     const { runc, cniPlugins, pause, coredns, flannel } = recorded.release ?? {};
     const others = recorded.release && { runc, cniPlugins, pause, coredns, flannel };
@@ -123,16 +124,12 @@ function parseWithRecordedDomain(
 ): ClusterConfig {
     const domain = recorded?.network.domain;
     if (domain === undefined || domainSchema.safeParse(domain).success) return parse(input);
-    if (!isObject(input) || !isObject(input["network"]) || input["network"]["domain"] !== domain) {
+    if (!isRecord(input) || !isRecord(input["network"]) || input["network"]["domain"] !== domain) {
         return parse(input);
     }
     const standIn = domainSchema.safeParse(domain.toLowerCase()).data;
     const config = parse({ ...input, network: { ...input["network"], domain: standIn } });
     return { ...config, network: { ...config.network, domain } };
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-    return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 const RSA_MESSAGE =
