@@ -99,11 +99,7 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
     // Control planes can start without the endpoint, so the load balancers can wait for them.
     const balancersWaitForJoins = balancerHosts(config).some((host) => isServing(host) || isNode(host));
     const configured = runtimes({ ...args, admitted, hosts }, childOptions);
-    const localBalancers = new LocalBalancers(
-        name,
-        { config, access, first, joining, admitted, departures },
-        childOptions,
-    );
+    const localBalancers = new LocalBalancers(name, { ...args, admitted, departures }, childOptions);
     const ready = localBalancers.ofNewHosts(configured);
 
     const controlPlane = new ControlPlane(

@@ -20,7 +20,7 @@ export interface JoinTokenArgs {
  * it.
  */
 export function joinToken(name: string, args: JoinTokenArgs, options: pulumi.CustomResourceOptions): remote.Command {
-    return onlyWhenNeeded(name, args, renderJoinToken(attempt(args)), options);
+    return onlyWhenNeeded(name, args, renderJoinToken, options);
 }
 
 /** Deletes the bootstrap tokens after all workers have joined. */
@@ -29,24 +29,18 @@ export function withdrawnTokens(
     args: JoinTokenArgs,
     options: pulumi.CustomResourceOptions,
 ): remote.Command {
-    return onlyWhenNeeded(name, args, renderWithdrawTokens(attempt(args)), options);
+    return onlyWhenNeeded(name, args, renderWithdrawTokens, options);
 }
 
 function onlyWhenNeeded(
     name: string,
     { host, access, needed }: JoinTokenArgs,
-    script: HostScript,
+    render: (attempt: string) => HostScript,
     options: pulumi.CustomResourceOptions,
 ): remote.Command {
+    // A new ID for each run of the program reruns the step. It is empty if no worker joins, so that the script is unchanged.
+    const script = render(needed ? randomUUID() : "");
     const secretOutput = script.output === "own";
     const frozen = needed ? {} : { ignoreChanges: ["connection", "create", "stdin"] };
     return hostCommand(name, { host, access, script: () => script, secretOutput }, { ...options, ...frozen });
-}
-
-/**
- * A new ID for each run of the program, which reruns the step. Empty if no worker joins, so that the script is
- * unchanged.
- */
-function attempt({ needed }: JoinTokenArgs): string {
-    return needed ? randomUUID() : "";
 }

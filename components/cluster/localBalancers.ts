@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { type ClusterConfig, type HostConfig, nodeHosts } from "../../model/clusterConfig";
+import { type HostConfig, nodeHosts } from "../../model/clusterConfig";
 import { nodesInService } from "../../model/hosts";
 import {
     renderEndLocalBalancer,
@@ -8,7 +8,8 @@ import {
     renderLocalBalancer,
     renderProxyServer,
 } from "../../steps/localBalancer/localBalancerScripts";
-import { type ClusterAccess, hostCommand } from "../command/hostCommand";
+import { hostCommand } from "../command/hostCommand";
+import type { HaClusterArgs } from "./settings/clusterArgs";
 
 /** Pulumi resources by node name. */
 type Steps = ReadonlyMap<string, pulumi.Resource>;
@@ -19,13 +20,7 @@ export interface Departures {
     readonly hosts: Steps;
 }
 
-export interface LocalBalancersArgs {
-    readonly config: ClusterConfig;
-    readonly access: ClusterAccess;
-    /** The control plane that holds the cluster's CAs and keys. */
-    readonly first: HostConfig;
-    /** Names of the nodes that have not joined yet. */
-    readonly joining: ReadonlySet<string>;
+export interface LocalBalancersArgs extends HaClusterArgs {
     /** Every step on a host of the running cluster depends on this resource. */
     readonly admitted: pulumi.Resource;
     readonly departures: Departures;

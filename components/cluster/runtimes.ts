@@ -1,5 +1,4 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { RegistryPasswords } from "../../model/cluster/registries";
 import { securityOf } from "../../model/cluster/security";
 import { type ClusterConfig, type HostConfig, hostsWithRole } from "../../model/clusterConfig";
 import { nodesInService } from "../../model/hosts";
@@ -10,19 +9,12 @@ import { renderKernel } from "../../steps/kernel/kernelScript";
 import { renderApprover } from "../../steps/kubelet/approverScript";
 import { renderKubelet } from "../../steps/kubelet/kubeletScript";
 import { poolOf } from "../../steps/workers/pools";
-import { type ClusterAccess, hostCommand } from "../command/hostCommand";
+import { hostCommand } from "../command/hostCommand";
 import { rendered } from "../command/rendered";
 import type { Host } from "./host";
+import type { HaClusterArgs } from "./settings/clusterArgs";
 
-export interface RuntimesArgs {
-    readonly config: ClusterConfig;
-    readonly access: ClusterAccess;
-    /** Plain text here; every resource receives them as a secret. */
-    readonly registryPasswords?: RegistryPasswords | undefined;
-    /** The control plane that holds the cluster's CAs and keys. All other hosts wait for its PKI step. */
-    readonly first: HostConfig;
-    /** Names of the nodes that have not joined yet. */
-    readonly joining: ReadonlySet<string>;
+export interface RuntimesArgs extends HaClusterArgs {
     /** Every step on a host of the running cluster depends on this resource. */
     readonly admitted: pulumi.Resource;
     readonly hosts: ReadonlyMap<string, Host>;

@@ -51,10 +51,8 @@ export interface Frontend {
     readonly backend: Backend;
 }
 
-type BalancedConfig = Pick<ClusterConfig, "endpoint" | "hosts"> & ClusterConfig;
-
 /** The load balancers' frontends and their backends: the API first, then each ingress port. */
-export function frontends(config: BalancedConfig): readonly Frontend[] {
+export function frontends(config: ClusterConfig): readonly Frontend[] {
     const { trustForwardedFor } = securityOf(config);
     const appendsForwardedFor = trustForwardedFor && config.endpoint.ingress.some((one) => one.proxyProtocol === true);
     const ingress = config.endpoint.ingress.map(
@@ -119,7 +117,7 @@ export function isServedByPound({ endpoint }: Pick<ClusterConfig, "endpoint">, {
  * Servers are given by IP address, so startup needs no DNS (TRAPS 20). Connections are bounded by the host's limit of
  * open files, of which HAProxy takes at most 100,000.
  */
-export function renderHaproxyConfig(config: BalancedConfig): string {
+export function renderHaproxyConfig(config: ClusterConfig): string {
     const behindPound = config.endpoint.kind === "pound";
     return renderSections([
         renderGlobal(ADMIN_SOCKET, [

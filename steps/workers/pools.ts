@@ -12,9 +12,5 @@ export function poolOf(config: ClusterConfig, host: HostConfig): PoolConfig {
 /** Every pool that has workers in service, with those workers, in the order of their first mention. */
 export function populatedPools(config: ClusterConfig): readonly { pool: PoolConfig; hosts: readonly HostConfig[] }[] {
     const workers = hostsWithRole(config, "worker").filter(isInService);
-    const names = [...new Set(workers.map((host) => poolOf(config, host).name))];
-    return names.map((name) => {
-        const hosts = workers.filter((host) => poolOf(config, host).name === name);
-        return { pool: config.pools.find((pool) => pool.name === name) ?? DEFAULT_POOL, hosts };
-    });
+    return [...Map.groupBy(workers, (host) => poolOf(config, host))].map(([pool, hosts]) => ({ pool, hosts }));
 }

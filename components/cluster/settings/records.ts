@@ -20,16 +20,12 @@ const runs = new WeakMap<object, Run>();
 
 function thisRun(): Run {
     const monitor: object = pulumi.runtime.getMonitor() ?? {};
-    const run = runs.get(monitor) ?? { names: new Map<string, string>() };
-    runs.set(monitor, run);
-    return run;
+    return runs.getOrInsert(monitor, { names: new Map() });
 }
 
 /** @throws ConfigError if the program has already declared a cluster, or an HaCluster, with another name */
 export function requireOneCluster(kind: "cluster" | "HaCluster", name: string): void {
-    const { names } = thisRun();
-    const first = names.get(kind) ?? name;
-    names.set(kind, first);
+    const first = thisRun().names.getOrInsert(kind, name);
     if (first === name) return;
     const message = `${name}, but this program already has the ${kind} ${first}; quorate supports one cluster per stack, so create another stack for ${name}`;
     throw new ConfigError("HaCluster", [{ path: "name", message }]);
