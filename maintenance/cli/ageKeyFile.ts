@@ -1,6 +1,7 @@
 import { Decrypter } from "age-encryption";
-import { ConfigError } from "../../model/configError";
+import type { ConfigError } from "../../model/configError";
 import { readTextFile, type TextFileKind } from "../base/textFile";
+import { usageError } from "./usageError";
 
 const USE_KEYGEN_FILE = "use the file that `age-keygen -o` created";
 const KEY_FILE: TextFileKind = { source: "--key", maxMiB: 1, remedy: USE_KEYGEN_FILE, lenient: true };
@@ -12,7 +13,7 @@ const PUBLIC_KEY = /^(public key: *)?age1[a-z0-9]+$/i;
  * @throws ConfigError naming the file, the line and the cause
  */
 export function readAgeKeyFile(file: string): string {
-    const refuse = (message: string) => keyError(`${file} ${message}`);
+    const refuse = (message: string) => usageError("--key", `${file} ${message}`);
     const text = readTextFile(file, KEY_FILE);
     if (/^\s*(-----BEGIN AGE ENCRYPTED FILE|age-encryption\.org\/)/.test(text))
         throw refuse("is encrypted; if it is a key with a passphrase, pass --key <(age --decrypt FILE)");
@@ -32,13 +33,10 @@ export function readAgeKeyFile(file: string): string {
 
 /** For a command that cannot continue without a key. @param directory where it has looked for one */
 export function missingKeyError(directory: string): ConfigError {
-    return keyError(
+    return usageError(
+        "--key",
         `is missing, and ${directory} has no key; use the file that \`quorate init\` or \`age-keygen -o\` created`,
     );
-}
-
-function keyError(message: string): ConfigError {
-    return new ConfigError("command line", [{ path: "--key", message }]);
 }
 
 function problemOf(key: string): string | undefined {

@@ -1,6 +1,5 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { ConfigError } from "../../model/configError";
 import { privateKeyProblem } from "../../model/privateKey";
 import { KUBEADM_REMEDIES } from "../../model/remedies";
 import {
@@ -16,6 +15,7 @@ import type { OutputsSource, StackOutputs } from "../adapters/pulumi/stackOutput
 import { readTextFile } from "../base/textFile";
 import { contextLike, filesOfVariable } from "./naming/usedKubeconfig";
 import type { ClusterOptions } from "./options/commonOptions";
+import { usageError } from "./usageError";
 
 /** Where the options say to read the inventory from. @throws ConfigError if they name no source */
 export function outputsSource(
@@ -26,13 +26,10 @@ export function outputsSource(
     if (options.stack !== undefined) {
         return { kind: "stack", stack: options.stack, cwd: options.cwd, showSecrets: options.kubeconfig === undefined };
     }
-    throw new ConfigError("command line", [
-        {
-            path: "--outputs or --stack",
-            message:
-                "one is needed; write --outputs FILE (from `pulumi stack output --json`) or --stack NAME; for a kubeadm or Kubespray cluster, write --cluster FILE (from `quorate discover`; the default is ./cluster.yaml)",
-        },
-    ]);
+    throw usageError(
+        "--outputs or --stack",
+        "one is needed; write --outputs FILE (from `pulumi stack output --json`) or --stack NAME; for a kubeadm or Kubespray cluster, write --cluster FILE (from `quorate discover`; the default is ./cluster.yaml)",
+    );
 }
 
 /** The key file, or the agent. The private key in the stack is never used. @throws ConfigError when there is neither */
@@ -40,13 +37,10 @@ export function sshIdentity(options: Pick<ClusterOptions, "identity">, environme
     if (options.identity !== undefined) return { privateKey: privateKey(options.identity) };
     const agentSocket = environment.SSH_AUTH_SOCK;
     if (agentSocket) return { agentSocket };
-    throw new ConfigError("command line", [
-        {
-            path: "--identity",
-            message:
-                "no SSH key: no agent is running (SSH_AUTH_SOCK is empty); write --identity FILE or start an agent",
-        },
-    ]);
+    throw usageError(
+        "--identity",
+        "no SSH key: no agent is running (SSH_AUTH_SOCK is empty); write --identity FILE or start an agent",
+    );
 }
 
 /**
@@ -78,7 +72,7 @@ export function kubeconfigSource(
         outputs.whyHidden === undefined
             ? "the outputs hide theirs; write --kubeconfig FILE, or make the outputs with --show-secrets"
             : `the stack's is a secret, and pulumi says: ${outputs.whyHidden}; or write --kubeconfig FILE`;
-    throw new ConfigError("command line", [{ path: "--kubeconfig", message: `no kubeconfig: ${message}` }]);
+    throw usageError("--kubeconfig", `no kubeconfig: ${message}`);
 }
 
 /**
@@ -95,7 +89,7 @@ export function userKubeconfig(
     const found = kubeconfig === undefined ? defaultKubeconfig(environment) : file(kubeconfig, "--kubeconfig");
     if (found === undefined) {
         const message = `no kubeconfig at ${kubeconfigPaths(environment).join(", ")}; write --kubeconfig FILE, or set $KUBECONFIG`;
-        throw new ConfigError("command line", [{ path: "--kubeconfig", message }]);
+        throw usageError("--kubeconfig", message);
     }
     const source = { ...found, remedies };
     const data = parseKubeconfig(source);
@@ -127,7 +121,7 @@ function withContext(
     }
     const next = known.length === 0 ? "write --kubeconfig FILE" : `write one of ${known.join(", ")}`;
     const message = `no such context in the stack's kubeconfig or in ${kubeconfigPaths(environment).join(", ")}; ${next}`;
-    throw new ConfigError("command line", [{ path: `--context ${context}`, message }]);
+    throw usageError(`--context ${context}`, message);
 }
 
 function privateKey(path: string): string {
@@ -136,12 +130,10 @@ function privateKey(path: string): string {
     const text = saved.startsWith("PuTTY") ? saved : saved.replace(/^.+$/gm, (line) => line.trim());
     const problem = privateKeyProblem(text);
     if (problem === undefined) return text;
-    throw new ConfigError("command line", [
-        {
-            path: `--identity ${path}`,
-            message: `${problem}; write a private key without passphrase, or load it into the SSH agent`,
-        },
-    ]);
+    throw usageError(
+        `--identity ${path}`,
+        `${problem}; write a private key without passphrase, or load it into the SSH agent`,
+    );
 }
 
 function file(path: string, source: string): KubeconfigSource {

@@ -1,9 +1,9 @@
 import { readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Command } from "commander";
-import { ConfigError } from "../../model/configError";
 import type { Io } from "../base/io";
 import { nameOf } from "./admitCommand";
+import { usageError } from "./usageError";
 
 const NAME = "cluster.yaml";
 const MAX_BYTES = 4 * 2 ** 20;
@@ -38,7 +38,7 @@ export function defaultClusterFile(): string | undefined {
     if (owner === undefined) return undefined;
     if (owner === 0 || owner === (process.getuid?.() ?? owner)) return path;
     const message = `belongs to another user, so it is not used by default; if you trust it, pass --cluster ${NAME}`;
-    throw new ConfigError("command line", [{ path, message }]);
+    throw usageError(path, message);
 }
 
 function ownerOfClusterFile(path: string): number | undefined {

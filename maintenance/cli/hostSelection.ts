@@ -8,6 +8,7 @@ import { knownDrains } from "../rolling/drained";
 import type { Tolerance } from "../rolling/outOfService";
 import { refuseUnknownHosts } from "../rolling/rolling";
 import type { MaintenanceCluster } from "../engine/session";
+import { usageError } from "./usageError";
 
 const BAD_REQUEST = 400;
 
@@ -72,7 +73,7 @@ function poolWorkers(pools: readonly string[], named: readonly string[], serving
     const hosts = workers.filter(({ name, pool }) => pools.includes(pool) && allows(named, name));
     if (hosts.length > 0) return hosts.map(({ name }) => name);
     const message = `selects no host, because none of ${named.join(", ")} is in ${pools.join(" or ")}; omit the hosts or --pool`;
-    throw new ConfigError("command line", [{ path: "--pool", message }]);
+    throw usageError("--pool", message);
 }
 
 /** The nodes that match a label selector; never empty. @throws ConfigError */
@@ -93,5 +94,5 @@ function allows(selection: readonly string[], value: string): boolean {
 }
 
 function selectorError(selector: string, message: string): ConfigError {
-    return new ConfigError("command line", [{ path: `--selector ${JSON.stringify(selector)}`, message }]);
+    return usageError(`--selector ${JSON.stringify(selector)}`, message);
 }

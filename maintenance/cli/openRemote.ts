@@ -1,5 +1,4 @@
 import { statSync } from "node:fs";
-import { ConfigError } from "../../model/configError";
 import { Duration } from "../../model/duration";
 import { type ClusterInventory, inService } from "../../model/inventory";
 import { openSystemSsh } from "../adapters/openssh/systemSsh";
@@ -13,6 +12,7 @@ import { readTextFile } from "../base/textFile";
 import { distributionOf } from "../ports/distributions/distribution";
 import { sshIdentity } from "./clusterSource";
 import type { ClusterOptions } from "./options/commonOptions";
+import { usageError } from "./usageError";
 
 /** The options that say how to log in. */
 export type RemoteOptions = Pick<
@@ -48,14 +48,10 @@ export async function openRemote(
     return remote;
 }
 
-function usage(path: string, message: string): ConfigError {
-    return new ConfigError("command line", [{ path, message }]);
-}
-
 function builtin(options: RemoteOptions, io: Io, hosts: readonly RemoteHost[]): Open {
     const unpinned = hosts.filter(({ ssh }) => ssh.hostKey === undefined).map(({ name }) => name);
     if (unpinned.length > 0)
-        throw usage("--ssh builtin", `needs ssh.hostKey for ${unpinned.join(", ")}; add it, or use --ssh openssh`);
+        throw usageError("--ssh builtin", `needs ssh.hostKey for ${unpinned.join(", ")}; add it, or use --ssh openssh`);
     const identity = sshIdentity(options, io.environment);
     return (pool) => openSsh({ ...pool, identity });
 }
@@ -63,7 +59,7 @@ function builtin(options: RemoteOptions, io: Io, hosts: readonly RemoteHost[]): 
 function system({ sshConfig: configFile, identity: identityFile }: RemoteOptions, { environment }: Io): Open {
     for (const [option, file] of Object.entries({ "--ssh-config": configFile, "--identity": identityFile })) {
         if (file !== undefined && !isRereadable(file))
-            throw usage(
+            throw usageError(
                 option,
                 "is not the path of a file; OpenSSH reads it at every connection, so a pipe does not work",
             );
@@ -83,23 +79,23 @@ async function sudoPassword(options: RemoteOptions, io: Io): Promise<string | un
     const { askSudoPassword, sudoPasswordFile } = options;
     if (askSudoPassword === true) {
         const typed = await io.askSecret?.("sudo password: ");
-        if (typed === undefined) throw usage("--ask-sudo-password", "needs a terminal; use --sudo-password-file");
-        if (typed === "") throw usage("--ask-sudo-password", "no password was entered");
+        if (typed === undefined) throw usageError("--ask-sudo-password", "needs a terminal; use --sudo-password-file");
+        if (typed === "") throw usageError("--ask-sudo-password", "no password was entered");
         return typed;
     }
     if (sudoPasswordFile === undefined) return undefined;
     const source = "--sudo-password-file";
     if (sudoPasswordFile === "-" && Object.values(options).filter((value) => value === "-").length > 1)
-        throw usage(source, "cannot share standard input with another option; give one of them a file");
+        throw usageError(source, "cannot share standard input with another option; give one of them a file");
     let text: string;
     try {
         text = readTextFile(sudoPasswordFile, { source, maxMiB: 1 });
     } catch {
         // The original error quotes the path, which may be the password by mistake.
-        throw usage(source, "cannot be read; give the path of a text file whose first line is the password");
+        throw usageError(source, "cannot be read; give the path of a text file whose first line is the password");
     }
     const [password = ""] = text.split("\n", 1);
-    if (password === "") throw usage(source, "has an empty first line; write the password there");
+    if (password === "") throw usageError(source, "has an empty first line; write the password there");
     return password;
 }
 

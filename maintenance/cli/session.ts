@@ -193,14 +193,8 @@ export async function rebootCluster(
     options: RebootRequest & RunOptions,
     io: Io,
 ): Promise<number> {
-    return run(
-        (options.verifyPower ? actions.verifyPowerJob : actions.rebootJob)(
-            cluster,
-            await resolveHosts(options, cluster),
-            io,
-        ),
-        await newRunSession(cluster, options, io),
-    );
+    const job = options.verifyPower ? actions.verifyPowerJob : actions.rebootJob;
+    return run(job(cluster, await resolveHosts(options, cluster), io), await newRunSession(cluster, options, io));
 }
 
 /** `quorate upgrade`; returns the exit status. */
@@ -209,10 +203,8 @@ export async function upgradeCluster(
     options: UpgradeRequest & RunOptions,
     io: Io,
 ): Promise<number> {
-    return run(
-        actions.upgradeJob(cluster, await resolveHosts(options, cluster), io),
-        await newRunSession(cluster, options, io),
-    );
+    const job = actions.upgradeJob(cluster, await resolveHosts(options, cluster), io);
+    return run(job, await newRunSession(cluster, options, io));
 }
 
 /** `quorate certs renew`; returns the exit status. */

@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import { type Architecture, ARCHITECTURES } from "../../../steps/artifacts/downloads";
 import type { Io } from "../../base/io";
-import { addFormatOptions } from "../options/commonOptions";
+import { addFormatOptions, cwdOption } from "../options/commonOptions";
 import { addExamples } from "../options/examples";
 import { oneOf } from "../options/optionValues";
 import type { BundleListOptions, BundleOptions } from "./runBundle";
@@ -51,11 +51,7 @@ export function bundleCommand(io: Io): Command {
 function withStack(command: Command): Command {
     return command
         .addOption(new Option("--stack <name>", "read this stack's file").env("QUORATE_STACK").makeOptionMandatory())
-        .addOption(
-            new Option("--cwd <dir>", "directory of the Pulumi project that has the stack's file")
-                .default(process.cwd(), "the current directory")
-                .env("QUORATE_CWD"),
-        )
+        .addOption(cwdOption("directory of the Pulumi project that has the stack's file"))
         .addOption(
             new Option("--arch <name>", "the hosts' CPU architecture, by this name or as `uname -m` prints it")
                 .choices(ARCHITECTURES)

@@ -39,7 +39,7 @@ function listCommand(io: Io): Command {
         .description(
             "Reads the certificates of every control plane, worker and etcd host, and the one in your kubeconfig.",
         );
-    addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    addClusterOptions(command);
     addExamples(command, [["--cluster cluster.yaml", "sorted by expiry"]]);
     return command.action(async (options: ClusterOptions) => {
         const { runCertsList } = require("./runCertsList") as typeof import("./runCertsList");
@@ -53,7 +53,7 @@ function renewCommand(io: Io): Command {
         .description(
             "Renews the certificates of control planes, etcd hosts and kubelets. No pod is evicted. Each control plane is taken out of rotation before its servers restart, one etcd member at a time. If certificates have expired and the API is down, all affected control planes and etcd hosts are renewed at once, over SSH alone.\nConfirmation, measurement and resume work as in `quorate reboot`. The CAs are valid for ten years, and `quorate rotate` replaces them.",
         );
-    addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    addClusterOptions(command);
     addHostArguments(command);
     [
         ...inGroup("Which hosts:", [

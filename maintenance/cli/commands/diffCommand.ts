@@ -15,7 +15,6 @@ import {
 } from "../options/runOptions";
 import type { HostSelection } from "../hostSelection";
 
-const TIMEOUT = { meaning: "timeout for each request", value: "10s" };
 const load = () => require("./runDiff") as typeof import("./runDiff");
 
 function addSelection(command: Command): void {
@@ -33,7 +32,7 @@ export function diffCommand(io: Io): Command {
             "Compares files, static pod manifests, units, sysctls and packages on the hosts, and add-ons, nodes, labels and taints in the cluster, with what the last `pulumi up` applied. With hosts, --pool or --selector, it compares only these hosts, and no add-ons, labels or taints. Changes nothing.\nExits with 0 without drift, 3 with drift, and 4 if it found none but could not compare everything.",
         );
     addExamples(command, [["--stack prod", "show what `quorate reconcile` would repair"]]);
-    addSelection(addClusterOptions(command, TIMEOUT));
+    addSelection(addClusterOptions(command));
     return command.action(async (_hosts: unknown, options: ClusterOptions & HostSelection) =>
         io.exit(await load().runDiff(options, io)),
     );
@@ -46,7 +45,7 @@ export function reconcileCommand(io: Io): Command {
         .description(
             "Repairs what `quorate diff` shows, one host at a time, and checks the cluster's health before and after each host. While the API is down, it repairs over SSH alone what may be the cause.\nOn a terminal, it shows its plan and asks for confirmation. After an interruption, run it again.",
         );
-    addSelection(addClusterOptions(command, TIMEOUT));
+    addSelection(addClusterOptions(command));
     [
         ...inGroup("The run:", [dryRunOption(), yesOption(), outOfServiceOption(), strictOption()]),
         ...RUN_OPTIONS,

@@ -118,7 +118,7 @@ function reasonOption(state: string): Option {
 }
 
 function addOptions(command: Command, offers: (option: string) => boolean): void {
-    addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    addClusterOptions(command);
     for (const option of OPTIONS) {
         if (offers(option.name())) command.addOption(option);
         else command.setOptionValueWithSource(option.attributeName(), option.defaultValue, "default");

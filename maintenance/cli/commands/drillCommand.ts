@@ -19,7 +19,7 @@ export function drillCommand(io: Io): Command {
             "only these drills; A+B injects both faults at once (default: all that the cluster can have, except api-overloaded)",
             addNames,
         );
-    addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    addClusterOptions(command);
     [
         ...inGroup("The run:", [
             new Option("--list", "list the drills; needs no cluster").default(false),

@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup, takeKubeconfigAlone } from "../options/commonOptions";
 import { addExamples } from "../options/examples";
-import { namespaceOption } from "../options/optionValues";
+import { listOption } from "../options/optionValues";
 import type { ExportOptions } from "./runExport";
 
 /** `quorate export`: writes the objects that users have declared to files. */
@@ -16,7 +16,7 @@ export function exportCommand(io: Io): Command {
     addClusterOptions(command, { meaning: "timeout for each API request", value: "30s" });
     takeKubeconfigAlone(command);
     inGroup("Which objects:", [
-        namespaceOption("export only this namespace (repeatable)"),
+        listOption("-n, --namespace <name>", "export only this namespace (repeatable)", "all"),
         new Option("-l, --selector <labels>", "export only objects that match this label selector, such as app=web"),
         new Option("--secrets", "include Secrets, unencrypted").default(false),
     ]).forEach((option) => command.addOption(option));

@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup, takeKubeconfigAlone } from "../options/commonOptions";
 import { addExamples } from "../options/examples";
-import { namespaceOption } from "../options/optionValues";
+import { listOption } from "../options/optionValues";
 import type { ImportOptions } from "./runImport";
 
 /** `quorate import`: applies objects from files to a cluster. */
@@ -20,8 +20,10 @@ export function importCommand(io: Io): Command {
             (path, before: readonly string[] = []) => [...before, path],
         ),
         new Option("-R, --recursive", "accepted for compatibility with kubectl").hideHelp(),
-        namespaceOption(
+        listOption(
+            "-n, --namespace <name>",
             "import only this namespace (repeatable); a single one is also the default for manifests without a namespace",
+            "all",
         ),
     ]).forEach((option) => command.addOption(option));
     inGroup("How:", [

@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 import type { Io } from "../../base/io";
-import { inGroup } from "../options/commonOptions";
+import { cwdOption, inGroup } from "../options/commonOptions";
 import { addExamples } from "../options/examples";
 import type { InitOptions } from "./runInit";
 
@@ -39,9 +39,7 @@ export function initCommand(io: Io): Command {
         new Option("--ssh-port <port>", "SSH port of all hosts (default: 22)"),
     ]).forEach((option) => command.addOption(option));
     inGroup("The file:", [
-        new Option("--cwd <dir>", "directory of the Pulumi project")
-            .default(process.cwd(), "the current directory")
-            .env("QUORATE_CWD"),
+        cwdOption(),
         new Option("-y, --yes", "do not prompt, and accept the host key fingerprints").default(false),
         new Option("--replace", "overwrite a cluster that the file already defines").default(false),
     ]).forEach((option) => command.addOption(option));

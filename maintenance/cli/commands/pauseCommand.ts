@@ -5,7 +5,6 @@ import { addExamples } from "../options/examples";
 import { durationOption } from "../options/optionValues";
 import type { PauseOptions, UnpauseOptions } from "./runPause";
 
-const TIMEOUT = { meaning: "timeout for each request", value: "10s" };
 const MAX_REASON = 500;
 
 const work = () => require("./runPause") as typeof import("./runPause");
@@ -19,7 +18,7 @@ export function pauseCommand(io: Io): Command {
         )
         .addOption(durationOption("--for <duration>", "length of the pause, at most 365d").makeOptionMandatory())
         .addOption(new Option("--reason <text>", "shown by `quorate status`").argParser(reason).makeOptionMandatory());
-    addClusterOptions(command, TIMEOUT);
+    addClusterOptions(command);
     addExamples(command, [['--cluster cluster.yaml --for 3d --reason "release freeze"', "no patching for three days"]]);
     return command.action((options: PauseOptions) => work().runPause(options, io));
 }
@@ -32,7 +31,7 @@ export function unpauseCommand(io: Io): Command {
             "Ends a pause early. After a failed host or an exceeded error budget, unattended runs also need --accept-faults.",
         )
         .option("--accept-faults <run>", "instead of ending a pause, accept the fault of this unattended run");
-    addClusterOptions(command, TIMEOUT);
+    addClusterOptions(command);
     addExamples(command, [["--cluster cluster.yaml", "end the pause"]]);
     return command.action(async (options: UnpauseOptions) => io.exit(await work().runUnpause(options, io)));
 }

@@ -45,7 +45,7 @@ export function rebootCommand(io: Io): Command {
         .description(
             "Reboots workers, control planes, etcd hosts and load balancers, in this order, and checks before each host that the cluster can do without it.\nOn a terminal, it shows its plan and asks for confirmation; with --yes, or if standard input is not a terminal, it starts at once.\nReports all failed preflight checks before anything is changed (exit status 4). Outside --window no host is started (exit status 6). A stopped run is continued by `quorate resume` or rolled back by `quorate abort`.",
         );
-    addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    addClusterOptions(command);
     addHostArguments(command);
     [...REBOOT_OPTIONS, ...RUN_OPTIONS].forEach((option) => command.addOption(option));
     addExamples(command, [

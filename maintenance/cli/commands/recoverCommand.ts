@@ -12,7 +12,7 @@ export function recoverCommand(io: Io): Command {
         .description(
             "Creates a new etcd cluster from the surviving member with the newest log, which the other survivors then join. Needs only SSH. If the lost hosts may come back, wait for them instead: then no write is lost.\nExits with 4 while etcd has quorum, or could have it. Without a terminal it needs --yes. After an interruption, `quorate resume` or the same command finishes it.",
         );
-    addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    addClusterOptions(command);
     addChangeOptions(command, [listOption("--gone <host...>", "reachable hosts whose data is lost", "none")]);
     addExamples(command, [["--cluster cluster.yaml --dry-run", "show which member would be used"]]);
     return command.action((options: ChangeOptions & { gone: readonly string[] }) => {

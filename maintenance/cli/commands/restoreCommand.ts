@@ -1,10 +1,10 @@
 import { Command, Option } from "commander";
-import { ConfigError } from "../../../model/configError";
 import type { Io } from "../../base/io";
 import { addClusterOptions } from "../options/commonOptions";
 import { addExamples } from "../options/examples";
 import { addChangeOptions, type ChangeOptions } from "../options/runOptions";
 import { keyOption } from "../options/keyOption";
+import { usageError } from "../usageError";
 
 interface RestoreOptions extends ChangeOptions {
     readonly key?: string;
@@ -55,10 +55,9 @@ export function restoreCommand(io: Io): Command {
 
 /** @throws ConfigError unless exactly one of a name, `--file` and `--undo` is given */
 function requireOneSource(name: string | undefined, { file, undo }: RestoreOptions): void {
-    const refuse = (path: string, message: string) => new ConfigError("command line", [{ path, message }]);
     if (undo && (name ?? file) !== undefined)
-        throw refuse("--undo", `takes no snapshot; leave ${name === undefined ? "--file" : "the name"} out`);
-    if (name !== undefined && file !== undefined) throw refuse("--file", "cannot be combined with a snapshot name");
+        throw usageError("--undo", `takes no snapshot; leave ${name === undefined ? "--file" : "the name"} out`);
+    if (name !== undefined && file !== undefined) throw usageError("--file", "cannot be combined with a snapshot name");
     if (!undo && (name ?? file) === undefined)
-        throw refuse("snapshot", "is missing; `quorate snapshot list` prints all names");
+        throw usageError("snapshot", "is missing; `quorate snapshot list` prints all names");
 }

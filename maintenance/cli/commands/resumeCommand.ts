@@ -32,7 +32,7 @@ export function abortCommand(io: Io): Command {
 }
 
 function addResumeOptions(command: Command, lines: Parameters<typeof addExamples>[1]): Command {
-    addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    addClusterOptions(command);
     const run = new Option("--run <id>", "ID of the run (default: the one with the host lock, else the newest)");
     [...inGroup("The run:", [run, yesOption(), takeOverOption(), outOfServiceOption()]), ...RUN_OPTIONS].forEach(
         (option) => command.addOption(option),
@@ -47,7 +47,7 @@ export function unlockCommand(io: Io): Command {
         .description(
             "Releases the run's host lock or, if it has none, its Lease once that has expired. Changes nothing else, so prefer `quorate resume` or `quorate abort`.",
         );
-    addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    addClusterOptions(command);
     addExamples(command, [["--cluster cluster.yaml --run 20261121-220000-9f3a", "release only the lock of that run"]]);
     return command
         .requiredOption("--run <id>", "ID of the run that holds the lock, as `quorate status` shows it")

@@ -13,7 +13,7 @@ export function rotateCommand(io: Io): Command {
         .description(
             "Makes every host trust new keys, and then use them. The old keys keep working until --finish, so that clients can get new kubeconfigs. Each stage restarts the servers as `quorate certs renew` does, and no pod is evicted. A rotation cannot be undone; if it stops, run the same command again.\nIt replaces no SSH key, no key or credential of snapshots, and no value that you have stored in a Secret.",
         );
-    addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    addClusterOptions(command);
     [
         ...inGroup("Which keys:", [
             new Option("--finish", "retire the old keys: every credential from before is rejected"),

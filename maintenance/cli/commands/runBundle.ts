@@ -5,13 +5,13 @@ import { ANY_VERSION, images, programs } from "../../../steps/artifacts/catalogu
 import type { Architecture } from "../../../steps/artifacts/downloads";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
-import { dataText } from "../../report/dataText";
 import { bundleFiles, bundleImages, readBundleSpec } from "../../setup/bundle/bundleContents";
 import { createBundle, verifyBundle } from "../../setup/bundle/bundleDirectory";
-import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+import type { FormatOptions } from "../options/commonOptions";
+import { printResult } from "../printResult";
 
 /** Options of `quorate bundle list`. */
-export type BundleListOptions = BundleOptions & Pick<ClusterOptions, "format" | "json">;
+export type BundleListOptions = BundleOptions & FormatOptions;
 
 /** Options of `quorate bundle create` and `quorate bundle list`. */
 export interface BundleOptions {
@@ -40,8 +40,7 @@ export function runList({ cwd, stack, arch, ...output }: BundleListOptions, io: 
         ...files.map(({ url, mirrorPath, sha256 }) => `file ${url} ${mirrorPath} ${sha256}`),
         ...pulled.map(({ source, mirrorPath }) => `image ${source} ${mirrorPath}`),
     ];
-    const format = dataFormat(output);
-    io.stdout.write(format ? dataText({ files, images: pulled }, format) : `${lines.join("\n")}\n`);
+    printResult(io, output, { files, images: pulled }, () => lines.join("\n"));
 }
 
 /** `quorate bundle verify`. */

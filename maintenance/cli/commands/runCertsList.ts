@@ -3,16 +3,15 @@ import type { Io } from "../../base/io";
 import { KUBECONFIG } from "../../ports/certificates";
 import { markDrained } from "../../ports/drains";
 import { knownDrains } from "../../rolling/drained";
-import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+import type { ClusterOptions } from "../options/commonOptions";
 import type { MaintenanceCluster } from "../../engine/session";
 import { readCertificates } from "../../checks/facts/disruption/readCertificates";
 import { certificateList } from "../../report/certificateList";
 import { certificateTable } from "../../report/certificateTable";
-import { dataText } from "../../report/dataText";
-import { paintFor } from "../../report/paint";
 import { withCluster } from "../session";
 import { skipOutOfService } from "../skippedWorkers";
 import { certifiedHosts } from "../../checks/facts/topology";
+import { printResult } from "../printResult";
 
 /** Prints every certificate, and returns the exit status: 4 if a host could not be queried. @throws ConfigError */
 export function runCertsList(options: ClusterOptions, io: Io): Promise<number> {
@@ -26,8 +25,6 @@ export async function listCerts(cluster: MaintenanceCluster, options: ClusterOpt
     const names = certifiedHosts(skipOutOfService(inventory, io)).map(({ name }) => name);
     const found = { ...(await readCertificates(names, ports)), [KUBECONFIG]: cluster.ownCertificates() };
     const list = certificateList(cluster.inventory.clusterName, found, ports.clock.now());
-    const format = dataFormat(options);
-    const table = () => `${certificateTable(list, paintFor(io.stdout, io.environment))}\n`;
-    io.stdout.write(format === undefined ? table() : dataText(list, format));
+    printResult(io, options, list, (paint) => certificateTable(list, paint));
     return list.unread.length === 0 ? EXIT.ok : EXIT.unhealthy;
 }

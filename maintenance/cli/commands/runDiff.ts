@@ -9,14 +9,14 @@ import { refuseUnknownHosts } from "../../rolling/rolling";
 import { run } from "../../engine/run";
 import { gatherDrift } from "../../checks/facts/gatherDrift";
 import { plural } from "../../report/availability/words";
-import { dataText } from "../../report/dataText";
 import { driftText } from "../../report/driftText";
-import { paintFor } from "../../report/paint";
-import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+import type { Paint } from "../../report/paint";
+import type { ClusterOptions } from "../options/commonOptions";
 import type { RunOptions } from "../options/runOptions";
 import { type HostSelection, resolveHosts } from "../hostSelection";
 import { sessionOf, withCluster, probedSession } from "../session";
 import { skipOutOfService } from "../skippedWorkers";
+import { printResult } from "../printResult";
 
 /** Prints the drift, and returns the exit status. @throws ConfigError */
 export function runDiff(options: ClusterOptions & HostSelection, io: Io): Promise<number> {
@@ -26,16 +26,15 @@ export function runDiff(options: ClusterOptions & HostSelection, io: Io): Promis
         refuseUnknownHosts(host, inventory);
         const ports = { drift: cluster.recovery.drift, nodes: cluster.ports(undefined, () => undefined).nodes };
         const { drift, unknown } = await gatherDrift(inventory, ports, host);
-        const format = dataFormat(options);
         const command = ["quorate reconcile", ...host].join(" ");
         const advice = drift.some(({ step }) => step !== null) ? `; repair with \`${command}\`` : "";
-        const lines = [
-            ...(drift.length === 0 ? [] : [driftText(drift, paintFor(io.stdout, io.environment))]),
+        const lines = (paint: Paint) => [
+            ...(drift.length === 0 ? [] : [driftText(drift, paint)]),
             ...unknown.map((why) => `Not compared: ${why}`),
             drift.length === 0 ? "No drift found." : `${plural(drift.length, "difference")}${advice}`,
         ];
         const data = { schemaVersion: 1, cluster: inventory.clusterName, drift, unknown };
-        io.stdout.write(format ? dataText(data, format) : `${lines.join("\n")}\n`);
+        printResult(io, options, data, (paint) => lines(paint).join("\n"));
         if (drift.length > 0) return EXIT.drift;
         return unknown.length > 0 ? EXIT.unhealthy : EXIT.ok;
     });

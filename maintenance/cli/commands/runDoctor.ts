@@ -1,5 +1,4 @@
 import { openHostControl } from "../../adapters/host/hostControl";
-import { ConfigError } from "../../../model/configError";
 import type { Duration } from "../../../model/duration";
 import { inventoryMembers } from "../../../model/inventory";
 import { openApiCaller } from "../../adapters/kubernetes/client/apiCaller";
@@ -29,6 +28,7 @@ import { paintFor } from "../../report/paint";
 import { outputsSource } from "../clusterSource";
 import { dataFormat } from "../options/commonOptions";
 import { readPolicyConfig } from "../policyConfig";
+import { usageError } from "../usageError";
 import type { DoctorOptions } from "./runWorkloadDoctor";
 import { withStatus } from "./runStatus";
 
@@ -81,16 +81,14 @@ export async function runDoctor(
             ...(distributionOf(inventory).hasAvailabilityGaps && { gaps }),
             ...impact,
         };
-        io.stdout.write(
-            format
-                ? dataText(data, format)
-                : `${doctorText(findings, paintFor(io.stdout, io.environment), outOfService, gaps)}\n`,
-        );
-        if (!format) io.stdout.write(warningsText(warnings, paintFor(io.stdout, io.environment)));
-        const notice = format
-            ? ""
-            : rebootImpactText(impact, { paint: paintFor(io.stdout, io.environment), all: options.all });
-        if (notice !== "") io.stdout.write(`\n${notice}\n`);
+        if (format) io.stdout.write(dataText(data, format));
+        else {
+            const paint = paintFor(io.stdout, io.environment);
+            io.stdout.write(`${doctorText(findings, paint, outOfService, gaps)}\n`);
+            io.stdout.write(warningsText(warnings, paint));
+            const notice = rebootImpactText(impact, { paint, all: options.all });
+            if (notice !== "") io.stdout.write(`\n${notice}\n`);
+        }
         if (options.bundle !== undefined) {
             writeSupportBundle(options.bundle, supportFiles(cluster, status, findings));
             io.stderr.write(`quorate: wrote ${options.bundle}; it names hosts, addresses and workloads\n`);
@@ -114,12 +112,12 @@ export async function etcdWarnings(
 }
 
 function focusOf(kind: string | undefined, name: string | undefined, namespace: string | undefined): Focus | undefined {
-    const refuse = (path: string, message: string) => new ConfigError("command line", [{ path, message }]);
     if (namespace !== undefined && kind !== "pod" && kind !== "service")
-        throw refuse("--namespace", "needs `pod NAME` or `service NAME`");
+        throw usageError("--namespace", "needs `pod NAME` or `service NAME`");
     if (kind === undefined) return undefined;
     const [, prefix, own] = /^(?:([^/]+)\/)?([^/]+)$/.exec(name ?? "") ?? [];
-    if (own === undefined) throw refuse(kind, `needs a name, as in \`quorate doctor ${kind} NAME\``);
-    if (prefix !== undefined && (namespace ?? prefix) !== prefix) throw refuse("--namespace", `contradicts ${name}`);
+    if (own === undefined) throw usageError(kind, `needs a name, as in \`quorate doctor ${kind} NAME\``);
+    if (prefix !== undefined && (namespace ?? prefix) !== prefix)
+        throw usageError("--namespace", `contradicts ${name}`);
     return { kind, name: own, namespace: prefix ?? namespace };
 }

@@ -18,14 +18,13 @@ import type { Sample } from "../../probe/sample";
 import { availabilityPage } from "../../report/availabilityPage";
 import { dataText } from "../../report/dataText";
 import { drillHeader, drillJunit, type DrillReport, drillSummary, drillTable } from "../../report/drillReport";
-import { paintFor } from "../../report/paint";
 import { plainTable } from "../../report/plainTable";
 import { knownDrains, withoutDrained } from "../../rolling/drained";
-import { dataFormat } from "../options/commonOptions";
 import type { SessionOptions } from "../options/runOptions";
 import { startProber } from "../proberProcess";
 import { servicesOfRun } from "../routesOfRun";
 import { RELAYED, sessionOf, withCluster } from "../session";
+import { printResult } from "../printResult";
 
 /** Options of `quorate drill`. */
 export interface DrillOptions extends SessionOptions {
@@ -88,21 +87,18 @@ export async function runDrill(names: readonly string[], options: DrillOptions, 
 }
 
 function print(report: DrillReport, options: DrillOptions, io: Io): void {
-    const format = dataFormat(options);
-    io.stdout.write(format ? dataText(report, format) : `${drillTable(report, paintFor(io.stdout, io.environment))}\n`);
+    printResult(io, options, report, (paint) => drillTable(report, paint));
     if (options.junit !== undefined) replaceFile(options.junit, drillJunit(report));
 }
 
 function list(drills: readonly Scenario[], options: DrillOptions, io: Io): number {
-    const format = dataFormat(options);
     const listed = drills.map(({ name, title, expected, limits, losesQuorum }) => ({
         ...{ name, title, expected, losesQuorum },
         outageLimitSeconds: limits,
     }));
     const rows = drills.map(({ name, title, limits }) => [name, title, `${limits.api} s`, `${limits.ingress} s`]);
     const heads = ["DRILL", "FAULT", "MAX API OUTAGE", "MAX APP OUTAGE"];
-    const table = () => plainTable(heads, rows, paintFor(io.stdout, io.environment), ["DRILL", "FAULT"]);
-    io.stdout.write(format ? dataText(listed, format) : `${table()}\n`);
+    printResult(io, options, listed, (paint) => plainTable(heads, rows, paint, ["DRILL", "FAULT"]));
     return EXIT.ok;
 }
 

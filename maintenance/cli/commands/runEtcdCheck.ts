@@ -4,11 +4,11 @@ import { openEtcdMaintenance } from "../../adapters/etcd/maintenanceControl";
 import { systemClock } from "../../base/clock";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
-import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+import type { ClusterOptions } from "../options/commonOptions";
 import { type HostsOfCluster, withHosts } from "../hostsOfCluster";
 import { remediesFor } from "../../ports/distributions/distribution";
 import { compareData, type Comparison } from "../../checks/facts/compareData";
-import { dataText } from "../../report/dataText";
+import { printResult } from "../printResult";
 
 /** Compares the members' data, and returns the exit status: 4 if one differs or is unreachable. @throws ConfigError */
 export function runEtcdCheck(options: ClusterOptions, io: Io): Promise<number> {
@@ -27,9 +27,7 @@ export async function checkEtcd(
         clock: systemClock,
         report: (line) => io.stderr.write(`quorate: ${line}\n`),
     });
-    const format = dataFormat(options);
-    const text = () => `${inWords(comparison, hosts.length, remediesFor(inventory)).join("\n")}\n`;
-    io.stdout.write(format === undefined ? text() : dataText(comparison, format));
+    printResult(io, options, comparison, () => inWords(comparison, hosts.length, remediesFor(inventory)).join("\n"));
     const isSame = comparison.different.length === 0 && Object.keys(comparison.silent).length === 0;
     return isSame ? EXIT.ok : EXIT.unhealthy;
 }

@@ -5,13 +5,12 @@ import type { Remote } from "../../adapters/ssh/remote";
 import { systemClock } from "../../base/clock";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
-import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+import type { ClusterOptions } from "../options/commonOptions";
 import { withHosts } from "../hostsOfCluster";
 import { etcdFacts } from "../../checks/facts/gatherFacts";
-import { dataText } from "../../report/dataText";
 import { memberTable } from "../../report/memberList";
-import { paintFor } from "../../report/paint";
 import { etcdRows } from "../../report/statusRows";
+import { printResult } from "../printResult";
 
 /** Prints every member and returns the exit status: 4 when one is not healthy. @throws ConfigError */
 export function runEtcdMembers(options: ClusterOptions, io: Io): Promise<number> {
@@ -30,8 +29,6 @@ export async function listMembers(
         options.timeout,
     );
     const list = { cluster: inventory.clusterName, members: etcdRows({ inventory, facts: { etcd } }) };
-    const format = dataFormat(options);
-    const table = () => `${memberTable(list, paintFor(io.stdout, io.environment))}\n`;
-    io.stdout.write(format === undefined ? table() : dataText(list, format));
+    printResult(io, options, list, (paint) => memberTable(list, paint));
     return list.members.every(({ healthy }) => healthy) ? EXIT.ok : EXIT.unhealthy;
 }

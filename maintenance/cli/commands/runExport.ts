@@ -8,12 +8,11 @@ import type { Io } from "../../base/io";
 import { SECRETS } from "../../export/exclusions";
 import { writeDirectoryAtomically } from "../../export/exportFolder";
 import { type ExportChoice, exportObjects } from "../../export/exportObjects";
-import { dataText } from "../../report/dataText";
 import { exportText } from "../../report/objectsText";
-import { paintFor } from "../../report/paint";
 import { withProgress } from "../../report/progressLine";
 import { withClusterApi } from "../clusterApi";
-import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+import type { ClusterOptions } from "../options/commonOptions";
+import { printResult } from "../printResult";
 
 export interface ExportOptions extends ClusterOptions {
     readonly namespace: readonly string[];
@@ -42,9 +41,7 @@ export async function exportCluster(api: ApiCaller, folder: string, options: Exp
             return found;
         }),
     );
-    const format = dataFormat(options);
-    const text = () => `${exportText(folder, summary, paintFor(io.stdout, io.environment))}\n`;
-    io.stdout.write(format === undefined ? text() : dataText({ folder, ...summary }, format));
+    printResult(io, options, { folder, ...summary }, (paint) => exportText(folder, summary, paint));
     const open = Object.keys(SECRETS).reduce((sum, kind) => sum + (summary.written[kind] ?? 0), 0);
     if (open > 0)
         io.stderr.write(

@@ -1,4 +1,3 @@
-import { ConfigError } from "../../../model/configError";
 import { readApis } from "../../adapters/kubernetes/client/apiResources";
 import { systemClock } from "../../base/clock";
 import { EXIT } from "../../base/exitCodes";
@@ -8,13 +7,13 @@ import type { ApiObject } from "../../export/apiObject";
 import { importObjects } from "../../export/importObjects";
 import { readObjects } from "../../export/readObjects";
 import { selectObjects } from "../../export/selectObjects";
-import { dataText } from "../../report/dataText";
 import { importText } from "../../report/objectsText";
-import { paintFor } from "../../report/paint";
 import { withProgress } from "../../report/progressLine";
 import { type ClusterApi, withClusterApi } from "../clusterApi";
 import { type ClusterOptions, dataFormat } from "../options/commonOptions";
 import { warner } from "../warner";
+import { printResult } from "../printResult";
+import { usageError } from "../usageError";
 
 export interface ImportOptions extends ClusterOptions {
     readonly namespace: readonly string[];
@@ -28,8 +27,7 @@ export async function runImport(sources: readonly string[], options: ImportOptio
     const found = [];
     for (const source of sources) found.push(await readObjects(source, warner(io)));
     const objects = found.flat();
-    if (objects.length === 0)
-        throw nothingToImport(sources.join(", "), "no objects found; expected YAML or JSON manifests");
+    if (objects.length === 0) throw usageError(sources.join(", "), "no objects found; expected YAML or JSON manifests");
     return withClusterApi(options, io, (api) => importInto(api, objects, options, io));
 }
 
@@ -45,7 +43,7 @@ export async function importInto(
     const selection = { namespaces, defaultNamespace, likeKubectl: options.filename !== undefined };
     const objects = selectObjects(given, (await readApis(api)).resources, selection, warner(io));
     if (objects.length === 0 && namespaces.length > 0)
-        throw nothingToImport("--namespace", `no objects found in ${namespaces.join(" or ")}`);
+        throw usageError("--namespace", `no objects found in ${namespaces.join(" or ")}`);
     const stop = new StopRequest();
     io.onInterrupt?.(() => stop.request("a signal; the import is incomplete, run the same command again to resume"));
     const imported = await withProgress(io, (report) =>
@@ -62,15 +60,9 @@ export async function importInto(
             },
         ),
     );
-    const format = dataFormat(options);
-    const text = () => `${importText(imported, dryRun, paintFor(io.stdout, io.environment))}\n`;
-    io.stdout.write(format === undefined ? text() : dataText({ dryRun, objects: imported }, format));
+    printResult(io, options, { dryRun, objects: imported }, (paint) => importText(imported, dryRun, paint));
     const isWhole = imported.every(({ result }) => result !== "failed" && result !== "conflict");
-    if (format === undefined && imported.some(({ result }) => result === "conflict"))
+    if (dataFormat(options) === undefined && imported.some(({ result }) => result === "conflict"))
         io.stderr.write("quorate: objects with conflicts were skipped; overwrite the fields with --force-conflicts\n");
     return isWhole ? EXIT.ok : EXIT.failed;
-}
-
-function nothingToImport(path: string, message: string): ConfigError {
-    return new ConfigError("command line", [{ path, message }]);
 }

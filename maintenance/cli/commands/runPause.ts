@@ -1,14 +1,14 @@
-import { ConfigError } from "../../../model/configError";
 import { Duration } from "../../../model/duration";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { operatorAddress } from "../../base/operator";
 import { activePause, faultAdvice, faultText, pauseText, type UnattendedState } from "../../ports/unattended";
-import { dataText } from "../../report/dataText";
 import { unattendedReport } from "../../report/unattendedReport";
 import { REFUSES } from "../matchClusterFile";
-import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+import type { ClusterOptions } from "../options/commonOptions";
 import { withCluster } from "../session";
+import { printResult } from "../printResult";
+import { usageError } from "../usageError";
 
 /** Options of `quorate pause`. */
 export interface PauseOptions extends ClusterOptions {
@@ -27,9 +27,7 @@ const LONGEST = Duration.parse("365d");
 export async function runPause(options: PauseOptions, io: Io): Promise<void> {
     const { for: length, reason } = options;
     if (length.milliseconds <= 0 || length.isLongerThan(LONGEST))
-        throw new ConfigError("command line", [
-            { path: "--for", message: `is ${length}; expected more than 0s, and at most 365d` },
-        ]);
+        throw usageError("--for", `is ${length}; expected more than 0s, and at most 365d`);
     const by = operatorAddress(io.environment);
     await update(options, io, (state, now) => ({
         ...state,
@@ -63,9 +61,9 @@ function update(
         io,
         async (cluster) => {
             const { unattended, clock } = cluster.ports(undefined, () => undefined);
-            const [now, format] = [clock.now(), dataFormat(options)];
+            const now = clock.now();
             const state = await unattended.update((found) => change(found, now));
-            io.stdout.write(format ? dataText(unattendedReport(state, now), format) : stateText(state, now));
+            printResult(io, options, unattendedReport(state, now), () => stateText(state, now));
             return state;
         },
         REFUSES.none,
@@ -78,5 +76,5 @@ function stateText(state: UnattendedState, now: Date): string {
         ...(pause ? [pauseText(pause)] : []),
         ...(fault ? [`${faultText(fault)}; ${faultAdvice(fault)}`] : []),
     ];
-    return (lines.length === 0 ? ["allowed"] : lines).map((line) => `Unattended runs are ${line}\n`).join("");
+    return (lines.length === 0 ? ["allowed"] : lines).map((line) => `Unattended runs are ${line}`).join("\n");
 }

@@ -36,12 +36,12 @@ import { suspectPhases } from "../../probe/suspectPhases";
 import type { Target } from "../../probe/target";
 import { availabilityPage } from "../../report/availabilityPage";
 import { availabilityTable } from "../../report/availabilityTable";
-import { dataText } from "../../report/dataText";
-import { paintFor } from "../../report/paint";
 import { accessTo } from "../clusterAccess";
 import { outputsSource } from "../clusterSource";
 import type { BudgetOptions } from "../options/budgetOptions";
-import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+import type { ClusterOptions } from "../options/commonOptions";
+import { printResult } from "../printResult";
+import { usageError } from "../usageError";
 
 /** Options of `quorate probe`. Rates are requests a second. */
 export interface ProbeOptions extends ClusterOptions, BudgetOptions {
@@ -73,9 +73,7 @@ const RECOVERY_CHECK_MILLISECONDS = 250;
 export async function runProbe(options: ProbeOptions, io: Io): Promise<number> {
     try {
         const report = await measure(options, io);
-        const format = dataFormat(options);
-        const table = () => `${availabilityTable(report, paintFor(io.stdout, io.environment))}\n`;
-        io.stdout.write(format === undefined ? table() : dataText(report, format));
+        printResult(io, options, report, (paint) => availabilityTable(report, paint));
         if (report.unsaved === undefined) return PROBE_EXIT[report.verdict];
         if (!options.untilInputEnds) io.stderr.write(`quorate: ${printable(report.unsaved)}\n`);
         return EXIT.failed;
@@ -199,12 +197,10 @@ function planOf(options: ProbeOptions, { inventory }: StackOutputs): ProbePlan {
         backendRate: options.backendRate,
     };
     if (ingressTargets(inventory, plan).length === 0 && !plan.choice && !options.api) {
-        throw new ConfigError("command line", [
-            {
-                path: "--ingress-url",
-                message: "is missing and --no-api is set, so there is nothing to probe; specify a URL",
-            },
-        ]);
+        throw usageError(
+            "--ingress-url",
+            "is missing and --no-api is set, so there is nothing to probe; specify a URL",
+        );
     }
     return plan;
 }
@@ -214,11 +210,11 @@ function requestsOf({ ingressUrl, method, bodyFile, contentType }: ProbeOptions)
     const methods = method ?? ["GET"];
     if ((bodyFile ?? contentType) !== undefined && methods.every((name) => name === "GET")) {
         const message = "a GET has no body or content type; add --method POST (during a run: --probe-method)";
-        throw new ConfigError("command line", [{ path: "--method", message }]);
+        throw usageError("--method", message);
     }
     if (method !== undefined && ingressUrl === undefined) {
         const message = "applies only to an application; add --ingress-url (during a run: --probe-ingress)";
-        throw new ConfigError("command line", [{ path: "--method", message }]);
+        throw usageError("--method", message);
     }
     return { methods, contentType, body: bodyFile === undefined ? undefined : readBody(bodyFile, "--body-file") };
 }
@@ -237,12 +233,10 @@ function makeFolder(path: string): void {
     try {
         mkdirSync(path, { recursive: true });
     } catch (error) {
-        throw new ConfigError("command line", [
-            {
-                path: `--out ${path}`,
-                message: `cannot be created: ${(error as Error).message}; choose a writable directory`,
-            },
-        ]);
+        throw usageError(
+            `--out ${path}`,
+            `cannot be created: ${(error as Error).message}; choose a writable directory`,
+        );
     }
 }
 

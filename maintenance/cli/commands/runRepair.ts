@@ -1,4 +1,3 @@
-import { ConfigError } from "../../../model/configError";
 import type { Duration } from "../../../model/duration";
 import type { DeadHostRequest } from "../../actions/outOfService/deadHostJob";
 import { fenceJob, sameCommand } from "../../actions/outOfService/fence";
@@ -19,6 +18,7 @@ import { resolveOneHost } from "../hostSelection";
 import { REFUSES } from "../matchClusterFile";
 import type { RunOptions } from "../options/runOptions";
 import { sessionOf, withCluster } from "../session";
+import { usageError } from "../usageError";
 import { withMemberRejoined } from "./rejoinMember";
 
 /** The options of `quorate fence` and `quorate repair`. */
@@ -36,7 +36,7 @@ export function runFence(
     const { selector, unattended = false } = options;
     if (unattended === (named !== undefined || selector !== undefined)) {
         const message = unattended ? "finds the host itself; name none" : "is missing; name the dead host";
-        throw new ConfigError("command line", [{ path: unattended ? "--unattended" : "host", message }]);
+        throw usageError(unattended ? "--unattended" : "host", message);
     }
     const work = async (cluster: MaintenanceCluster): Promise<number> => {
         if (unattended) return repairUnattended(cluster, options, io);

@@ -13,7 +13,7 @@ import { openWholeCluster } from "../../adapters/open/openWholeCluster";
 import { outputsSource } from "../clusterSource";
 import { matchedRemote, REFUSES } from "../matchClusterFile";
 import { openRemote } from "../openRemote";
-import type { ChangeOptions } from "../options/runOptions";
+import type { ChangeOptions, SessionOptions } from "../options/runOptions";
 import { sessionOf } from "../session";
 import { operatorAddress } from "../../base/operator";
 
@@ -58,7 +58,7 @@ export async function startCluster(cluster: WholeCluster, options: StartOptions,
 
 /** A cluster file that is out of date is only a warning. No command reaches a machine that is not its host. */
 async function withWholeCluster(
-    options: ChangeOptions & Parameters<typeof sessionOf>[0],
+    options: SessionOptions,
     io: Io,
     work: (cluster: WholeCluster) => Promise<number>,
 ): Promise<number> {

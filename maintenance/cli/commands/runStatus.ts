@@ -13,8 +13,6 @@ import { querySucceeded } from "../../checks/facts/queryResult";
 import { requiredReboots } from "../../checks/facts/requiredReboots";
 import { KUBECONFIG } from "../../ports/certificates";
 import type { ClusterPorts } from "../../ports/clusterPorts";
-import { dataText } from "../../report/dataText";
-import { paintFor } from "../../report/paint";
 import { statusMetrics } from "../../report/statusMetrics";
 import { statusReport } from "../../report/statusReport";
 import type { StatusReport } from "../../report/statusShape";
@@ -22,7 +20,8 @@ import { statusSummary, statusTable } from "../../report/statusTable";
 import { accessTo } from "../clusterAccess";
 import { compareClusterFile } from "../matchClusterFile";
 import { openRemote } from "../openRemote";
-import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+import type { ClusterOptions } from "../options/commonOptions";
+import { printResult } from "../printResult";
 
 /** Options of `quorate status`. */
 export interface StatusOptions extends Omit<ClusterOptions, "format"> {
@@ -52,10 +51,8 @@ export function runStatus(outputs: StackOutputs, options: StatusOptions, io: Io)
             // Exit with 0 even if the cluster is unhealthy, or a collector would discard the metrics.
             return EXIT.ok;
         }
-        const data = dataFormat({ ...(format && { format }), json });
-        const table = () =>
-            `${(options.verbose ? statusTable : statusSummary)(report, paintFor(io.stdout, io.environment))}\n`;
-        io.stdout.write(data === undefined ? table() : dataText(report, data));
+        const table = options.verbose ? statusTable : statusSummary;
+        printResult(io, { ...(format && { format }), json }, report, (paint) => table(report, paint));
         return report.healthy ? EXIT.ok : EXIT.unhealthy;
     });
 }

@@ -1,4 +1,3 @@
-import { ConfigError } from "../../../model/configError";
 import { Duration } from "../../../model/duration";
 import { addUser } from "../../adapters/users/addUser";
 import { listUsers, roleOf, type User, type UserRole } from "../../adapters/users/listUsers";
@@ -7,11 +6,12 @@ import { revokeUser, type UserBindings } from "../../adapters/users/revokeUser";
 import { type Io, makeOutputPrivate } from "../../base/io";
 import { oneLine } from "../../base/printable";
 import { verbatim } from "../../base/verbatim";
-import { dataText } from "../../report/dataText";
-import { type Paint, paintFor } from "../../report/paint";
+import type { Paint } from "../../report/paint";
 import { plainTable } from "../../report/plainTable";
 import { withClusterApi } from "../clusterApi";
 import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+import { printResult } from "../printResult";
+import { usageError } from "../usageError";
 
 /** Options of `quorate users add`. */
 export interface AddUserOptions extends ClusterOptions {
@@ -38,7 +38,7 @@ export function runAddUser(user: string, options: AddUserOptions, io: Io): Promi
     const { role, namespace, expires: lifetime } = options;
     if (namespace === undefined && (role === "edit" || role === "admin")) {
         const message = `with ${role} in kube-system, ${user} could become an administrator; add --namespace, or choose cluster-admin`;
-        throw new ConfigError("command line", [{ path: "--role", message }]);
+        throw usageError("--role", message);
     }
     const grant = { user, role, ...(namespace !== undefined && { namespace }) };
     return withClusterApi(options, io, async (api) => {
@@ -64,18 +64,14 @@ export function runAddUser(user: string, options: AddUserOptions, io: Io): Promi
 /** Prints every user. @throws ConfigError */
 export async function runListUsers(options: ClusterOptions, io: Io): Promise<void> {
     const list: UserList = { users: await withClusterApi(options, io, listUsers) };
-    const format = dataFormat(options);
-    io.stdout.write(format ? dataText(list, format) : `${userTable(list, paintFor(io.stdout, io.environment))}\n`);
+    printResult(io, options, list, (paint) => userTable(list, paint));
 }
 
 /** Revokes a user's kubeconfig. @throws ConfigError, RefusedError */
 export async function runRevokeUser(user: string, options: ClusterOptions, io: Io): Promise<void> {
     const bindings = await withClusterApi(options, io, (api) => revokeUser(api, user));
     const result: RevokedUser = { revoked: user };
-    const format = dataFormat(options);
-    io.stdout.write(
-        format ? dataText(result, format) : `Revoked ${user}. API servers reject the token within ten seconds.\n`,
-    );
+    printResult(io, options, result, () => `Revoked ${user}. API servers reject the token within ten seconds.`);
     warnOfExternal(bindings, `would give a later user ${user}`, io);
 }
 

@@ -8,7 +8,6 @@ import { versionWarnings } from "../../../steps/artifacts/versionWarnings";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { dataText } from "../../report/dataText";
-import { paintFor } from "../../report/paint";
 import { plainTable } from "../../report/plainTable";
 import { type BundleSpec, parseBundleSpec } from "../../setup/bundle/bundleContents";
 import { edited } from "../../setup/init/stackFile";
@@ -18,10 +17,12 @@ import { pinEdits, withoutEmptySections } from "../../setup/versions/pins";
 import { checkedArtifacts, newestPatch } from "../../setup/versions/releases";
 import type { Source } from "../../setup/versions/upstream";
 import { readVersionedStack, sourceOf, type VersionedStack } from "../../setup/versions/versionedStack";
-import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+import { type FormatOptions, dataFormat } from "../options/commonOptions";
+import { printResult } from "../printResult";
+import { usageError } from "../usageError";
 
 /** Options of `quorate versions`. */
-export interface VersionsOptions extends Pick<ClusterOptions, "format" | "json"> {
+export interface VersionsOptions extends FormatOptions {
     readonly stack?: string;
     readonly cwd: string;
     readonly pin?: boolean;
@@ -168,22 +169,17 @@ function pin(rows: readonly Row[], stack: VersionedStack, options: VersionsOptio
 }
 
 function print(rows: readonly Row[], summary: string, options: VersionsOptions, io: Io): void {
-    const format = dataFormat(options);
     const components = rows.map(({ edits, advice, ...row }) => row);
-    if (format) return void io.stdout.write(dataText({ catalogueDate: CATALOGUE_DATE, components }, format));
     const cells = rows.map(({ component, configured, isDefault, version = "unknown" }) => [
         component,
         isDefault ? `${configured} (default)` : configured,
         version === configured ? "same" : version,
     ]);
     const heads = ["COMPONENT", ...(options.pin ? ["BEFORE", "PINNED"] : ["CONFIGURED", "NEWEST PATCH"])];
-    io.stdout.write(`${plainTable(heads, cells, paintFor(io.stdout, io.environment))}\n${summary}\n`);
+    const data = { catalogueDate: CATALOGUE_DATE, components };
+    printResult(io, options, data, (paint) => `${plainTable(heads, cells, paint)}\n${summary}`);
 }
 
 function warn(io: Io, text: string): void {
     io.stderr.write(`quorate: warning: ${text}\n`);
-}
-
-function usageError(path: string, message: string): ConfigError {
-    return new ConfigError("command line", [{ path, message }]);
 }

@@ -1,4 +1,3 @@
-import { ConfigError } from "../../../model/configError";
 import { type ApiCaller, openApiCaller } from "../../adapters/kubernetes/client/apiCaller";
 import { readBody } from "../../adapters/kubernetes/client/apiRead";
 import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";
@@ -13,13 +12,13 @@ import type { ApiObject } from "../../export/apiObject";
 import { readObjects } from "../../export/readObjects";
 import { selectObjects } from "../../export/selectObjects";
 import { orUndefined, isForbidden } from "../../ports/apiErrors";
-import { dataText } from "../../report/dataText";
-import { paintFor } from "../../report/paint";
 import { kubectlAccess } from "../clusterAccess";
 import { outputsSource } from "../clusterSource";
-import { type ClusterOptions, dataFormat } from "../options/commonOptions";
+import type { ClusterOptions } from "../options/commonOptions";
 import { readPolicyConfig } from "../policyConfig";
 import { warner } from "../warner";
+import { printResult } from "../printResult";
+import { usageError } from "../usageError";
 
 /** `quorate doctor` with only a kubeconfig: prints the report, and returns the exit status. @throws ConfigError, ApiError, NoAnswerError */
 export async function runWorkloadDoctor(options: DoctorOptions, io: Io): Promise<number> {
@@ -31,9 +30,7 @@ export async function runWorkloadDoctor(options: DoctorOptions, io: Io): Promise
     const namespace = isConfined ? (access.namespace ?? "default") : options.namespace;
     const facts = await gatherWorkloadFacts(api, { namespace });
     const report = workloadReport(facts, { context: access.context, isConfined, configuration });
-    const format = dataFormat(options);
-    const style = { paint: paintFor(io.stdout, io.environment), all: options.all };
-    io.stdout.write(format ? dataText(report, format) : `${workloadText(report, style)}\n`);
+    printResult(io, options, report, (paint) => workloadText(report, { paint, all: options.all }));
     return passes(report) ? EXIT.ok : EXIT.unhealthy;
 }
 
@@ -45,7 +42,7 @@ async function requireNamespace(api: ApiCaller, namespace: string): Promise<void
         throw error;
     });
     const message = `${JSON.stringify(namespace)} does not exist; see \`kubectl get namespaces\``;
-    if (found === undefined) throw new ConfigError("command line", [{ path: "--namespace", message }]);
+    if (found === undefined) throw usageError("--namespace", message);
 }
 
 /** Options of `quorate doctor`. */
@@ -62,9 +59,7 @@ export async function runManifestDoctor(files: readonly string[], options: Docto
     const configuration = readPolicyConfig(options.policyConfig);
     const objects = await readManifests(files, options.namespace, warner(io));
     const report = manifestReport(files, objects, { configuration, disposable: await disposableOf(options) });
-    const format = dataFormat(options);
-    const style = { paint: paintFor(io.stdout, io.environment), all: options.all };
-    io.stdout.write(format ? dataText(report, format) : `${manifestText(report, style)}\n`);
+    printResult(io, options, report, (paint) => manifestText(report, { paint, all: options.all }));
     return passes(report) ? EXIT.ok : EXIT.unhealthy;
 }
 
@@ -79,7 +74,7 @@ async function readManifests(
         found.push(await readObjects(path, warn, { generatedNames: true }));
         // A `helm template` that fails leaves the pipe empty, which must not pass.
         const message = "no objects found; expected YAML or JSON manifests";
-        if (found.at(-1)?.length === 0) throw new ConfigError("command line", [{ path: `-f ${path}`, message }]);
+        if (found.at(-1)?.length === 0) throw usageError(`-f ${path}`, message);
     }
     const given = found.flat();
     const defaultNamespace = namespace ?? "default";

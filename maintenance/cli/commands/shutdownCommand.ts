@@ -7,8 +7,6 @@ import { limitOption, listOption } from "../options/optionValues";
 import { addChangeOptions, notifyOption } from "../options/runOptions";
 import type { ShutdownOptions, StartOptions } from "./runShutdown";
 
-const TIMEOUT = { meaning: "timeout for each request", value: "10s" };
-
 /** `quorate shutdown`: turns a whole cluster off. */
 export function shutdownCommand(io: Io): Command {
     const command = new Command("shutdown")
@@ -16,7 +14,7 @@ export function shutdownCommand(io: Io): Command {
         .description(
             "Takes an etcd snapshot, cordons all nodes, stops the pods that have volumes, and shuts down every host. Needs only SSH. An unhealthy cluster is only a warning.\nExits with 4 if a host may still be on. Without a terminal it needs --yes or --deadline. After an interruption, the same command finishes it, and `quorate start` undoes it.",
         );
-    addClusterOptions(command, TIMEOUT);
+    addClusterOptions(command);
     addChangeOptions(command, [
         limitOption(
             "--deadline <duration>",
@@ -41,7 +39,7 @@ export function startCommand(io: Io): Command {
         .description(
             "Turns on the load balancers, etcd hosts and control planes, waits for quorum, turns on the workers, uncordons them at the same time, and verifies the cluster. It waits for you to turn on hosts without power settings. Fenced and drained hosts stay off. Needs only SSH.\nExits with 4 if a host stays off, or the cluster is not healthy. On a machine that has never maintained the cluster, it asks before it turns on a server; with --yes or without a terminal, it then needs --out-of-service. It is safe to repeat.",
         );
-    addClusterOptions(command, TIMEOUT);
+    addClusterOptions(command);
     addChangeOptions(command, [
         listOption(
             "--out-of-service <host...>",

@@ -53,7 +53,7 @@ export function upgradeCommand(io: Io): Command {
         .description(
             "Upgrades etcd hosts, control planes, add-ons and workers, in this order. With --cluster, --kubernetes names the new version of a kubeadm cluster. With a stack, it activates the release and the kubelet settings that `pulumi up` has staged. With either, --packages installs updates of the operating system.\nPackages and the reboot share each host's drain. A host whose components fail in the new release is rolled back, and the run stops.\nConfirmation, preflight checks, measurement and resume work as in `quorate reboot`.",
         );
-    addClusterOptions(command, { meaning: "timeout for each request", value: "10s" });
+    addClusterOptions(command);
     addHostArguments(command);
     // No policy `skip`: a skipped control plane would leave workers newer than its API server.
     const policy = policyOption("when pods cannot be evicted: stop, or delete the pods", ["block", "force"]);

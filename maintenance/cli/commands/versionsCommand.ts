@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 import type { Io } from "../../base/io";
-import { addFormatOptions } from "../options/commonOptions";
+import { addFormatOptions, cwdOption } from "../options/commonOptions";
 import { addExamples } from "../options/examples";
 import type { VersionsOptions } from "./runVersions";
 
@@ -22,11 +22,7 @@ export function versionsCommand(io: Io): Command {
                 "QUORATE_STACK",
             ),
         )
-        .addOption(
-            new Option("--cwd <dir>", "directory of the Pulumi project that has the stack's file")
-                .default(process.cwd(), "the current directory")
-                .env("QUORATE_CWD"),
-        )
+        .addOption(cwdOption("directory of the Pulumi project that has the stack's file"))
         .option(
             "--from <source>",
             "`upstream`, a mirror's URL, or `catalogue`, which needs no network (default: the stack's mirror, or upstream)",

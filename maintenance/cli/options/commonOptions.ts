@@ -31,15 +31,18 @@ export interface ClusterOptions {
     readonly explicitTimeout?: Duration;
 }
 
+/** The options that select the output format. */
+export type FormatOptions = Pick<ClusterOptions, "format" | "json">;
+
 /** The machine-readable output format; undefined for text. `--json` is short for `-o json`. */
-export function dataFormat({ format, json }: Pick<ClusterOptions, "format" | "json">): DataFormat | undefined {
+export function dataFormat({ format, json }: FormatOptions): DataFormat | undefined {
     return format ?? (json ? "json" : undefined);
 }
 
 /** Adds the {@link ClusterOptions}. @param timeout the description and default of this command's `--timeout` */
 export function addClusterOptions(
     command: Command,
-    timeout: { readonly meaning: string; readonly value: string },
+    timeout = { meaning: "timeout for each request", value: "10s" },
     moreFormats: readonly string[] = [],
 ): Command {
     addSourceOptions(command);
@@ -54,7 +57,7 @@ export function addClusterOptions(
         new Option(
             "--context <name>",
             "kubeconfig context; without --kubeconfig it is looked up in the stack's kubeconfig, then in $KUBECONFIG or ~/.kube/config (default: that of the cluster file, else the current context)",
-        ).argParser(contextName),
+        ).argParser(notBlank("the name of a context")),
         timeoutOption(timeout),
     ]).forEach((option) => command.addOption(option));
     inGroup("SSH:", [
@@ -73,11 +76,9 @@ const SOURCES = ["stack", "outputs", "cluster"];
 export function addSourceOptions(command: Command): void {
     inGroup("The cluster:", [
         new Option("--stack <name>", "read the cluster from this Pulumi stack")
-            .argParser(stackName)
+            .argParser(notBlank("a name: without one Pulumi takes whichever stack is selected"))
             .env("QUORATE_STACK"),
-        new Option("--cwd <dir>", "directory of the Pulumi project")
-            .default(process.cwd(), "the current directory")
-            .env("QUORATE_CWD"),
+        cwdOption(),
         new Option(
             "--outputs <file>",
             "read the cluster from the output of `pulumi stack output --json`: UTF-8 or UTF-16, at most 64 MiB; `-` is standard input",
@@ -149,17 +150,15 @@ export function timeoutOption({ meaning, value }: { readonly meaning: string; re
     return limitOption("--timeout <duration>", meaning, value);
 }
 
-/**
- * Rejects an empty name, so that a script with an unset variable does not reboot another cluster. @throws
- * InvalidArgumentError
- */
-function stackName(text: string): string {
-    if (text.trim() !== "") return text;
-    throw new InvalidArgumentError("expected a name: without one Pulumi takes whichever stack is selected");
+/** `--cwd`, the directory of a Pulumi project. */
+export function cwdOption(meaning = "directory of the Pulumi project"): Option {
+    return new Option("--cwd <dir>", meaning).default(process.cwd(), "the current directory").env("QUORATE_CWD");
 }
 
-/** Rejects an empty name, like {@link stackName}. @throws InvalidArgumentError */
-function contextName(text: string): string {
-    if (text.trim() !== "") return text;
-    throw new InvalidArgumentError("expected the name of a context");
+/** Rejects an empty name, so that a script with an unset variable does not reboot another cluster. */
+function notBlank(expected: string): (text: string) => string {
+    return (text) => {
+        if (text.trim() !== "") return text;
+        throw new InvalidArgumentError(`expected ${expected}`);
+    };
 }

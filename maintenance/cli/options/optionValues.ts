@@ -37,11 +37,6 @@ export function limitOption(flags: string, meaning: string, value?: string): Opt
     });
 }
 
-/** The repeatable `--namespace`. */
-export function namespaceOption(meaning: string): Option {
-    return new Option("-n, --namespace <name>", meaning).argParser(addNames).default([], "all");
-}
-
 /** A repeatable option with names, separated by commas or spaces. @param otherwise describes the default */
 export function listOption(flags: string, meaning: string, otherwise: string, choices?: readonly string[]): Option {
     const option = new Option(flags, meaning).default([], otherwise);

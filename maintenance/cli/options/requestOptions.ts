@@ -1,8 +1,8 @@
 import { Option } from "commander";
-import { ConfigError } from "../../../model/configError";
 import { type Repeatable, valuesOf } from "../../probe/applications";
 import { readCaFile } from "../../probe/caFile";
 import { METHODS, parseContentType, parseMethods, readBody } from "../../probe/ingressRequests";
+import { usageError } from "../usageError";
 import { orUsageError } from "./optionValues";
 
 /** What the prober sends to the application, for `quorate probe` and for runs. */
@@ -59,7 +59,7 @@ function refuseCredentials(text: string, urlFlag: string): void {
     const message =
         "has a user name or password, which other users of this machine can read in its arguments; " +
         `remove it, and use a URL that needs no login, or add ${statusFlag} 401`;
-    throw new ConfigError("command line", [{ path: urlFlag, message }]);
+    throw usageError(urlFlag, message);
 }
 
 /** The defaults of `quorate probe`, which also apply to the prober that a run starts. */

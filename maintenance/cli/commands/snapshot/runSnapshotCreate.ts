@@ -1,4 +1,3 @@
-import { ConfigError } from "../../../../model/configError";
 import { inventoryHosts } from "../../../../model/inventory";
 import { SNAPSHOT_DIRECTORY } from "../../../../steps/snapshot/uninstalledProgram";
 import { EXIT } from "../../../base/exitCodes";
@@ -7,10 +6,11 @@ import { unknownHostAdvice } from "../../../base/suggestHost";
 import { distributionOf } from "../../../ports/distributions/distribution";
 import type { SnapshotCluster } from "../../../ports/findSnapshot";
 import { isOnDemand } from "../../../ports/snapshots";
-import { dataText } from "../../../report/dataText";
 import { withProgress } from "../../../report/progressLine";
 import { withSnapshots } from "../../hostsOfCluster";
-import { type ClusterOptions, dataFormat } from "../../options/commonOptions";
+import type { ClusterOptions } from "../../options/commonOptions";
+import { printResult } from "../../printResult";
+import { usageError } from "../../usageError";
 
 export interface CreateSnapshotOptions extends ClusterOptions {
     readonly host?: string | undefined;
@@ -32,10 +32,10 @@ export async function createSnapshot(
     const names = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
     if (options.host !== undefined && !names.includes(options.host)) {
         const message = `is not a control plane; ${unknownHostAdvice(options.host, names)}`;
-        throw new ConfigError("command line", [{ path: `--host ${options.host}`, message }]);
+        throw usageError(`--host ${options.host}`, message);
     }
     if (options.label !== undefined && !/^[^\p{Cc}\p{Zl}\p{Zp}]{1,63}$/u.test(options.label))
-        throw new ConfigError("command line", [{ path: "--label", message: "must be one line of 1 to 63 characters" }]);
+        throw usageError("--label", "must be one line of 1 to 63 characters");
     const warn = (line: string): void => void io.stderr.write(`quorate: warning: ${line}\n`);
     const name = await withProgress(io, (report) => snapshots.create(options.host, report, options.label, warn));
     if (!isOnDemand(name))
@@ -46,7 +46,6 @@ export async function createSnapshot(
         io.stderr.write(
             `quorate: the only copy is in ${SNAPSHOT_DIRECTORY} on the control plane, until it is pruned; download it with \`quorate snapshot pull\`\n`,
         );
-    const format = dataFormat(options);
-    io.stdout.write(format === undefined ? `${name}\n` : dataText({ name }, format));
+    printResult(io, options, { name }, () => name);
     return EXIT.ok;
 }

@@ -1,8 +1,8 @@
 import { EXIT } from "../../../base/exitCodes";
 import type { Io } from "../../../base/io";
 import { type PlaceContents, unreadIn } from "../../../ports/snapshots";
-import { dataText } from "../../../report/dataText";
-import { type ClusterOptions, dataFormat } from "../../options/commonOptions";
+import type { ClusterOptions } from "../../options/commonOptions";
+import { printResult } from "../../printResult";
 import { areAllDrained, type ClusterWithDrains, withSnapshotsAndDrains } from "./drainedPlaces";
 
 export interface PruneSnapshotsOptions extends ClusterOptions {
@@ -34,12 +34,9 @@ export async function pruneSnapshots(
     const lines = results
         .filter(({ decision }) => options.dryRun || decision === "remove")
         .map(
-            ({ place, decision, name, why }) =>
-                `${decision === "keep" ? "keep" : remove} ${name} in ${place}: ${why}\n`,
+            ({ place, decision, name, why }) => `${decision === "keep" ? "keep" : remove} ${name} in ${place}: ${why}`,
         );
-    const format = dataFormat(options);
-    const text = lines.length === 0 ? "nothing to remove\n" : lines.join("");
-    io.stdout.write(format === undefined ? text : dataText({ snapshots: results, unread }, format));
+    printResult(io, options, { snapshots: results, unread }, () => lines.join("\n") || "nothing to remove");
     unread.forEach((line) => io.stderr.write(`quorate: not pruned: ${line}\n`));
     const places = skipped.map(({ place }) => place.name);
     return (await areAllDrained(cluster, places)) ? EXIT.ok : EXIT.unhealthy;

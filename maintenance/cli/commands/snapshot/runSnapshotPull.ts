@@ -7,10 +7,10 @@ import type { Io } from "../../../base/io";
 import { replaceFile } from "../../../base/replaceFile";
 import { findSnapshot, type SnapshotCluster } from "../../../ports/findSnapshot";
 import { bundleOf, type SnapshotManifest, type SnapshotPlace, type Snapshots } from "../../../ports/snapshots";
-import { dataText } from "../../../report/dataText";
 import { type ProgressLine, withProgress } from "../../../report/progressLine";
 import { withSnapshots } from "../../hostsOfCluster";
-import { type ClusterOptions, dataFormat } from "../../options/commonOptions";
+import type { ClusterOptions } from "../../options/commonOptions";
+import { printResult } from "../../printResult";
 
 export interface PullSnapshotOptions extends ClusterOptions {
     readonly to: string;
@@ -46,8 +46,7 @@ export async function pullSnapshot(
     } finally {
         await rm(partial, { force: true });
     }
-    const format = dataFormat(options);
-    io.stdout.write(format === undefined ? `${file}\n` : dataText({ name: snapshot.name, file }, format));
+    printResult(io, options, { name: snapshot.name, file }, () => file);
     return EXIT.ok;
 }
 

@@ -1,4 +1,3 @@
-import { ConfigError } from "../../../../model/configError";
 import { withSnapshotFile } from "../../../adapters/host/snapshotFile";
 import { errorLine } from "../../../base/errors";
 import { EXIT } from "../../../base/exitCodes";
@@ -12,6 +11,7 @@ import { readAgeKeyFile } from "../../ageKeyFile";
 import { withSnapshots } from "../../hostsOfCluster";
 import { type ClusterOptions, dataFormat } from "../../options/commonOptions";
 import { storedIdentities } from "../../snapshotKeys";
+import { usageError } from "../../usageError";
 
 export interface VerifySnapshotOptions extends ClusterOptions {
     readonly file?: string;
@@ -34,7 +34,7 @@ export async function verifySnapshot(
     givenIdentities: string | undefined = readIdentities(options),
 ): Promise<number> {
     if (name !== undefined && options.file !== undefined)
-        throw new ConfigError("command line", [{ path: "--file", message: "cannot be combined with a snapshot name" }]);
+        throw usageError("--file", "cannot be combined with a snapshot name");
     const pulled = options.file === undefined ? undefined : await withSnapshotFile(given.snapshots, options.file);
     const cluster = { ...given, snapshots: pulled ?? given.snapshots };
     const contents = await cluster.snapshots.contents();
@@ -42,7 +42,7 @@ export async function verifySnapshot(
     const identities = givenIdentities ?? (await storedIdentities(io, snapshot.recipients));
     if (identities === undefined && options.deep) {
         const message = "needs the key that decrypts the snapshot; add --key FILE";
-        throw new ConfigError("command line", [{ path: "--deep", message }]);
+        throw usageError("--deep", message);
     }
     const copies: Copy[] = [];
     for (const place of places) copies.push(await readCopy(cluster, place, snapshot, io));
