@@ -61,12 +61,10 @@ export async function discoverBalancers(
     controlPlanes: readonly ControlPlane[],
     endpoint: Endpoint,
 ): Promise<FileBalancers> {
-    const limit = pLimit(PARALLEL);
     const nodes = hosts.filter(({ role }) => role !== "load-balancer" && role !== "etcd");
     const findNodes = nodeFinder(remote, nodes, endpoint.address);
-    const found = await Promise.all(
-        hosts.map((host) => limit(() => discoverOn(remote, host, { nodes, findNodes, controlPlanes, endpoint }))),
-    );
+    const cluster = { nodes, findNodes, controlPlanes, endpoint };
+    const found = await pLimit(PARALLEL).map(hosts, (host) => discoverOn(remote, host, cluster));
     const alike = Map.groupBy(found.flat(), (each) => JSON.stringify({ ...each, hosts: [] }));
     const haproxy = [...alike.values()].map((group) => ({ ...group[0], hosts: group.flatMap(({ hosts }) => hosts) }));
     const keepalived = haproxy.length > 0 ? [] : await discoverKeepalived(remote, hosts, endpoint);

@@ -100,7 +100,9 @@ export async function findBalancerHosts(
             return { ...result, entry: { name: listed?.name ?? balancerName(result), role: "load-balancer", address } };
         }),
     );
-    const all = [...known, ...allFound(hosts, `${FIX_SSH}; remove a retired load balancer from the cluster file`)];
+    const failures = hosts.filter((host) => typeof host === "string");
+    refuseAny(failures, `${FIX_SSH}; remove a retired load balancer from the cluster file`);
+    const all = [...known, ...hosts.filter((host) => typeof host !== "string")];
     const isFirst = (host: FoundHost) => all.find(({ found }) => found["boot-id"] === host.found["boot-id"]) === host;
     return withUniqueNames([...known, ...all.slice(known.length).filter(isFirst)]).slice(known.length);
 }
@@ -125,14 +127,6 @@ export function withUniqueNames(hosts: readonly FoundHost[]): FoundHost[] {
         const isTaken = hosts.some((other) => other !== host && other.entry.name === entry.name);
         return isTaken && !isNode(entry) ? { ...host, entry: { ...entry, name: entry.address } } : host;
     });
-}
-
-function allFound(results: readonly (FoundHost | string)[], next = FIX_SSH): FoundHost[] {
-    refuseAny(
-        results.filter((result) => typeof result === "string"),
-        next,
-    );
-    return results.filter((result) => typeof result !== "string");
 }
 
 /**

@@ -12,8 +12,7 @@ export async function discoverKubeVip(
     remote: Remote,
     inventory: ClusterInventory,
 ): Promise<ClusterInventory["kubeVip"]> {
-    const limit = pLimit(PARALLEL);
-    const found = await Promise.all(inventoryNodes(inventory).map((host) => limit(() => readKubeVip(remote, host))));
+    const found = await pLimit(PARALLEL).map(inventoryNodes(inventory), (host) => readKubeVip(remote, host));
     const movable = found.flat().filter(({ unsupported }) => unsupported === undefined);
     const controlPlane = movable.some(
         (each) => hasApiServer(inventory, each.host) && servesEndpoint(each, inventory.endpoint),

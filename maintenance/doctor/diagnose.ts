@@ -8,7 +8,7 @@ import { packageInstallation } from "../checks/packages";
 import { remediesFor } from "../ports/distributions/distribution";
 import { OUT_OF_SERVICE_TAINT } from "../ports/nodes";
 import type { ReportedFinding } from "../report/statusShape";
-import { type Cause, type Diagnosis, isIgnored, subjectOf, withoutSecrets } from "./diagnosis";
+import { type Cause, type Diagnosis, fromStatus, isIgnored, subjectOf, withoutSecrets } from "./diagnosis";
 import type { Examination, Probes } from "./examination";
 import { hostCause, OUT_OF_SERVICE } from "./hostRules";
 import { type PodCause, podCause, refusalCause } from "./podRules";
@@ -189,10 +189,6 @@ function uncreatedPods({ inventory, events, workloads }: Examination): Diagnosis
             affects: [],
         };
     });
-}
-
-function fromStatus({ check, subject, found, expected, next }: ReportedFinding): Diagnosis {
-    return { subject, rule: check, cause: found, evidence: [`quorate status expected ${expected}`], next, affects: [] };
 }
 
 function apiDiagnosis({ apiError }: Examination): Diagnosis {

@@ -1,6 +1,7 @@
 import type { KubernetesObject } from "@kubernetes/client-node";
 import { IGNORE_ANNOTATION } from "../../policies/rules/exemptions";
 import { redact, redactLines } from "../base/redact";
+import type { ReportedFinding } from "../report/statusShape";
 
 /** A cause that a rule has found. */
 export interface Cause {
@@ -21,6 +22,11 @@ export interface Diagnosis extends Cause {
     readonly subject: string;
     /** Other subjects whose symptoms it accounts for. */
     readonly affects: readonly string[];
+}
+
+/** A finding of `quorate status` as one of `quorate doctor`. */
+export function fromStatus({ check, subject, found, expected, next }: ReportedFinding): Diagnosis {
+    return { subject, rule: check, cause: found, evidence: [`quorate status expected ${expected}`], next, affects: [] };
 }
 
 /** Redacts what a cause quotes from logs, events and journals. Rules see the original, and their advice is left as it is. */

@@ -50,13 +50,11 @@ export function cpuRequestWarnings({ risks = [] }: RebootImpact): Diagnosis[] {
         .filter(({ rule }) => rule === "no-cpu-request")
         .map(({ rule, namespace, workload: owner, heading, detail, fix }) => ({
             subject: ownerLabel({ namespace, owner }),
-            ...{
-                rule,
-                cause: heading.replace(/^./, (first) => first.toLowerCase()),
-                evidence: [detail],
-                next: fix,
-                affects: [],
-            },
+            rule,
+            cause: heading.replace(/^./, (first) => first.toLowerCase()),
+            evidence: [detail],
+            next: fix,
+            affects: [],
         }));
 }
 

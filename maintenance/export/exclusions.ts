@@ -182,17 +182,11 @@ function isBuiltInAccount({ kind, metadata: { name, namespace, managedFields = [
     return name === "default" || (namespace === "kube-system" && SYSTEM_ACCOUNTS.includes(name));
 }
 
+const RUN_RECORDS = [MIRROR_NAME, ABORTED_NAME, FAULTS_NAME, DRAINED_NAME, POWER_NAME, UNATTENDED_NAME];
+
 function isMaintenanceObject({ kind, metadata: { name, labels } }: ApiObject): boolean {
-    return (
-        kind === "ConfigMap" &&
-        (name === MIRROR_NAME ||
-            name === ABORTED_NAME ||
-            name === FAULTS_NAME ||
-            name === DRAINED_NAME ||
-            name === POWER_NAME ||
-            name === UNATTENDED_NAME ||
-            labels?.["app.kubernetes.io/name"] === "quorate-probe")
-    );
+    if (kind !== "ConfigMap") return false;
+    return RUN_RECORDS.includes(name) || labels?.["app.kubernetes.io/name"] === "quorate-probe";
 }
 
 interface CompletionStatus {

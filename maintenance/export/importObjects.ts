@@ -39,7 +39,7 @@ export async function importObjects(
     watch: ImportWatch,
 ): Promise<readonly Imported[]> {
     const imported: Imported[] = [];
-    const coming = new DryRunCreations(options.dryRun ? objects : []);
+    const coming = creationsOf(options.dryRun ? objects : []);
     let { resources } = await readApis(api);
     for (const stage of inStages(objects)) {
         const listed = await surveyObjects(api, resources, stage);
@@ -56,7 +56,8 @@ export async function importObjects(
 
 interface Target {
     readonly resources: readonly ApiResource[];
-    readonly coming: DryRunCreations;
+    /** What a dry run would have created, for the later objects that depend on it. */
+    readonly coming: { readonly namespaces: ReadonlySet<string>; readonly kinds: ReadonlySet<string> };
     readonly options: ApplyOptions;
     readonly listed: ReadonlyMap<ApiObject, Listed>;
 }
@@ -70,13 +71,13 @@ async function importObject(
     const { apiVersion, kind, metadata } = object;
     const resource = resources.find((served) => served.apiVersion === apiVersion && served.kind === kind);
     if (resource === undefined) {
-        if (coming.brings(object)) return { ...named, result: "created" };
+        if (coming.kinds.has(`${apiVersion} ${kind}`)) return { ...named, result: "created" };
         return { ...named, result: "failed", why: `the cluster does not serve ${kind} in ${apiVersion}` };
     }
     try {
         return { ...named, ...(await applyObject(api, resource, object, options, listed.get(object))) };
     } catch (error) {
-        if (error instanceof ApiError && error.code === NOT_FOUND && coming.has(metadata.namespace))
+        if (error instanceof ApiError && error.code === NOT_FOUND && coming.namespaces.has(metadata.namespace ?? ""))
             return { ...named, result: "created" };
         if (!(error instanceof ApiError || (error instanceof NoAnswerError && error.refusals.length > 0))) throw error;
         return { ...named, result: "failed", why: kind === "Secret" ? withoutValues(error.message) : error.message };
@@ -102,24 +103,9 @@ function definedBy(objects: readonly ApiObject[]): string[] {
         );
 }
 
-/** Tracks what a dry run would have created, for the later objects that depend on it. */
-class DryRunCreations {
-    private readonly namespaces: ReadonlySet<string>;
-    private readonly kinds: ReadonlySet<string>;
-
-    constructor(objects: readonly ApiObject[]) {
-        const namespaces = objects.filter((object) => groupKind(object) === "Namespace");
-        this.namespaces = new Set(namespaces.map(({ metadata }) => metadata.name));
-        this.kinds = new Set(definedBy(objects));
-    }
-
-    has(namespace = ""): boolean {
-        return this.namespaces.has(namespace);
-    }
-
-    brings({ apiVersion, kind }: ApiObject): boolean {
-        return this.kinds.has(`${apiVersion} ${kind}`);
-    }
+function creationsOf(objects: readonly ApiObject[]): Target["coming"] {
+    const namespaces = objects.filter((object) => groupKind(object) === "Namespace");
+    return { namespaces: new Set(namespaces.map(({ metadata }) => metadata.name)), kinds: new Set(definedBy(objects)) };
 }
 
 /**

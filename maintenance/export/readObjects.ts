@@ -122,11 +122,7 @@ async function isDirectory(file: string): Promise<boolean> {
  * The objects that kubectl finds in YAML or JSON text: empty documents are skipped, and lists are flattened. Pure.
  * @throws SyntaxError with the line and the cause
  */
-function parseManifests(
-    content: string,
-    warn: (message: string) => void,
-    leniency: Leniency = {},
-): readonly ApiObject[] {
+function parseManifests(content: string, warn: Warn, leniency: Leniency): readonly ApiObject[] {
     const documents = (parseJsonStream(content) ?? parseYaml(content, warn)).filter(({ value }) => value !== null);
     const isForeign = ({ value }: ParsedDocument) =>
         ![value].flat().some((one) => isRecord(one) && ("apiVersion" in one || "kind" in one));

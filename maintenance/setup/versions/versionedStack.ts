@@ -41,7 +41,7 @@ export function readVersionedStack(directory: string, stack: string | undefined)
     const saved = readBytes(path, STACK_FILE);
     const file = new StackFile(name, decodeText(saved, path, STACK_FILE));
     const save = (edits: readonly YamlEdit[]): boolean => {
-        const content = Buffer.from(encodeLike(saved, file.withEdits(edits)));
+        const content = encodeLike(saved, file.withEdits(edits));
         if (!readBytes(path, STACK_FILE).equals(saved))
             throw new Error(`${name} was edited during the lookup, so nothing was written; rerun the command`);
         if (content.equals(saved)) return false;
