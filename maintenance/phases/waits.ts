@@ -1,6 +1,6 @@
 import { Duration } from "../../model/duration";
-import { errorLine, LockLostError } from "../base/errors";
-import { until } from "../base/until";
+import { BlockedError, errorLine, LockLostError } from "../base/errors";
+import { DeadlineError, until } from "../base/until";
 import type { HostScope } from "./hostScope";
 
 /** Short, because every second of waiting prolongs the host's downtime. A poll usually costs one or two requests. */
@@ -49,16 +49,46 @@ export function summary(missing: readonly string[]): string {
 }
 
 /**
- * Retries a change until the API accepts it. API servers restart during a run, and admission may reject it for a while.
+ * Retries a request until the API accepts it, and returns its result. API servers restart during a run, and admission
+ * may reject it for a while.
  * @param what completes the message "timed out waiting for ..."
- * @param change must be idempotent
+ * @param request must be idempotent
  * @throws DeadlineError with the last error
  * @throws LockLostError immediately
  */
-export function retryUntilAccepted(
+export async function retryUntilAccepted<T>(
     scope: HostScope,
-    { what, deadline }: { readonly what: string; readonly deadline: Duration },
-    change: () => Promise<void>,
-): Promise<void> {
-    return awaitNonePending(scope, { what, deadline, missing: () => change().then(() => []) });
+    { what, deadline }: Pick<Wait, "what" | "deadline">,
+    request: () => Promise<T>,
+): Promise<T> {
+    let result: T | undefined;
+    const missing = async (): Promise<string[]> => {
+        result = await request();
+        return [];
+    };
+    await awaitNonePending(scope, { what, deadline, missing });
+    return result as T;
+}
+
+/** An error handler for a wait. It handles the timeout, and passes any other error on. */
+export function ifTimedOut<T>(handle: (timeout: DeadlineError) => T): (error: unknown) => T {
+    return (error) => {
+        if (!(error instanceof DeadlineError)) throw error;
+        return handle(error);
+    };
+}
+
+/**
+ * Runs a wait whose timeout rolls the host back, because that may help the pods. Policy `force` continues instead.
+ * @param next advice for the operator
+ */
+export async function orBlocked(scope: HostScope, next: string, wait: () => Promise<void>): Promise<void> {
+    try {
+        await wait();
+    } catch (error) {
+        if (!(error instanceof DeadlineError)) throw error;
+        if (scope.settings.policy !== "force")
+            throw new BlockedError(`${scope.action.noun} of ${scope.host.name}`, [error.message], next);
+        scope.progress.warn(error.message);
+    }
 }

@@ -48,15 +48,9 @@ const isOfNode = ({ host }: Scope): boolean => isNode(host);
 /** @throws RefusedError if the host shows a sign of life that the plan did not */
 async function refuseIfRecovered(scope: Scope, next: string): Promise<void> {
     const { host, settings, action } = scope;
-    let signs: readonly string[] = [];
-    await retryUntilAccepted(
-        scope,
-        { what: `the state of ${host.name}`, deadline: settings.deadlines.ready },
-        async () => {
-            const alive = await liveness(scope);
-            signs = settings.hasResponded || alive.node?.ready ? signsOfHealth(alive) : alive.responses;
-        },
-    );
+    const wait = { what: `the state of ${host.name}`, deadline: settings.deadlines.ready };
+    const alive = await retryUntilAccepted(scope, wait, () => liveness(scope));
+    const signs = settings.hasResponded || alive.node?.ready ? signsOfHealth(alive) : alive.responses;
     if (signs.length > 0) throw new RefusedError(`${action.noun} of ${host.name}`, signs, next);
 }
 

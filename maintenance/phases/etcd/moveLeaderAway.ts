@@ -5,7 +5,7 @@ import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/errors";
 import { DeadlineError } from "../../base/until";
 import { needsEveryMember } from "../../ports/outages";
-import { awaitNonePending } from "../waits";
+import { retryUntilAccepted } from "../waits";
 
 /**
  * A single request to etcd may fail if it goes through a control plane that has just booted, so it is retried this
@@ -52,12 +52,6 @@ function losesQuorum({ outages, inventory }: HostScope): boolean {
 export function ensureNotLeader(scope: HostScope): Promise<void> {
     const { host, ports } = scope;
     if (losesQuorum(scope)) return Promise.resolve();
-    return awaitNonePending(scope, {
-        what: `etcd leadership to move away from ${host.name}`,
-        deadline: DEADLINE,
-        missing: async () => {
-            await ports.etcd.moveLeaderAway(host.name);
-            return [];
-        },
-    });
+    const wait = { what: `etcd leadership to move away from ${host.name}`, deadline: DEADLINE };
+    return retryUntilAccepted(scope, wait, () => ports.etcd.moveLeaderAway(host.name));
 }

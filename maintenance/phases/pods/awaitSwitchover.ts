@@ -1,7 +1,5 @@
-import { BlockedError } from "../../base/errors";
-import { DeadlineError } from "../../base/until";
 import type { EvictablePod } from "../../ports/pods";
-import { awaitNonePending } from "../waits";
+import { awaitNonePending, orBlocked } from "../waits";
 import type { HostScope } from "../hostScope";
 import { workloadOf } from "../workloadRecord";
 import { readBudgets } from "../../drain/evictions/budgets";
@@ -15,11 +13,11 @@ import { readBudgets } from "../../drain/evictions/budgets";
  * @throws BlockedError at the timeout, except with policy `force`
  */
 export async function awaitSwitchover(scope: HostScope, pod: EvictablePod): Promise<void> {
-    const { action, host, ports, settings, progress } = scope;
+    const { ports, settings } = scope;
     const budget = workloadOf(scope, pod).primaries?.[pod.uid];
     if (budget === undefined) return;
-    try {
-        await awaitNonePending(scope, {
+    await orBlocked(scope, "check why the operator promotes no replica, then run again", () =>
+        awaitNonePending(scope, {
             what: `the switchover from pod ${pod.namespace}/${pod.name}`,
             deadline: settings.deadlines.drain,
             missing: async () =>
@@ -28,12 +26,6 @@ export async function awaitSwitchover(scope: HostScope, pod: EvictablePod): Prom
                     .map(
                         ({ namespace, name }) => `PodDisruptionBudget ${namespace}/${name} selects no new primary yet`,
                     ),
-        });
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-        const next = "check why the operator promotes no replica, then run again";
-        if (settings.policy !== "force")
-            throw new BlockedError(`${action.noun} of ${host.name}`, [error.message], next);
-        progress.warn(error.message);
-    }
+        }),
+    );
 }

@@ -1,9 +1,9 @@
 import type { Phase } from "../../base/phase";
 import type { EvictablePod } from "../../ports/pods";
-import { awaitNonePending } from "../waits";
+import { awaitNonePending, orBlocked } from "../waits";
 import type { HostScope } from "../hostScope";
 import { drainStep } from "./drainStep";
-import { awaitReplacements, type Choice, evictPods, orBlocked } from "./evictPods";
+import { awaitReplacements, type Choice, evictPods } from "./evictPods";
 import { evictedBefore, surgedBefore } from "./evictedPods";
 import { finishWithdrawals, moveTraffic } from "./moveTraffic";
 

@@ -2,7 +2,7 @@ import type { EvictablePod, EvictedPod } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
 import { BlockedError } from "../../base/errors";
 import { DeadlineError } from "../../base/until";
-import { awaitNonePending } from "../waits";
+import { awaitNonePending, orBlocked, retryUntilAccepted } from "../waits";
 import { workloadOf } from "../workloadRecord";
 import { evictedBefore, remember, type EvictionNote } from "./evictedPods";
 import { evictOneAtATime, type HeldPod } from "./evictOneAtATime";
@@ -54,18 +54,10 @@ export async function evictPods(
 }
 
 /** The host's evictable pods. Retries until an API server responds. @throws DeadlineError if none does */
-export async function podsThere(scope: HostScope): Promise<readonly EvictablePod[]> {
+export function podsThere(scope: HostScope): Promise<readonly EvictablePod[]> {
     const { host, ports, settings } = scope;
-    let pods: readonly EvictablePod[] = [];
-    await awaitNonePending(scope, {
-        what: `an API server to list the pods on ${host.name}`,
-        deadline: settings.deadlines.drain,
-        missing: async () => {
-            pods = await evictable(ports.reads, [host.name]);
-            return [];
-        },
-    });
-    return pods;
+    const wait = { what: `an API server to list the pods on ${host.name}`, deadline: settings.deadlines.drain };
+    return retryUntilAccepted(scope, wait, () => evictable(ports.reads, [host.name]));
 }
 
 /**
@@ -150,19 +142,4 @@ export async function awaitReplacements(scope: DrainScope, pods: readonly Evicte
         });
     };
     await orBlocked(scope, next, wait);
-}
-
-/**
- * Runs a wait whose timeout rolls the host back, because that may help the pods. Policy `force` continues instead.
- * @param next advice for the operator
- */
-export async function orBlocked(scope: HostScope, next: string, wait: () => Promise<void>): Promise<void> {
-    try {
-        await wait();
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-        if (scope.settings.policy !== "force")
-            throw new BlockedError(`${scope.action.noun} of ${scope.host.name}`, [error.message], next);
-        scope.progress.warn(error.message);
-    }
 }

@@ -1,8 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { isNode } from "../../../model/hosts";
-import { DeadlineError } from "../../base/until";
 import { podNames, type ServingPod } from "../../ports/pods";
-import { awaitNonePending } from "../waits";
+import { awaitNonePending, ifTimedOut, retryUntilAccepted } from "../waits";
 import type { HostScope } from "../hostScope";
 import { leavesIngressRotation } from "../traffic/behindBalancers";
 import { servingPods } from "../../drain/servingPods";
@@ -49,10 +48,7 @@ export async function leaveServices(scope: HostScope, options: Options = {}): Pr
     const { host, notes, progress, settings } = scope;
     if (!isNode(host) || !settings.sigtermDelay?.milliseconds) return "done";
     const hasFailed = progressOf(scope) === "failed";
-    const failure = await leave(scope, settings.sigtermDelay, options).catch((error: unknown) => {
-        if (error instanceof DeadlineError) return error.message;
-        throw error;
-    });
+    const failure = await leave(scope, settings.sigtermDelay, options).catch(ifTimedOut(({ message }) => message));
     if (failure === undefined) return "rebooted";
     if (failure === "") return "done";
     if (!hasFailed) progress.warn(`its pods may stop while Services still route requests to them: ${failure}`);
@@ -149,10 +145,8 @@ async function gainingPods(scope: HostScope, onlyStatic: boolean): Promise<Servi
 }
 
 /** @throws DeadlineError */
-async function retried<T>(scope: HostScope, what: string, request: () => Promise<T>): Promise<T> {
-    let result: T | undefined;
-    await awaitNonePending(scope, { what, deadline: TIMEOUT, missing: async () => ((result = await request()), []) });
-    return result as T;
+function retried<T>(scope: HostScope, what: string, request: () => Promise<T>): Promise<T> {
+    return retryUntilAccepted(scope, { what, deadline: TIMEOUT }, request);
 }
 
 function progressOf({ notes }: HostScope): Progress | undefined {

@@ -82,12 +82,12 @@ async function tryEvery(pods: readonly EvictablePod[], ports: ClusterPorts): Pro
  */
 export async function refuseLosses(scope: HostScope, pods?: readonly EvictablePod[]): Promise<void> {
     const { host, inventory, ports, action, settings, notes } = scope;
-    let all: readonly LossFinding[] = [];
     const wait = { what: `the pods on ${host.name} to be checked for local state`, deadline: settings.deadlines.drain };
-    await retryUntilAccepted(scope, wait, async () => {
+    const all = await retryUntilAccepted(scope, wait, async () => {
         const leaving = pods ?? (await evictable(ports.reads, [host.name]));
-        all = await allLosses(ports, leaving);
+        const losses = await allLosses(ports, leaving);
         if (pods === undefined) await notePreemptions(scope, leaving);
+        return losses;
     });
     const found = all.filter((loss) => !isAccepted(loss, consentOf(scope)));
     const describe = (loss: LossFinding) =>

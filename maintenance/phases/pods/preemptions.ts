@@ -1,11 +1,10 @@
-import { BlockedError, RefusedError } from "../../base/errors";
-import { DeadlineError } from "../../base/until";
+import { RefusedError } from "../../base/errors";
 import { ownerKey } from "../../drain/objects/podOwners";
 import type { EvictablePod } from "../../ports/pods";
 import { type Preemption, preemptions } from "../../drain/replacements/preemptions";
 import type { HostScope } from "../hostScope";
 import { parseWorkloads, WORKLOADS_NOTE } from "../workloadRecord";
-import { retryUntilAccepted } from "../waits";
+import { orBlocked, retryUntilAccepted } from "../waits";
 
 // quorate has no copy of the scheduler, so pods that seemed to fit may still preempt others. The scheduler's events
 // show that.
@@ -48,20 +47,14 @@ export async function refusePreemptions(scope: HostScope): Promise<void> {
 }
 
 async function causedPreemptions(scope: HostScope): Promise<readonly Preemption[]> {
-    const { host, action, notes, ports, settings, progress } = scope;
+    const { notes, ports, settings } = scope;
     const note = notes.read(BASELINE_NOTE);
     if (note === undefined) return [];
     const { workloads, known } = JSON.parse(note) as Baseline;
     let all: readonly Preemption[] = [];
     const wait = { what: "the scheduler's events about preemptions", deadline: settings.deadlines.drain };
-    try {
-        await retryUntilAccepted(scope, wait, async () => void (all = await preemptions(ports.reads)));
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-        const next = "check that these credentials can list events, then run again";
-        if (settings.policy !== "force")
-            throw new BlockedError(`${action.noun} of ${host.name}`, [error.message], next);
-        progress.warn(error.message);
-    }
+    await orBlocked(scope, "check that these credentials can list events, then run again", async () => {
+        all = await retryUntilAccepted(scope, wait, () => preemptions(ports.reads));
+    });
     return all.filter(({ id, by }) => !known.includes(id) && workloads.includes(ownerKey(by)));
 }

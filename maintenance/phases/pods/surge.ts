@@ -4,17 +4,16 @@ import { coalesced } from "../../base/coalesced";
 import { readEach } from "../../base/concurrently";
 import { unlessLockLost } from "../../base/errors";
 import type { Phase } from "../../base/phase";
-import { DeadlineError } from "../../base/until";
 import { kindToAwait, ownerKey, ownerLabel, wantedPods } from "../../drain/objects/podOwners";
 import { releasedPods, surgeState } from "../../drain/replacements/surgeState";
 import { type EvictablePod, podNames } from "../../ports/pods";
 import type { HostScope } from "../hostScope";
-import { awaitNonePending, retryUntilAccepted } from "../waits";
+import { awaitNonePending, ifTimedOut, orBlocked, retryUntilAccepted } from "../waits";
 import { workloadOf } from "../workloadRecord";
 import { drainStep } from "./drainStep";
 import { rememberSurged, surgedBefore } from "./evictedPods";
 import { Evictions } from "./evictOneAtATime";
-import { awaitGone, orBlocked, podsThere, refuseHeld } from "./evictPods";
+import { awaitGone, podsThere, refuseHeld } from "./evictPods";
 import { refuseLosses } from "./losses";
 import { dependents, followTraffic } from "./moveTraffic";
 import { canReplaceFirst, replaceFirst } from "./replaceFirst";
@@ -71,17 +70,15 @@ async function surgingPods(scope: HostScope): Promise<Group[]> {
     const { host, ports, settings } = scope;
     const ready = (await podsThere(scope)).filter(({ serves, owner }) => serves && kindToAwait(owner) === "Deployment");
     const all = [...Map.groupBy(ready, ownerKey).values()] as unknown as Group[];
-    let groups: Group[] = [];
     const wait = { what: "an API server to list the Deployments", deadline: settings.deadlines.drain };
-    await retryUntilAccepted(scope, wait, async () => {
+    return retryUntilAccepted(scope, wait, async () => {
         const begun = new Set((await releasedPods(ports.reads, host.name)).map(ownerKey));
         const chosen = await readEach(all, async ([pod]) => begun.has(ownerKey(pod)) || canReplaceFirst(scope, pod));
-        groups = await withoutRivals(
+        return withoutRivals(
             ports.reads,
             all.filter((_, index) => chosen[index]),
         );
     });
-    return groups;
 }
 
 /** Where a quota is tight, its room is for the only pods, because their eviction would be an outage. */
@@ -99,19 +96,14 @@ async function awaitOthersCordoned(scope: HostScope): Promise<void> {
     const { host, batch, ports, progress } = scope;
     const others = batch.filter((name) => name !== host.name);
     if (others.length === 0) return;
-    try {
-        await awaitNonePending(scope, {
-            what: `the other hosts of this step to be cordoned`,
-            deadline: OTHERS_CORDONED,
-            missing: async () => {
-                const nodes = await Promise.all(others.map((name) => ports.nodes.node(name)));
-                return nodes.flatMap((node) => (node?.cordoned === false ? [`${node.name} is not cordoned`] : []));
-            },
-        });
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-        progress.report(error.message);
-    }
+    await awaitNonePending(scope, {
+        what: `the other hosts of this step to be cordoned`,
+        deadline: OTHERS_CORDONED,
+        missing: async () => {
+            const nodes = await Promise.all(others.map((name) => ports.nodes.node(name)));
+            return nodes.flatMap((node) => (node?.cordoned === false ? [`${node.name} is not cordoned`] : []));
+        },
+    }).catch(ifTimedOut(({ message }) => progress.report(message)));
 }
 
 /** @returns the pods that were evicted. No eviction is in flight when this returns or throws. */
@@ -172,14 +164,10 @@ export async function endSurges(given: HostScope): Promise<void> {
         await evictions.result().catch(unlessLockLost);
         for (const pod of pods) await ports.pods.takeBack(pod);
     };
-    try {
-        await retryUntilAccepted(
-            scope,
-            { what: "an API server to take back the released pods", deadline: CLEANUP },
-            end,
-        );
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-        progress.warn(`${error.message}; \`quorate abort\` takes back ${podNames(pods) || "any that is left"}`);
-    }
+    const wait = { what: "an API server to take back the released pods", deadline: CLEANUP };
+    await retryUntilAccepted(scope, wait, end).catch(
+        ifTimedOut(({ message }) =>
+            progress.warn(`${message}; \`quorate abort\` takes back ${podNames(pods) || "any that is left"}`),
+        ),
+    );
 }

@@ -1,8 +1,7 @@
 import type { Duration } from "../../../model/duration";
-import { DeadlineError } from "../../base/until";
 import { isAmong, notUpText, type ServerName } from "../../ports/balancers";
 import { hasNoReadyPod, type IngressPod, type MovableIngress } from "../../ports/services";
-import { awaitNonePending } from "../waits";
+import { awaitNonePending, ifTimedOut } from "../waits";
 import type { HostScope } from "../hostScope";
 import { failedBefore } from "../verify";
 import { unscheduledBefore } from "../workloadRecord";
@@ -57,10 +56,7 @@ async function waitOrWarn(
     deadline: Duration,
     missing: () => Promise<readonly string[]>,
 ): Promise<void> {
-    try {
-        await awaitNonePending(scope, { what, deadline, missing });
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-        scope.progress.warn(error.message);
-    }
+    await awaitNonePending(scope, { what, deadline, missing }).catch(
+        ifTimedOut(({ message }) => scope.progress.warn(message)),
+    );
 }

@@ -1,6 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { DeadlineError } from "../../base/until";
-import { awaitNonePending, retryUntilAccepted } from "../waits";
+import { awaitNonePending, ifTimedOut, retryUntilAccepted } from "../waits";
 import type { HostScope } from "../hostScope";
 
 /** For a load balancer's health checks, or MetalLB's speakers, to notice a change. */
@@ -24,11 +23,9 @@ export interface EntryPoint {
 }
 
 /** Retries a failed query. @throws DeadlineError */
-export async function dependentsOf(scope: HostScope, entry: EntryPoint): Promise<readonly Dependent[]> {
-    let found: readonly Dependent[] = [];
+export function dependentsOf(scope: HostScope, entry: EntryPoint): Promise<readonly Dependent[]> {
     const wait = { what: `the traffic of ${scope.host.name} to be listed`, deadline: scope.settings.deadlines.drain };
-    await retryUntilAccepted(scope, wait, async () => void (found = await entry.dependents(scope)));
-    return found;
+    return retryUntilAccepted(scope, wait, () => entry.dependents(scope));
 }
 
 /** Withdraws the node now, unless that would cut off traffic. The drain then does it, once pods have moved. */
@@ -85,17 +82,13 @@ export const serviceAddresses: EntryPoint = {
 /** Only warns at the timeout: speakers that ignore the label still fail over when the host goes down. */
 async function awaitNewOwners(scope: HostScope, services: ReadonlySet<string>): Promise<void> {
     const { host, ports, progress } = scope;
-    try {
-        await awaitNonePending(scope, {
-            what: `MetalLB to move its addresses from ${host.name}`,
-            deadline: CONVERGENCE,
-            missing: async () =>
-                (await ports.services.loadBalanced())
-                    .filter(({ name, announcers }) => services.has(name) && announcers.every((by) => by === host.name))
-                    .map(({ name, announcers: [by = "no node"] }) => `${by} announces Service ${name}`),
-        });
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-        progress.warn(`${error.message}; check the speakers' logs, and that they run without --ignore-exclude-lb`);
-    }
+    const advice = "check the speakers' logs, and that they run without --ignore-exclude-lb";
+    await awaitNonePending(scope, {
+        what: `MetalLB to move its addresses from ${host.name}`,
+        deadline: CONVERGENCE,
+        missing: async () =>
+            (await ports.services.loadBalanced())
+                .filter(({ name, announcers }) => services.has(name) && announcers.every((by) => by === host.name))
+                .map(({ name, announcers: [by = "no node"] }) => `${by} announces Service ${name}`),
+    }).catch(ifTimedOut(({ message }) => progress.warn(`${message}; ${advice}`)));
 }

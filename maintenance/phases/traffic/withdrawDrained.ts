@@ -1,6 +1,5 @@
-import { DeadlineError } from "../../base/until";
 import type { HostScope } from "../hostScope";
-import { retryUntilAccepted } from "../waits";
+import { ifTimedOut, retryUntilAccepted } from "../waits";
 import { CONVERGENCE } from "./entryPoint";
 
 /**
@@ -10,11 +9,8 @@ import { CONVERGENCE } from "./entryPoint";
 export async function withdrawDrained(scope: HostScope): Promise<void> {
     const { inventory, ports, progress } = scope;
     if (inventory.drained === undefined) return;
-    try {
-        const wait = { what: "the drained hosts to be out of rotation", deadline: CONVERGENCE };
-        await retryUntilAccepted(scope, wait, async () => ports.drains.withdraw?.());
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-        progress.warn(`${error.message}; see \`quorate status\``);
-    }
+    const wait = { what: "the drained hosts to be out of rotation", deadline: CONVERGENCE };
+    await retryUntilAccepted(scope, wait, async () => ports.drains.withdraw?.()).catch(
+        ifTimedOut(({ message }) => progress.warn(`${message}; see \`quorate status\``)),
+    );
 }

@@ -3,8 +3,7 @@ import type { Phase } from "../../base/phase";
 import { errorLine } from "../../base/errors";
 import { AGE_LIMIT_ADVICE } from "../../adapters/loadBalancers/connectionAge";
 import { END_CONNECTIONS_DEADLINE } from "../../adapters/loadBalancers/haproxy/haproxy";
-import { DeadlineError } from "../../base/until";
-import { awaitNonePending } from "../waits";
+import { awaitNonePending, ifTimedOut } from "../waits";
 import { awaitLocalIngress } from "./awaitLocalIngress";
 import { leavesIngressRotation } from "./behindBalancers";
 import { type EntryPoint, withdrawOrDefer } from "./entryPoint";
@@ -34,16 +33,11 @@ export const ingressRotation: EntryPoint = {
     async withdraw(scope) {
         const { host, ports, settings } = scope;
         await ports.balancers.setIngress(host.name, "maint");
-        try {
-            await awaitNonePending(scope, {
-                what: `the sessions of ${host.name} to close`,
-                deadline: settings.deadlines.sessions,
-                missing: () => sessions(scope),
-            });
-        } catch (error) {
-            if (!(error instanceof DeadlineError)) throw error;
-            await closeBetweenRequests(scope);
-        }
+        await awaitNonePending(scope, {
+            what: `the sessions of ${host.name} to close`,
+            deadline: settings.deadlines.sessions,
+            missing: () => sessions(scope),
+        }).catch(ifTimedOut(() => closeBetweenRequests(scope)));
     },
 };
 
@@ -67,12 +61,9 @@ export const withdrawIngress: Phase<HostScope> = {
     async undo(scope) {
         const { host, ports, progress } = scope;
         await awaitLocalIngress(scope);
-        try {
-            await verifyIngress.run(scope);
-        } catch (error) {
-            if (!(error instanceof DeadlineError)) throw error;
-            progress.warn(`${error.message}; returning it to ingress rotation anyway`);
-        }
+        await verifyIngress
+            .run(scope)
+            .catch(ifTimedOut(({ message }) => progress.warn(`${message}; returning it to ingress rotation anyway`)));
         await ports.balancers.setIngress(host.name, "ready");
     },
 };
