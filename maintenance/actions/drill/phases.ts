@@ -4,7 +4,7 @@ import { FAULT_DELAY, FAULT_UNIT } from "../../../steps/drill/faultScripts";
 import { errorLine, RefusedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import { printable } from "../../base/printable";
-import { DeadlineError, until, untilOrLast } from "../../base/until";
+import { until, untilOrLast } from "../../base/until";
 import { isRenewed } from "../../checks/leases";
 import { requireUpdates } from "../../ports/health";
 import { ownerKey } from "../../drain/objects/podOwners";
@@ -106,19 +106,16 @@ function gate(trial: Trial): DrillPhase {
                 trial.etcdTerm = term;
                 return leader === onLeader.hosts[0] ? placed : "etcd's leader has changed";
             };
-            const faults = await until({
-                what: "the cluster to be healthy",
+            const faults = await untilOrLast({
                 deadline: SETTLE,
                 clock: ports.clock,
                 observe: () => choose().catch(errorLine),
                 satisfied: (chosen) => typeof chosen !== "string",
                 describe: (chosen) => (typeof chosen === "string" ? chosen : ""),
                 report: (line) => progress.report(line),
-            }).catch((error: unknown) => {
-                if (!(error instanceof DeadlineError)) throw error;
-                throw new RefusedError(scenario.name, [error.lastObservation], "its fault was not injected");
             });
-            if (typeof faults === "string") return;
+            if (typeof faults === "string")
+                throw new RefusedError(scenario.name, [faults], "its fault was not injected");
             if (trial.alerts?.error) {
                 progress.warn(`new alerts are not listed: ${trial.alerts.error}`);
                 trial.alerts = undefined;

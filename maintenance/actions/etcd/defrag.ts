@@ -5,7 +5,7 @@ import { mebibytes } from "../../../model/mebibytes";
 import { refuseMissingHook } from "../../adapters/loadBalancers/hook/refuseMissingHook";
 import { errorLine, RefusedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
-import { DeadlineError, until } from "../../base/until";
+import { until, untilOrLast } from "../../base/until";
 import { MEMBERSHIP } from "../../checks/checks";
 import { reasons } from "../../checks/evaluate";
 import { settableBalancers } from "../../ports/balancers";
@@ -56,8 +56,7 @@ const gateMembers: Phase<MemberScope> = {
     purpose: "check",
     title: () => "check that all etcd members are healthy",
     async run({ host, inventory, ports, progress }) {
-        await until({
-            what: "all etcd members to be healthy",
+        const found = await untilOrLast({
             deadline: HEALTHY_DEADLINE,
             clock: ports.clock,
             observe: async () =>
@@ -70,11 +69,10 @@ const gateMembers: Phase<MemberScope> = {
             satisfied: (why) => why.length === 0,
             describe: (why) => why.join("; "),
             report: (why) => progress.report(why),
-        }).catch((error: unknown) => {
-            if (!(error instanceof DeadlineError)) throw error;
-            const next = "nothing was done to it; fix this and run again";
-            throw new RefusedError(`defragmentation of ${host.name}`, [error.lastObservation], next);
         });
+        if (found.length === 0) return;
+        const next = "nothing was done to it; fix this and run again";
+        throw new RefusedError(`defragmentation of ${host.name}`, [found.join("; ")], next);
     },
 };
 

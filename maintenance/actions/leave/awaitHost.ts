@@ -3,7 +3,7 @@ import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest"
 import { StoredFormatError } from "../../../model/storedFormat";
 import type { NodeReadings } from "../../ports/nodes";
 import { RefusedError } from "../../base/errors";
-import { DeadlineError, until } from "../../base/until";
+import { DeadlineError, until, untilOrLast } from "../../base/until";
 import type { ReadStoredState } from "./hostState";
 import type { WaitContext } from "./servingControlPlanes";
 
@@ -40,24 +40,20 @@ export async function awaitReachableOrLost(
 ): Promise<void> {
     const { host } = request;
     const contradiction = `${host.name} is unreachable over SSH, but its kubelet reports`;
-    try {
-        await until({
-            what: `${host.name} to be reachable over SSH, or its kubelet to stop reporting`,
-            deadline: DEADLINE,
-            clock,
-            async observe() {
-                const isGone = (await nodes.node(host.name))?.ready !== true;
-                return isGone || isReachable(request, storedState);
-            },
-            satisfied: (isKnown) => isKnown,
-            describe: () => contradiction,
-            report: (line) => progress.report(line),
-        });
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-        const next = "make it reachable, so that it can be drained and reset, or turn it off, then run again";
-        throw new RefusedError(`removal of ${host.name}`, [`${contradiction}, so it is alive`], next);
-    }
+    const isKnown = await untilOrLast({
+        deadline: DEADLINE,
+        clock,
+        async observe() {
+            const isGone = (await nodes.node(host.name))?.ready !== true;
+            return isGone || isReachable(request, storedState);
+        },
+        satisfied: (seen) => seen,
+        describe: () => contradiction,
+        report: (line) => progress.report(line),
+    });
+    if (isKnown) return;
+    const next = "make it reachable, so that it can be drained and reset, or turn it off, then run again";
+    throw new RefusedError(`removal of ${host.name}`, [`${contradiction}, so it is alive`], next);
 }
 
 /** Whether a node is Ready or becomes Ready soon. Evicted pods never terminate on a node whose kubelet is dead. */

@@ -6,7 +6,7 @@ import { departureRun, parseHolder } from "../../ports/runStore";
 import type { NodeReadings } from "../../ports/nodes";
 import type { Action } from "../../engine/action";
 import { errorLine, RefusedError } from "../../base/errors";
-import { DeadlineError, until } from "../../base/until";
+import { untilOrLast } from "../../base/until";
 import { departureOf, type Remains } from "./departure";
 import { hostState } from "./hostState";
 import { isReachable, awaitReachableOrLost, isReadySoon } from "./awaitHost";
@@ -135,28 +135,22 @@ async function hasMember(
     { etcd }: ClusterPorts,
     { clock, progress }: WaitContext,
 ): Promise<boolean> {
-    try {
-        const members = await until({
-            what: "etcd to list its members",
-            deadline: API_DEADLINE,
-            clock,
-            observe: () => etcd.view().then(({ members }) => members, errorLine),
-            satisfied: (seen) => typeof seen !== "string",
-            describe: (seen) => String(seen),
-            report: (line) => progress.report(line),
-        });
-        // `host` is matched by address, and a member with another name may have that address by now.
-        return (
-            typeof members !== "string" && members.some((each) => each.host === name && (each.name ?? name) === name)
-        );
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
+    const members = await untilOrLast({
+        deadline: API_DEADLINE,
+        clock,
+        observe: () => etcd.view().then(({ members }) => members, errorLine),
+        satisfied: (seen) => typeof seen !== "string",
+        describe: (seen) => String(seen),
+        report: (line) => progress.report(line),
+    });
+    if (typeof members === "string")
         throw new RefusedError(
             `removal of ${name}`,
-            [`etcd does not list its members through consensus (${error.lastObservation})`],
+            [`etcd does not list its members through consensus (${members})`],
             "bring the other members back to quorum first, then run again",
         );
-    }
+    // `host` is matched by address, and a member with another name may have that address by now.
+    return members.some((each) => each.host === name && (each.name ?? name) === name);
 }
 
 function stillRunning({ name }: LeavingHost): RefusedError {

@@ -3,7 +3,7 @@ import { blocker, findingLines } from "../../base/check";
 import { readClock } from "../../base/clock";
 import { errorLine, RefusedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
-import { DeadlineError, until, untilOrLast } from "../../base/until";
+import { untilOrLast } from "../../base/until";
 import { MEMBERSHIP } from "../../checks/checks";
 import { reasons } from "../../checks/evaluate";
 import { consentAdvice, consentOf, isAccepted, type LossFinding, lostClaim } from "../../drain/checks/losses";
@@ -32,25 +32,20 @@ export function gateMembership(name: string): Phase<HostScope> {
         async run(scope) {
             const { host, ports, progress, action, inventory, runId } = scope;
             const leaving = { inventory, goingDown: [host.name], runId, forGood: true };
-            try {
-                const { checkedAt } = await until({
-                    what: "etcd to be healthy without this member",
-                    deadline: SETTLE,
-                    clock: ports.clock,
-                    observe: async () => ({
-                        checkedAt: readClock(ports.clock),
-                        found: reasons(MEMBERSHIP, { ...leaving, etcd: await ports.etcd.view().catch(errorLine) }),
-                    }),
-                    satisfied: ({ found }) => found.length === 0,
-                    describe: ({ found }) => found.join("; "),
-                    report: (line) => progress.report(line),
-                });
-                scope.passedGate(checkedAt);
-            } catch (error) {
-                if (!(error instanceof DeadlineError)) throw error;
-                const next = `make the other members healthy first, then run \`${action.command}\` again`;
-                throw new RefusedError(`${action.noun} of ${host.name}`, [error.lastObservation], next);
-            }
+            const last = await untilOrLast({
+                deadline: SETTLE,
+                clock: ports.clock,
+                observe: async () => ({
+                    checkedAt: readClock(ports.clock),
+                    found: reasons(MEMBERSHIP, { ...leaving, etcd: await ports.etcd.view().catch(errorLine) }),
+                }),
+                satisfied: ({ found }) => found.length === 0,
+                describe: ({ found }) => found.join("; "),
+                report: (line) => progress.report(line),
+            });
+            if (last.found.length === 0) return scope.passedGate(last.checkedAt);
+            const next = `make the other members healthy first, then run \`${action.command}\` again`;
+            throw new RefusedError(`${action.noun} of ${host.name}`, [last.found.join("; ")], next);
         },
     };
 }

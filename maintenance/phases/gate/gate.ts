@@ -5,7 +5,7 @@ import { coalesced } from "../../base/coalesced";
 import { BlockedError, errorLine, RefusedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import { queryEach } from "../../base/concurrently";
-import { DeadlineError, until } from "../../base/until";
+import { untilOrLast } from "../../base/until";
 import { automaticRebootWarning, uncheckedReboots } from "../../checks/automaticReboots";
 import { GATE } from "../../checks/checks";
 import { reasons } from "../../checks/evaluate";
@@ -65,23 +65,19 @@ export function gate(name: string, options: GateOptions = {}): Phase<HostScope> 
         deadline: () => SETTLE,
         async run(scope) {
             const isForced = scope.settings.policy === "force";
-            let last: GateResult = { blockers: [], pods: [] };
-            try {
-                const { checkedAt } = await until({
-                    what: `the cluster to be healthy without ${scope.host.name}`,
-                    deadline: SETTLE,
-                    interval: POLL_INTERVAL,
-                    clock: scope.ports.clock,
-                    observe: async () => (last = await evaluateFresh(scope, options)),
-                    satisfied: ({ blockers, pods }) => blockers.length === 0 && (isForced || pods.length === 0),
-                    describe: ({ blockers, pods }) => [...blockers, ...pods].join("; "),
-                    report: (line) => scope.progress.report(line),
-                });
-                scope.passedGate(checkedAt);
-            } catch (error) {
-                if (!(error instanceof DeadlineError)) throw error;
-                throw refusal(scope, last);
-            }
+            const passes = ({ blockers, pods }: GateResult): boolean =>
+                blockers.length === 0 && (isForced || pods.length === 0);
+            const last = await untilOrLast({
+                deadline: SETTLE,
+                interval: POLL_INTERVAL,
+                clock: scope.ports.clock,
+                observe: () => evaluateFresh(scope, options),
+                satisfied: (seen) => passes(seen),
+                describe: ({ blockers, pods }) => [...blockers, ...pods].join("; "),
+                report: (line) => scope.progress.report(line),
+            });
+            if (!passes(last)) throw refusal(scope, last);
+            scope.passedGate(last.checkedAt);
             if (last.nodeLocalPods !== undefined) await noteLocalPods(scope, last.nodeLocalPods);
             if (last.pods.length > 0) scope.progress.warn(`continuing although ${last.pods.join("; ")}`);
         },

@@ -7,7 +7,7 @@ import { ageOf, readClock } from "../../base/clock";
 import { errorLine } from "../../base/errors";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import type { Phase } from "../../base/phase";
-import { DeadlineError, until } from "../../base/until";
+import { until, untilOrLast } from "../../base/until";
 import { RebootInhibitedError } from "../../ports/hosts";
 import { stopsApi } from "../../ports/outages";
 import { awaitNonePending } from "../waits";
@@ -178,7 +178,7 @@ export async function withdrawAgain(scope: HostScope): Promise<void> {
 
 /** Waits until the host responds with another boot ID. */
 export async function awaitNewBoot(scope: HostScope, before: string): Promise<void> {
-    const { host, ports, settings, progress } = scope;
+    const { ports, settings, progress } = scope;
     let last: BootIdResult = { bootId: before };
     let lastAt = 0;
     // Firewalls rate-limit SSH connections, so connect rarely until the node reports a new boot ID.
@@ -189,21 +189,17 @@ export async function awaitNewBoot(scope: HostScope, before: string): Promise<vo
         lastAt = ports.clock.monotonic();
         return last;
     };
-    try {
-        await until({
-            what: `${host.name} to respond with a new boot ID`,
-            deadline: settings.deadlines.boot,
-            interval: INTERVAL,
-            clock: ports.clock,
-            observe,
-            satisfied: (seen) => "bootId" in seen && seen.bootId !== before,
-            describe: (seen) => ("bootId" in seen ? "it responds, but has not rebooted yet" : seen.unreachable),
-            report: (line) => progress.report(line),
-        });
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-        throw new Error(timeoutMessage(scope, last, before));
-    }
+    const hasRebooted = (seen: BootIdResult): boolean => "bootId" in seen && seen.bootId !== before;
+    const result = await untilOrLast({
+        deadline: settings.deadlines.boot,
+        interval: INTERVAL,
+        clock: ports.clock,
+        observe,
+        satisfied: hasRebooted,
+        describe: (seen) => ("bootId" in seen ? "it responds, but has not rebooted yet" : seen.unreachable),
+        report: (line) => progress.report(line),
+    });
+    if (!hasRebooted(result)) throw new Error(timeoutMessage(scope, result, before));
 }
 
 /** What the host's kubelet has last reported; undefined without a node, or without the API. */
