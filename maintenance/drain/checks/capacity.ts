@@ -129,7 +129,8 @@ function withoutQueued(pod: EvictablePod): EvictablePod {
     return extended === undefined || kindToAwait(pod.owner) !== undefined ? pod : { ...pod, requests };
 }
 
-function leavingPods(view: CapacityFacts & PlannedDisruption): EvictablePod[] {
+/** The pods of the hosts that go down. */
+export function leavingPods(view: CapacityFacts & PlannedDisruption): EvictablePod[] {
     const podsOf = podsByNode(view.pods);
     return view.goingDown.flatMap((host) => podsOf.get(host) ?? []);
 }

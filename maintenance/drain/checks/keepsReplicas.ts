@@ -4,8 +4,8 @@ import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import { blocker, type Check, joinWithAnd, type PlannedDisruption } from "../../base/check";
 import { groupedOnce } from "../../base/groupedOnce";
 import { isStateless } from "./evictions";
+import { leavingPods } from "./capacity";
 
-const podsByNode = groupedOnce(({ node }: EvictablePod) => node);
 const budgetsByNamespace = groupedOnce(({ namespace }: BudgetView) => namespace);
 const servingByNode = groupedOnce(({ node }: ServingPod) => node);
 const servingByWorkload = groupedOnce(({ nodeWorkload = "" }: ServingPod) => nodeWorkload);
@@ -26,10 +26,9 @@ export const keepsReplicas: Check<DisruptionFacts> = {
         ),
 };
 
-function workloadConflicts({ goingDown, pods, risks, budgets }: View): string[] {
-    const leaving = goingDown
-        .flatMap((host) => podsByNode(pods).get(host) ?? [])
-        .filter(({ serves, owner }) => serves && isServingOwner(owner));
+function workloadConflicts(view: View): string[] {
+    const { risks, budgets } = view;
+    const leaving = leavingPods(view).filter(({ serves, owner }) => serves && isServingOwner(owner));
     const hasBudget = ({ namespace, uid }: EvictablePod): boolean =>
         (budgetsByNamespace(budgets).get(namespace) ?? []).some((budget) => budget.pods.includes(uid));
     return [...Map.groupBy(leaving, ownerKey).values()].flatMap((own) => {
@@ -47,10 +46,11 @@ function workloadConflicts({ goingDown, pods, risks, budgets }: View): string[] 
  * The claims of one namespace may hold copies of the same data under several owners, such as a primary and its read
  * replica. They go together only if each pod has a PDB that keeps another pod up, or a storage operator's failure domain.
  */
-function claimConflicts({ goingDown, pods, budgets, storageLayout }: View): string[] {
-    const leaving = goingDown
-        .flatMap((host) => podsByNode(pods).get(host) ?? [])
-        .filter(({ serves, owner, claims }) => serves && isServingOwner(owner) && claims.length > 0);
+function claimConflicts(view: View): string[] {
+    const { budgets, storageLayout } = view;
+    const leaving = leavingPods(view).filter(
+        ({ serves, owner, claims }) => serves && isServingOwner(owner) && claims.length > 0,
+    );
     return [...Map.groupBy(leaving, ({ namespace }) => namespace)].flatMap(([namespace, own]) => {
         const hosts = hostsOf(own);
         // The replicas of a Deployment share their claims.
@@ -68,10 +68,8 @@ function claimConflicts({ goingDown, pods, budgets, storageLayout }: View): stri
 }
 
 /** An only pod whose surge exceeds a quota is evicted instead. */
-function quotaConflicts({ goingDown, pods, risks }: View): string[] {
-    const surging = goingDown
-        .flatMap((host) => podsByNode(pods).get(host) ?? [])
-        .filter(({ uid }) => risks?.[uid]?.sharesQuota);
+function quotaConflicts(view: View): string[] {
+    const surging = leavingPods(view).filter(({ uid }) => view.risks?.[uid]?.sharesQuota);
     return [...Map.groupBy(surging, ({ namespace }) => namespace)].flatMap(([namespace, own]) => {
         const hosts = hostsOf(own);
         if (hosts.length < 2) return [];

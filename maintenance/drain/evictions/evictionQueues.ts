@@ -18,10 +18,8 @@ export class EvictionQueues {
      */
     take<T>(pod: EvictablePod, work: (overlap: () => void) => Promise<T>): Promise<T> {
         const owner = ownerKey(pod);
-        const queue = this.queues.get(owner) ?? pLimit(1);
-        const inFlight = this.overlapping.get(owner) ?? new Set<Promise<void>>();
-        this.queues.set(owner, queue);
-        this.overlapping.set(owner, inFlight);
+        const queue = this.queues.getOrInsertComputed(owner, () => pLimit(1));
+        const inFlight = this.overlapping.getOrInsert(owner, new Set());
         return new Promise((resolve, reject) => {
             const start = (next: () => void): void => {
                 const overlap = (): void => {
@@ -47,8 +45,7 @@ export class EvictionQueues {
 
     /** Records that a pod was evicted, or is terminating for another reason. */
     noteLeaving(pod: EvictablePod): void {
-        const owner = ownerKey(pod);
-        this.leaving.set(owner, (this.leaving.get(owner) ?? new Set<string>()).add(pod.uid));
+        this.leaving.getOrInsert(ownerKey(pod), new Set()).add(pod.uid);
     }
 
     /** The UIDs that {@link noteLeaving} has recorded for this pod's owner. */

@@ -188,9 +188,7 @@ function layouts(nodes: readonly V1Node[], inService: ReadonlySet<string> | unde
         const { nodeSelector, affinity, tolerations } = pod.spec ?? {};
         const rules = constraintsOf(pod).map((each) => ({ ...each, labelSelector: undefined }));
         const key = JSON.stringify([nodeSelector, affinity?.nodeAffinity, tolerations, rules]);
-        const layout = known.get(key) ?? layoutOf(pod);
-        known.set(key, layout);
-        return layout;
+        return known.getOrInsertComputed(key, () => layoutOf(pod));
     };
 }
 

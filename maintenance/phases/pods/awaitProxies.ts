@@ -37,12 +37,7 @@ const observations = new WeakMap<ProxyControl, Observations>();
  */
 export async function awaitProxies(scope: HostScope, isIdle?: () => Promise<boolean>): Promise<void> {
     const { proxies, clock } = scope.ports;
-    const seen: Observations = observations.get(proxies) ?? {
-        checkedAt: new Map(),
-        stalled: new Set(),
-        unchecked: new Set(),
-    };
-    observations.set(proxies, seen);
+    const seen = observations.getOrInsert(proxies, { checkedAt: new Map(), stalled: new Set(), unchecked: new Set() });
     if (clock.monotonic() - (seen.checkedAt.get(scope.host.name) ?? -Infinity) < GATE_VALIDITY.milliseconds) return;
     if (seen.checkedAt.has(scope.host.name) && (await isIdle?.())) return;
     await (seen.check ??= check(scope, seen).finally(() => (seen.check = undefined)));
