@@ -138,8 +138,6 @@ function ordered(hosts: readonly InventoryHost[], facts: DisruptionFacts, option
     );
 }
 
-/** The certificates that quorate does not renew on another installer's hosts, and how the operator renews them. */
-
 /** The names of the hosts that have such an unmanaged certificate, as a list; empty if there are none. */
 function hostsWithUnmanaged(
     hosts: readonly InventoryHost[],

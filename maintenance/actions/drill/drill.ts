@@ -101,7 +101,8 @@ export function drillJob(
     const trials: Trial[] = [];
     const job = transientJob<DrillContext>(cluster, COMMAND, io, async (clusterPorts, report) => {
         const ports = { ...clusterPorts, faults: cluster.faults() };
-        const context = { inventory, ports, settings: { seed, recoverTimeout, requireAlert, route: routeOf(request) } };
+        const route = firstRoute(request.probeIngress, request.probeIngressHost);
+        const context = { inventory, ports, settings: { seed, recoverTimeout, requireAlert, route } };
         skipWarnings(inventory).forEach((warning) => io.stderr.write(`quorate: warning: ${warning}\n`));
         const unknown = await refuseActiveFaults(context);
         await settleBefore(() => gatherDisruptionFacts(inventory, ports), ports, report);
@@ -141,10 +142,6 @@ function refuseUnconfigured(inventory: ClusterInventory, { requireAlert }: Drill
         const next = editKey("add an entry with `alertmanager` to `healthChecks`");
         throw new RefusedError("drill", ["--require-alert needs an Alertmanager gate"], next);
     }
-}
-
-function routeOf({ probeIngress, probeIngressHost }: DrillRequest): DrillContext["settings"]["route"] {
-    return firstRoute(probeIngress, probeIngressHost);
 }
 
 /**

@@ -39,7 +39,7 @@ export interface Response {
 
 const leaseOf = (leases: readonly LeaseFacts[], name: string) => leases.find((lease) => lease.name === name);
 
-const ALL = {
+const RESPONSES = {
     "out-of-rotation": {
         title: "the load balancers marked the API server down",
         // A hand-written HAProxy without an admin socket lists no servers.
@@ -108,9 +108,7 @@ const ALL = {
     },
 } as const satisfies Readonly<Record<string, Response>>;
 
-export type ResponseName = keyof typeof ALL;
-
-const RESPONSES: Readonly<Record<ResponseName, Response>> = ALL;
+export type ResponseName = keyof typeof RESPONSES;
 
 /** The reaction that a drill expects of this cluster, and its time limit in seconds. */
 export function expectedResponse(
@@ -118,7 +116,7 @@ export function expectedResponse(
     before: DrillFacts,
 ): (Response & { readonly limit: number }) | undefined {
     if (response === undefined) return undefined;
-    const found = RESPONSES[response[0]];
+    const found: Response = RESPONSES[response[0]];
     if (found.isVisible?.(before) === false) return undefined;
     return { ...found, limit: response[1] + (found.delay?.(before.inventory) ?? 0) };
 }

@@ -154,16 +154,11 @@ async function onEach(
     hosts: readonly LeavingHost[],
     work: (host: LeavingHost) => Promise<unknown>,
 ) {
-    const limit = pLimit(PARALLEL_HOSTS);
-    await Promise.all(
-        hosts.map((host) =>
-            limit(async () => {
-                try {
-                    await work(host);
-                } catch (error) {
-                    notReset(scope, host.name, (error as Error).message);
-                }
-            }),
-        ),
-    );
+    await pLimit(PARALLEL_HOSTS).map(hosts, async (host) => {
+        try {
+            await work(host);
+        } catch (error) {
+            notReset(scope, host.name, (error as Error).message);
+        }
+    });
 }

@@ -51,8 +51,8 @@ export async function sshReboot(
     return hungBootId === undefined ? undefined : "done";
 }
 
-/** Why the host must not go down now. */
-async function obstacles(context: HostContext, bootId: string): Promise<string[]> {
+/** @throws RefusedError if the host must not go down now */
+async function refuseObstacles(context: HostContext, bootId: string): Promise<void> {
     const { host, inventory, ports } = context;
     const { name } = host;
     const [nodes, { problems }] = await Promise.all([
@@ -62,7 +62,7 @@ async function obstacles(context: HostContext, bootId: string): Promise<string[]
     const reached = nodes.filter((node) => node.bootId === bootId).map((node) => node.name);
     const lacksQuorum = hasMember(inventory, name) && lackOfQuorumWithout(await ports.etcd.view(), name) !== "";
     const isLastServer = host.role === "control-plane" && !(await isOtherApiServerReady(context));
-    return [
+    const found = [
         ...problems,
         isOwnMachine(bootId) && `quorate runs on ${name}`,
         reached.length > 0 &&
@@ -70,13 +70,8 @@ async function obstacles(context: HostContext, bootId: string): Promise<string[]
             `SSH reaches the node ${reached.join(", ")} instead of ${name}`,
         lacksQuorum && `etcd has no quorum without ${name}`,
         isLastServer && `no API server but that of ${name} is ready`,
-    ].filter((found) => found !== false);
-}
-
-/** @throws RefusedError */
-async function refuseObstacles(context: HostContext, bootId: string): Promise<void> {
-    const found = await obstacles(context, bootId);
-    if (found.length > 0) throw refusal(context.host.name, found);
+    ].filter((each) => each !== false);
+    if (found.length > 0) throw refusal(name, found);
 }
 
 function refusal(name: string, found: readonly string[]): RefusedError {

@@ -122,12 +122,11 @@ export function rebootJob(
         io,
         async (context, runId, report) => {
             const { inventory, ports } = context;
-            const selected = selectedHosts(inventory, hosts, roles).map(({ name }) => name);
+            const chosen = selectedHosts(inventory, hosts, roles);
+            const selected = chosen.map(({ name }) => name);
             const { skipped = [], findings = [] } = (await variant?.select(context, selected)) ?? {};
             const wanted = {
-                drained: selectedHosts(inventory, hosts, roles)
-                    .filter(isNode)
-                    .map(({ name }) => name),
+                drained: chosen.filter(isNode).map(({ name }) => name),
                 rebootRequiredOf: onlyRequired ? inventory.hosts.map(({ name }) => name) : [],
                 beforePlan: { report, strict: request.strict, surge: request },
             };

@@ -74,7 +74,7 @@ import {
 } from "./planUpgrade";
 import { readUpgradeSettings, type RebootMode, type UpgradeContext, type UpgradeSettings } from "./settings";
 import { deleteDownloads, stageRelease } from "./staging";
-import { gatherPackageFacts, gatherUpgradeFacts } from "./upgradeFacts";
+import { gatherPackageFacts, gatherUpgradeFacts, type UpgradeFacts } from "./upgradeFacts";
 import { editLines, upgradeText, WORDS } from "./upgradeText";
 import { rotationFindings } from "./duringRotation";
 import { withCachedReads } from "../../ports/clusterPorts";
@@ -256,13 +256,8 @@ export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest,
         const { inventory, ports } = context;
         const named = selectedHosts(inventory, request.host, request.role).map(({ name }) => name);
         const selected = await withoutOwnNode(named, context, io);
-        // Only an operator activates a staged release.
-        const prepare =
-            distributionOf(inventory).declaresVersions && !request.unattended
-                ? prepareWithRelease
-                : prepareFromPackages;
         const options = { ...request, selected, runId };
-        const { upgrades, plan } = await prepare(context, options, report).catch((error: unknown) => {
+        const { upgrades, plan } = await prepareUpgrade(context, options, report).catch((error: unknown) => {
             if (error instanceof RefusedError) return placeholderUpgrade(context, selected, error);
             throw error;
         });
@@ -345,34 +340,30 @@ function placeholderUpgrade(
     };
 }
 
-async function prepareWithRelease(
+async function prepareUpgrade(
     { inventory, ports }: RollingContext,
-    options: UpgradeOptions,
+    options: UpgradeOptions & Pick<UpgradeRequest, "kubernetes" | "unattended">,
     report: Report,
 ): Promise<PreparedUpgrade> {
-    if (inventory.release === undefined) {
-        const next = "run `pulumi up` with this version of quorate and unchanged `versions` first";
-        throw new RefusedError("upgrade", [`the hosts have not recorded their active release: ${next}`], "run again");
-    }
-    const facts = await gatherUpgradeFacts(inventory, inventory.release, options, ports, report);
-    return {
+    const withRelease = (facts: UpgradeFacts): PreparedUpgrade => ({
         upgrades: hostUpgradesOf(inventory, facts, options),
         plan: (health) => planUpgrade(health, facts, options),
-    };
-}
-
-async function prepareFromPackages(
-    { inventory, ports }: RollingContext,
-    options: UpgradeOptions & Pick<UpgradeRequest, "kubernetes">,
-    report: Report,
-): Promise<PreparedUpgrade> {
+    });
+    // Only an operator activates a staged release.
+    if (distributionOf(inventory).declaresVersions && !options.unattended) {
+        if (inventory.release === undefined) {
+            const next = "run `pulumi up` with this version of quorate and unchanged `versions` first";
+            throw new RefusedError(
+                "upgrade",
+                [`the hosts have not recorded their active release: ${next}`],
+                "run again",
+            );
+        }
+        return withRelease(await gatherUpgradeFacts(inventory, inventory.release, options, ports, report));
+    }
     if (options.kubernetes !== undefined) {
         const query = { inventory, version: options.kubernetes, choices: options, ports, report };
-        const facts = await gatherKubeadmFacts(query);
-        return {
-            upgrades: hostUpgradesOf(inventory, facts, options),
-            plan: (health) => planUpgrade(health, facts, options),
-        };
+        return withRelease(await gatherKubeadmFacts(query));
     }
     const found = await gatherPackageFacts(inventory, options, ports, report);
     const upgrades = packageUpgrades(found, options);

@@ -97,13 +97,10 @@ export const releaseAddress: Phase<HostScope> = {
  * 30).
  */
 export const takeAddressBack: Phase<HostScope> = {
+    ...releaseAddress,
     name: "take-address-back",
-    purpose: "traffic",
     title: ({ host }) => `move the virtual IP back to ${host.name}`,
     shouldRun: ({ settings, notes }) => settings.takeAddressBack && notes.read(HAD_ADDRESS) !== undefined,
-    deadline: () => HAND_OVER_DEADLINE,
-    run: ({ host, ports, progress }) =>
-        ports.virtualAddress.release(host.name, { now: true, report: (line) => progress.report(line) }),
 };
 
 /** kube-vip ignores cordons and the exclusion label. There is nothing to undo: the node remains a candidate. */
