@@ -8,10 +8,48 @@ type Times = Readonly<Record<string, Readonly<Record<string, readonly number[]>>
 
 const TOPOLOGIES = { default: "Stacked etcd", compact: "Three machines", "external-etcd": "External etcd" };
 
+/** Each drill's number in docs/development/failures.md. */
+const FAILURES: Readonly<Record<string, string>> = {
+    "api-server-killed": "F01",
+    "api-server-hung": "F02",
+    "etcd-follower-killed": "F07",
+    "etcd-follower-hung": "F03",
+    "etcd-leader-killed": "F08",
+    "etcd-leader-hung": "F09",
+    "etcd-member-partitioned": "F20",
+    "scheduler-leader-killed": "F05",
+    "controller-manager-leader-killed": "F05",
+    "haproxy-killed": "F27",
+    "haproxy-hung": "F28",
+    "keepalived-killed": "F62",
+    "kubelet-stopped": "F33",
+    "containerd-hung": "F34",
+    "load-balancer-isolated": "F26",
+    "control-plane-isolated": "F63",
+    "etcd-leader-isolated": "F64",
+    "worker-isolated": "F31",
+    "load-balancer-reset": "F26",
+    "control-plane-reset": "F63",
+    "etcd-leader-reset": "F64",
+    "worker-reset": "F31",
+    "disk-full": "F15",
+    "cpu-pressure": "F37",
+    "memory-pressure": "F36",
+    "api-overloaded": "F39",
+    "control-planes-restarted": "F04",
+};
+
+function failureOf(drill: string): string {
+    const failure = FAILURES[drill];
+    if (failure === undefined)
+        throw new Error(`the drill ${drill} has no number; add it to FAILURES in docs/generate/drills.ts`);
+    return failure;
+}
+
 /** The drills, as rows of the list of failures. */
 export function drillRows(): string {
-    const rows = DRILLS.map(({ failure, name, title, expected, response, limits }) => [
-        failure,
+    const rows = DRILLS.map(({ name, title, expected, response, limits }) => [
+        failureOf(name),
         code(name),
         title,
         expected,

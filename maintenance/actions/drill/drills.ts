@@ -6,8 +6,6 @@ import type { TargetName } from "./targets";
 /** A fault, where it is injected, and what the cluster must do about it. Times are seconds. */
 export interface Drill {
     readonly name: string;
-    /** Its number in docs/development/failures.md. */
-    readonly failure: string;
     readonly title: string;
     readonly target: TargetName;
     /** `faultOn` adapts it to a host's layout. An overload of the API comes from this machine. */
@@ -57,7 +55,6 @@ const ETCD = ["etcd"];
 export const DRILLS: readonly Drill[] = [
     {
         name: "api-server-killed",
-        failure: "F01",
         title: "An API server is killed",
         target: "control-plane",
         fault: { kind: "kill", servers: API_SERVER },
@@ -67,7 +64,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "api-server-hung",
-        failure: "F02",
         title: "An API server hangs",
         target: "control-plane",
         fault: { kind: "hang", servers: API_SERVER },
@@ -77,7 +73,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "etcd-follower-killed",
-        failure: "F07",
         title: "An etcd follower is killed",
         target: "etcd-follower",
         fault: { kind: "kill", servers: ETCD },
@@ -86,7 +81,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "etcd-follower-hung",
-        failure: "F03",
         title: "An etcd follower hangs",
         target: "etcd-follower",
         fault: { kind: "hang", servers: ETCD },
@@ -95,7 +89,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "etcd-leader-killed",
-        failure: "F08",
         title: "The etcd leader is killed",
         target: "etcd-leader",
         fault: { kind: "kill", servers: ETCD },
@@ -105,7 +98,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "etcd-leader-hung",
-        failure: "F09",
         title: "The etcd leader hangs",
         target: "etcd-leader",
         fault: { kind: "hang", servers: ETCD },
@@ -115,7 +107,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "etcd-member-partitioned",
-        failure: "F20",
         title: "The etcd leader is partitioned from the other members",
         target: "etcd-leader",
         fault: { kind: "partition" },
@@ -125,7 +116,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "scheduler-leader-killed",
-        failure: "F05",
         title: "The leading scheduler is killed, and stays down",
         target: "kube-scheduler",
         fault: { kind: "crash", servers: ["kube-scheduler"] },
@@ -135,7 +125,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "controller-manager-leader-killed",
-        failure: "F05",
         title: "The leading controller manager is killed, and stays down",
         target: "kube-controller-manager",
         fault: { kind: "crash", servers: ["kube-controller-manager"] },
@@ -145,7 +134,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "haproxy-killed",
-        failure: "F27",
         title: "HAProxy is killed",
         target: "vip-owner",
         fault: { kind: "kill", units: ["haproxy"] },
@@ -154,7 +142,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "haproxy-hung",
-        failure: "F28",
         title: "HAProxy hangs",
         target: "vip-owner",
         fault: { kind: "hang", units: ["haproxy"] },
@@ -164,7 +151,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "keepalived-killed",
-        failure: "F62",
         title: "keepalived is killed",
         target: "vip-owner",
         fault: { kind: "kill", units: ["keepalived"] },
@@ -174,7 +160,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "kubelet-stopped",
-        failure: "F33",
         title: "kubelet stops",
         target: "node",
         fault: { kind: "stop", units: ["kubelet"] },
@@ -184,7 +169,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "containerd-hung",
-        failure: "F34",
         title: "containerd hangs",
         target: "node",
         fault: { kind: "hang", units: ["containerd"] },
@@ -194,7 +178,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "load-balancer-isolated",
-        failure: "F26",
         title: "The VIP's owner is cut off the network",
         target: "vip-owner",
         fault: { kind: "isolate" },
@@ -204,7 +187,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "control-plane-isolated",
-        failure: "F63",
         title: "A control plane is cut off the network",
         target: "control-plane",
         fault: { kind: "isolate" },
@@ -214,7 +196,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "etcd-leader-isolated",
-        failure: "F64",
         title: "The etcd leader's host is cut off the network",
         target: "etcd-leader",
         fault: { kind: "isolate" },
@@ -224,7 +205,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "worker-isolated",
-        failure: "F31",
         title: "A worker is cut off the network",
         target: "worker",
         fault: { kind: "isolate" },
@@ -234,7 +214,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "load-balancer-reset",
-        failure: "F26",
         title: "The VIP's owner is hard-reset",
         target: "vip-owner",
         fault: { kind: "reset" },
@@ -244,7 +223,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "control-plane-reset",
-        failure: "F63",
         title: "A control plane is hard-reset",
         target: "control-plane",
         fault: { kind: "reset" },
@@ -254,7 +232,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "etcd-leader-reset",
-        failure: "F64",
         title: "The etcd leader's host is hard-reset",
         target: "etcd-leader",
         fault: { kind: "reset" },
@@ -264,7 +241,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "worker-reset",
-        failure: "F31",
         title: "A worker is hard-reset",
         target: "worker",
         fault: { kind: "reset" },
@@ -273,7 +249,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "disk-full",
-        failure: "F15",
         title: "An etcd member's disk is full",
         target: "etcd-member",
         fault: { kind: "disk" },
@@ -282,7 +257,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "cpu-pressure",
-        failure: "F37",
         title: "Two busy processes per CPU run on the etcd leader's host",
         target: "etcd-leader",
         fault: { kind: "cpu" },
@@ -291,7 +265,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "memory-pressure",
-        failure: "F36",
         title: "A process takes 90% of a control plane's available memory",
         target: "control-plane",
         fault: { kind: "memory" },
@@ -300,7 +273,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "api-overloaded",
-        failure: "F39",
         title: `${OVERLOAD.clients} clients list all pods, up to ${OVERLOAD.perSecond} times a second`,
         target: "api",
         fault: { kind: "overload" },
@@ -310,7 +282,6 @@ export const DRILLS: readonly Drill[] = [
     },
     {
         name: "control-planes-restarted",
-        failure: "F04",
         title: "The components of all control planes are killed at once",
         target: "control-planes",
         fault: { kind: "kill", servers: [...API_SERVER, ...ETCD, "kube-controller-manager", "kube-scheduler"] },
