@@ -1,5 +1,5 @@
 import type { MaintenanceEvents } from "./maintenanceEvents";
-import type { Pause, SessionCounts } from "./reportShape";
+import type { Pause, ProbeReport, SessionCounts } from "./reportShape";
 import type { ServicesReport } from "./services/outages";
 import type { Tally } from "./tally";
 import type { Target } from "./target";
@@ -28,11 +28,7 @@ export interface Measurement {
     readonly tally: Tally;
     readonly stalls: readonly Pause[];
     readonly watch: { readonly opened: number; readonly gaps: readonly Pause[] } | null;
-    readonly cost: {
-        readonly cpuSeconds: number;
-        readonly peakMemoryMiB: number;
-        readonly waitedSeconds: number | null;
-    };
+    readonly cost: ProbeReport["cost"];
     readonly events: MaintenanceEvents;
     readonly services?: ServicesReport | undefined;
 }

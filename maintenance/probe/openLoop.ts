@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Dispatch } from "./measurement";
 import { preciseNow } from "./preciseClock";
 import { plannedAt } from "./schedule";
@@ -15,6 +16,7 @@ export interface Lane {
     send(request: PlannedRequest): Promise<void>;
 }
 
+/** A scheduled request: its keep-alive connection, the time at which it is due, and its timeout. */
 export interface PlannedRequest {
     readonly channel: number;
     /** Milliseconds since 1970. */
@@ -105,15 +107,7 @@ const STALL_MS = 100;
 const LONGEST_TIMER = 2 ** 31 - 1;
 
 /** Resolves after this time, or when stopped. */
-export function wait(milliseconds: number, stop: AbortSignal): Promise<void> {
-    if (milliseconds <= 0 || stop.aborted) return Promise.resolve();
-    return new Promise((resolve) => {
-        const done = () => {
-            clearTimeout(timer);
-            stop.removeEventListener("abort", done);
-            resolve();
-        };
-        const timer = setTimeout(done, Math.min(milliseconds, LONGEST_TIMER));
-        stop.addEventListener("abort", done);
-    });
+export async function wait(milliseconds: number, stop: AbortSignal): Promise<void> {
+    if (milliseconds <= 0) return;
+    await sleep(Math.min(milliseconds, LONGEST_TIMER), undefined, { signal: stop }).catch(() => undefined);
 }

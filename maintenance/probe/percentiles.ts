@@ -1,10 +1,4 @@
-/** Latencies in milliseconds, to a tenth; 0 where there was nothing to measure. */
-export interface Latencies {
-    readonly p50: number;
-    readonly p95: number;
-    readonly p99: number;
-    readonly max: number;
-}
+import type { TargetReport } from "./reportShape";
 
 /** Buckets cover up to 10^8 tenths of a millisecond, almost three hours. The last one takes the rest. */
 const DECADES = 8;
@@ -38,8 +32,8 @@ export class Histogram {
         this.max = Math.max(this.max, other.max);
     }
 
-    /** By nearest rank. */
-    percentiles(): Latencies {
+    /** By nearest rank, in milliseconds to a tenth; 0 where there was nothing to measure. */
+    percentiles(): TargetReport["latency"] {
         return { p50: this.at(0.5), p95: this.at(0.95), p99: this.at(0.99), max: toTenth(this.max) };
     }
 

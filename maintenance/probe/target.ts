@@ -1,10 +1,8 @@
 import type { LookupFunction } from "node:net";
 import type { SecureContext } from "node:tls";
 import type { Method } from "./ingressRequests";
+import type { Sample } from "./sample";
 import type { ServedStatuses } from "./servedStatuses";
-
-/** What is probed: an application, an API read, an API write, a write's watch event, or an API server's readiness. */
-export type TargetKind = "ingress" | "api-read" | "api-write" | "api-watch" | "readyz";
 
 export const PROTOCOLS = ["HTTP/1.1", "HTTP/2", "WebSocket"] as const;
 export type Protocol = (typeof PROTOCOLS)[number];
@@ -19,7 +17,8 @@ export interface RouteServices {
 export interface Target {
     /** Unique in a run, for example `ingress/new`, `api-write/reused`, `backend/cp1`. */
     readonly name: string;
-    readonly kind: TargetKind;
+    /** An application, an API read, an API write, a write's watch event, or an API server's readiness. */
+    readonly kind: Sample["kind"];
     /** Default: HTTP/1.1. */
     readonly protocol?: Protocol;
     /** The application's URL with its host name, but without credentials and query, which may be secret. */

@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders } from "node:http";
 import type { Call } from "./httpExchange";
+import type { PlannedRequest } from "./openLoop";
 import { isConclusive, type Sample } from "./sample";
 import { SUCCESS } from "./servedStatuses";
 import { stalledBetween } from "./stallTracker";
@@ -8,15 +9,8 @@ import type { Target } from "./target";
 /** Bodies in which applications name their pod: `Hostname: web-7d9f` as whoami does, `pod=...`, or such a key in JSON. */
 const IN_BODY = /(?:^|[\s{,])"?(?:hostname|pod|podname|pod_name)"?\s*[:=]\s*"?([a-z0-9][a-z0-9.-]*)/i;
 
-/** A scheduled request: its keep-alive connection, the time at which it is due, and its timeout. */
-export interface Planned {
-    readonly channel: number;
-    readonly planned: number;
-    readonly timeoutMs: number;
-}
-
 /** Evaluates the result of a request. */
-export function toSample(target: Target, request: Planned, result: Call): Sample {
+export function toSample(target: Target, request: PlannedRequest, result: Call): Sample {
     const { name, kind, served = SUCCESS, confidential } = target;
     const call = confidential ? { ...result, headers: {}, body: "" } : result;
     const { channel, planned, timeoutMs } = request;

@@ -8,7 +8,6 @@ import type { Pause } from "./reportShape";
 interface WatchEvent {
     readonly type: string;
     readonly object?: {
-        readonly code?: number;
         readonly metadata?: { readonly resourceVersion?: string };
         readonly data?: Readonly<Record<string, string>>;
     };
@@ -43,19 +42,30 @@ const OPEN_TIMEOUT_MS = 10_000;
 /** Opens the watch, and keeps it open until `close` is called. */
 export function openWatchStream(target: WatchTarget): WatchStream {
     const gaps: Pause[] = [];
-    const reader = eventReader(target);
+    /** The resource version to resume from; undefined to start from the current state. */
+    let version: string | undefined;
     let opened = 0;
     let closed = false;
     let lostAt = preciseNow();
     let retry: NodeJS.Timeout | undefined;
     let request: ClientRequest | undefined;
     const open = () => {
-        request = startWatch(target, reader.begin(), {
+        request = startWatch(target, version, {
             opened() {
                 if (opened > 0) gaps.push({ at: lostAt, milliseconds: Math.round(preciseNow() - lostAt) });
                 opened += 1;
             },
-            line: (text) => reader.read(text),
+            event({ type, object }) {
+                // After an error, such as 410 Gone, the watch restarts from the current state.
+                if (type === "ERROR") {
+                    version = undefined;
+                    return;
+                }
+                const isInitial = type === "ADDED";
+                // Initial events are not ordered by version, so resuming from one of them could miss changes.
+                if (!isInitial) version = object?.metadata?.resourceVersion ?? version;
+                target.onData(object?.data ?? {}, isInitial);
+            },
             ended(wasOpen) {
                 if (wasOpen) lostAt = preciseNow();
                 if (!closed) retry = setTimeout(open, RETRY_PAUSE);
@@ -76,27 +86,6 @@ export function openWatchStream(target: WatchTarget): WatchStream {
     };
 }
 
-/** Tracks the last resource version. After an error, such as 410 Gone, the watch restarts from the current state. */
-function eventReader({ onData }: WatchTarget) {
-    let version: string | undefined;
-    return {
-        /** The version to resume from; undefined to start from the current state. */
-        begin: () => version,
-        read(line: string) {
-            const event = parse(line);
-            if (event === undefined) return;
-            if (event.type === "ERROR") {
-                version = undefined;
-                return;
-            }
-            const isInitial = event.type === "ADDED";
-            // Initial events are not ordered by version, so resuming from one of them could miss changes.
-            if (!isInitial) version = event.object?.metadata?.resourceVersion ?? version;
-            onData(event.object?.data ?? {}, isInitial);
-        },
-    };
-}
-
 /** Ignores lines that are not JSON, such as a proxy's error page. */
 function parse(line: string): WatchEvent | undefined {
     try {
@@ -108,7 +97,7 @@ function parse(line: string): WatchEvent | undefined {
 
 interface Listener {
     opened(): void;
-    line(text: string): void;
+    event(event: WatchEvent): void;
     /** Called once; `wasOpen` when the API had accepted the watch. */
     ended(wasOpen: boolean): void;
 }
@@ -127,7 +116,7 @@ function startWatch({ session, path }: WatchTarget, version: string | undefined,
         response.on("data", (chunk: string) => {
             const lines = (rest + chunk).split("\n");
             rest = lines.pop() ?? "";
-            if (open) lines.filter((line) => line !== "").forEach((line) => listener.line(line));
+            if (open) lines.flatMap((line) => parse(line) ?? []).forEach((event) => listener.event(event));
         });
         response.on("error", () => undefined);
     });

@@ -96,12 +96,9 @@ function serverState({ administrative, up }: ServerView): string {
 export function nodeValues(inventory: ClusterInventory, states: readonly NodeState[]): LaneValue[] {
     return nodeNames(inventory).map((subject) => {
         const state = states.find(({ name }) => name === subject);
-        return { subject, value: state === undefined ? ABSENT : nodeState(state) };
+        if (state === undefined) return { subject, value: ABSENT };
+        return { subject, value: state.cordoned ? `${state.condition}, cordoned` : state.condition };
     });
-}
-
-function nodeState({ condition, cordoned }: NodeState): string {
-    return cordoned ? `${condition}, cordoned` : condition;
 }
 
 /** The names of the hosts that are Kubernetes nodes. */
