@@ -9,11 +9,8 @@ const MAX_LINES = 20;
 /** A summary does not wrap, except for the API server's reason for a rejection. */
 const COLUMNS = { summary: 120, wrapped: 360 };
 
-/**
- * What users will notice, on one screen and without a final newline; empty if there is nothing.
- * @param jsonOptions the options that print all of it
- */
-export function impactText(impact: readonly Impact[], title: string, jsonOptions: string): string {
+/** What users will notice, on one screen and without a final newline; empty if there is nothing. */
+export function impactText(impact: readonly Impact[]): string {
     const sections = PLAN_RULES.flatMap(({ name, consequence }) => {
         const own = impact.filter(({ check }) => check === name);
         return [...Map.groupBy(own, ({ fix }) => fix)].map(([fix, all]) => ({
@@ -38,9 +35,8 @@ export function impactText(impact: readonly Impact[], title: string, jsonOptions
             .slice(0, shown)
             .map((each) => impactRow(each, isSummary && each.effect !== "not-replaced" ? "summary" : "wrapped")),
     ]);
-    return [title, ...lines, ...(isSummary ? [`  ${jsonOptions} lists all ${impact.length} findings.`] : [])].join(
-        "\n",
-    );
+    const more = isSummary ? [`  --dry-run -o json lists all ${impact.length} findings.`] : [];
+    return ["What users will notice:", ...lines, ...more].join("\n");
 }
 
 /** One workload under its heading. */

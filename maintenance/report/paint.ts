@@ -1,3 +1,5 @@
+import type { Output } from "../base/io";
+
 /** Colours text, or leaves it unchanged. */
 export interface Paint {
     good(text: string): string;
@@ -15,17 +17,12 @@ export const colours: Paint = { good: ansi(32), bad: ansi(31), warn: ansi(33), t
 
 export const noColours: Paint = { good: plain, bad: plain, warn: plain, title: plain, faint: plain };
 
-/** An output stream, which may be a terminal. */
-interface Stream {
-    readonly isTTY?: boolean;
-}
-
 /** Whether the stream supports cursor movement. Files, pipes and `TERM=dumb` do not. */
-export function isCapable({ isTTY }: Stream, { TERM }: NodeJS.ProcessEnv): boolean {
+export function isCapable({ isTTY }: Pick<Output, "isTTY">, { TERM }: NodeJS.ProcessEnv): boolean {
     return isTTY === true && TERM !== "dumb";
 }
 
 /** Colours only on a capable terminal whose user has not set NO_COLOR (no-color.org: any non-empty value). */
-export function paintFor(stream: Stream, environment: NodeJS.ProcessEnv): Paint {
+export function paintFor(stream: Pick<Output, "isTTY">, environment: NodeJS.ProcessEnv): Paint {
     return isCapable(stream, environment) && !environment.NO_COLOR ? colours : noColours;
 }

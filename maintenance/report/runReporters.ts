@@ -1,7 +1,8 @@
 import { stripVTControlCharacters } from "node:util";
 import stringWidth from "string-width";
 import type { Clock } from "../base/clock";
-import type { RunReporter } from "../base/runReporter";
+import type { Output } from "../base/io";
+import { combineReporters, type RunReporter } from "../base/runReporter";
 import { cutTo } from "../base/cutTo";
 import { printable } from "../base/printable";
 import type { RequestCounts } from "../probe/requestCounts";
@@ -10,13 +11,11 @@ import { countsText, isOverBudget } from "./runCounts";
 import { runTable } from "./runTable";
 import { type RunView, withEnd, withEvent, withNote } from "./runView";
 
-type Write = (text: string) => unknown;
-
 /** The prober reports its counts once a second. */
 const STALE_MILLISECONDS = 5000;
 
 /** One plain line for everything that happens: logs, pipes, and terminals that cannot move their cursor. */
-export function lineReporter(write: Write): RunReporter {
+export function lineReporter(write: Output["write"]): RunReporter {
     const line = (text: string) => void write(`${printable(text)}\n`);
     return {
         event({ host, phase, state, detail }) {
@@ -55,24 +54,10 @@ export function withoutShortWaits(reporter: RunReporter, clock: Clock): [RunRepo
 /** Writes only the events, as data, for scripts and the prober. */
 export function eventReporter(write: (event: object) => unknown): RunReporter {
     return {
+        ...combineReporters([]),
         event: ({ time, host, phase, purpose, state, detail, downtime }) =>
             void write({ time, host, phase, purpose, state, detail, ...(downtime && { downtime }) }),
-        observed: () => undefined,
-        hostEnded: () => undefined,
-        line: () => undefined,
-        warn: () => undefined,
     };
-}
-
-/** A terminal with cursor movement. Its size is the current one, or undefined if unknown. */
-export interface Terminal {
-    write: Write;
-    /** Used instead of `write` where that escapes cursor movements. */
-    draw?: Write;
-    readonly columns?: number;
-    readonly rows?: number;
-    /** The unwritten backlog. Nothing is drawn while the terminal is blocked, as after Ctrl-S. */
-    readonly writableLength?: number;
 }
 
 /** A table that is redrawn in place, while log lines scroll above it. */
@@ -84,7 +69,7 @@ export interface LiveReporter extends RunReporter {
 }
 
 /** @param view every host of the run, in its initial state */
-export function liveReporter(view: RunView, terminal: Terminal, paint: Paint, clock: Clock): LiveReporter {
+export function liveReporter(view: RunView, terminal: Output, paint: Paint, clock: Clock): LiveReporter {
     let current = view;
     let drawn: string[] = [];
     const start = clock.monotonic();
@@ -98,6 +83,7 @@ export function liveReporter(view: RunView, terminal: Terminal, paint: Paint, cl
         return isStale || counts?.failed ? paint.warn(line) : line;
     };
     const draw = (above = "") => {
+        // Nothing is drawn while the terminal is blocked, as after Ctrl-S.
         if (above === "" && terminal.writableLength) return;
         // Without a size, as behind some serial lines, it is 0 or undefined.
         const [columns, rows] = [terminal.columns || 80, terminal.rows || 24];

@@ -58,7 +58,7 @@ function bar({ finished, phases, state }: HostRow): string {
 }
 
 function times({ state, since, phaseSince, until, deadlineMs }: HostRow, now: number, wide: boolean): string {
-    if (since === undefined) return state === "waiting" ? "waiting" : state;
+    if (since === undefined) return state;
     if (state !== "working") return `${seconds((until ?? now) - since)} ${state}`;
     if (!wide) return seconds(now - (phaseSince ?? now));
     const limit = deadlineMs === undefined ? "" : ` of ${seconds(deadlineMs)}`;

@@ -51,8 +51,8 @@ export function statusReport(observation: Observation): StatusReport {
         certificates: certificateHolders(observation)
             .flatMap((name) => certificatesOf(observation, name))
             .map((certificate) => listedCertificate(certificate.host, certificate, facts.observedAt)),
-        daemonSets: (kubernetes?.daemonSets ?? []).map((set) => ({ ...set })),
-        deployments: (kubernetes?.deployments ?? []).map((deployment) => ({ ...deployment })),
+        daemonSets: kubernetes?.daemonSets ?? [],
+        deployments: kubernetes?.deployments ?? [],
         healthChecks: healthSummaries(valueOf(facts.health) ?? []),
         snapshots: newestSnapshots(observation).map(({ place, takenAt }) => ({
             place,

@@ -100,17 +100,17 @@ export const SECTIONS: readonly Section[] = [
         title: "Versions",
         columns: () => ["component", "declared", "found"],
         rows: ({ versions }, paint) =>
-            unique(versions.map(({ component }) => component)).map((component) => {
-                const ofComponent = versions.filter((version) => version.component === component);
-                return [component, ofComponent[0]?.expected ?? NONE, foundVersions(ofComponent, paint)];
-            }),
+            [...Map.groupBy(versions, ({ component }) => component)].map(([component, same]) => [
+                component,
+                same[0]?.expected ?? NONE,
+                foundVersions(same, paint),
+            ]),
     },
     {
         title: "Certificates, the first to expire on each host",
         columns: () => ["host", "days left", "certificate", "renewed by"],
         rows: ({ certificates }, paint) =>
-            unique(certificates.map(({ host }) => host)).flatMap((name) => {
-                const soonest = certificates.find(({ host }) => host === name);
+            [...Map.groupBy(certificates, ({ host }) => host)].flatMap(([name, [soonest]]) => {
                 if (soonest === undefined) return [];
                 const { daysLeft, path, renewedBy } = soonest;
                 return [[name, daysLeft < warnDays(path) ? paint.warn(String(daysLeft)) : daysLeft, path, renewedBy]];
@@ -194,9 +194,8 @@ function serverCell({ operational, administrative, lastCheck, sessions }: Server
 
 /** `v1.36.3 on 6 hosts`, and every other version with its hosts by name. */
 function foundVersions(versions: StatusReport["versions"], paint: Paint): string {
-    return unique(versions.map(({ found }) => found))
-        .map((found) => {
-            const having = versions.filter((version) => version.found === found);
+    return [...Map.groupBy(versions, ({ found }) => found)]
+        .map(([found, having]) => {
             if (having[0]?.matches) return `${found} on ${plural(having.length, "host")}`;
             return paint.bad(`${found} on ${shortList(having.map(({ host }) => host))}`);
         })

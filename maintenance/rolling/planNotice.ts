@@ -23,7 +23,7 @@ export function planNotice(
         ...(isSingleNode(inventory) ? [] : sigtermLines(plan, settings, facts)),
         ...services,
         ...healthChecks.map(healthLine),
-        impactText(impact ?? [], "What users will notice:", "--dry-run -o json"),
+        impactText(impact ?? []),
     ];
     return {
         notice: lines.filter(Boolean).join("\n"),

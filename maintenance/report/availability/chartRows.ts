@@ -1,9 +1,10 @@
+import type { Span } from "../../probe/impact";
 import type { ProbeReport } from "../../probe/reportShape";
 import type { LaneSpan, PhaseSpan } from "../../probe/spans";
 import { hostStates, type HostState } from "./hostStates";
 import { purposeOf, purposes, stateStyle } from "./looks";
 import type { ValueSpan } from "./mergeLanes";
-import { sideBySide } from "./sideBySide";
+import { sideBySide, type TrackPosition } from "./sideBySide";
 
 /** A row of the chart: for the cluster, for a host, or for one part of the host above it. */
 export interface Row {
@@ -12,17 +13,12 @@ export interface Row {
     readonly bars: readonly Bar[];
 }
 
-export interface Bar {
-    readonly start: number;
-    readonly end: number;
+export interface Bar extends Span, TrackPosition {
     readonly text: string;
     /** The text together with its subject. */
     readonly label: string;
     /** The CSS classes for its colour. */
     readonly cssClass: string;
-    /** Its track within the row, and the number of tracks. */
-    readonly track: number;
-    readonly tracks: number;
 }
 
 const CLUSTER_LANES: readonly LaneSpan["lane"][] = ["virtual-address", "etcd-leader"];

@@ -1,3 +1,5 @@
+import type { Span } from "../../probe/impact";
+
 /** The vertical position of a span among those that overlap it. */
 export interface TrackPosition {
     /** From 0. */
@@ -6,13 +8,8 @@ export interface TrackPosition {
     readonly tracks: number;
 }
 
-interface TimeSpan {
-    readonly start: number;
-    readonly end: number;
-}
-
 /** Puts overlapping spans on separate tracks. A span that overlaps none gets the full height. Sorted by start. Pure. */
-export function sideBySide<T extends TimeSpan>(spans: readonly T[]): (T & TrackPosition)[] {
+export function sideBySide<T extends Span>(spans: readonly T[]): (T & TrackPosition)[] {
     const groups: { end: number; tracks: number[]; members: { span: T; track: number }[] }[] = [];
     for (const span of spans.toSorted((left, right) => left.start - right.start)) {
         let group = groups.at(-1);

@@ -11,8 +11,8 @@ const LISTED = 50;
 interface Burst {
     /** The planned times of the first and the last failure. */
     readonly start: number;
-    readonly end: number;
-    readonly failures: readonly ReportedFailure[];
+    end: number;
+    readonly failures: ReportedFailure[];
 }
 
 /** Failures further apart than this many milliseconds are two events. */
@@ -123,19 +123,17 @@ export function phaseTable({ phases, start }: ProbeReport): Markup {
 
 /** @param failures sorted by planned time */
 export function bursts(failures: readonly ReportedFailure[]): Burst[] {
-    const groups: ReportedFailure[][] = [];
-    let last = -Infinity;
+    const found: Burst[] = [];
     for (const failure of failures) {
-        const group = groups.at(-1);
-        if (group === undefined || failure.planned - last > MAX_GAP_MS) groups.push([failure]);
-        else group.push(failure);
-        last = failure.planned;
+        const last = found.at(-1);
+        if (last === undefined || failure.planned - last.end > MAX_GAP_MS) {
+            found.push({ start: failure.planned, end: failure.planned, failures: [failure] });
+        } else {
+            last.end = failure.planned;
+            last.failures.push(failure);
+        }
     }
-    return groups.map((group) => ({
-        start: group[0]?.planned ?? 0,
-        end: group.at(-1)?.planned ?? 0,
-        failures: group,
-    }));
+    return found;
 }
 
 /** How often each word occurs, the most frequent first. */
