@@ -51,13 +51,10 @@ export function hostsText({ hosts, zone }: Step, kind: string): string {
 function similarSteps(steps: readonly Step[]): Step[][] {
     const groups: Step[][] = [];
     for (const step of steps) {
+        const isSimilar = ({ role, sequence, zone }: Step) =>
+            role === step.role && sequence === step.sequence && zone === step.zone;
         const group = groups.at(-1) ?? [];
-        if (
-            group.some(
-                ({ role, sequence, zone }) => role === step.role && sequence === step.sequence && zone === step.zone,
-            )
-        )
-            group.push(step);
+        if (group.some(isSimilar)) group.push(step);
         else groups.push([step]);
     }
     return groups;

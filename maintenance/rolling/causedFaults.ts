@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { Duration } from "../../model/duration";
-import { errorLine, LockLostError } from "../base/errors";
+import { unlessLockLost } from "../base/errors";
 import { untilOrLast } from "../base/until";
 import { isServingOwner, kindToAwait, ownerKey } from "../drain/objects/podOwners";
 import { markDrained } from "../ports/drains";
@@ -98,24 +98,19 @@ async function store(
 ): Promise<void> {
     const { settledRuns = [] }: RunSettings = settings;
     const attempt = async (): Promise<string> => {
-        try {
-            const [before, own] = [await ports.faultRecord.read(), await observe()];
-            const kept = Object.entries({ ...withoutVerified(before, returned), [runId]: own }).filter(
-                ([id, { nodes, workloads, warnings }]) =>
-                    !settledRuns.includes(id) && (nodes.length + workloads.length > 0 || warnings !== undefined),
-            );
-            const after = Object.fromEntries(kept);
-            if (!isDeepStrictEqual(before, after)) await ports.faultRecord.write(after);
-            return "";
-        } catch (error) {
-            if (error instanceof LockLostError) throw error;
-            return errorLine(error);
-        }
+        const [before, own] = [await ports.faultRecord.read(), await observe()];
+        const kept = Object.entries({ ...withoutVerified(before, returned), [runId]: own }).filter(
+            ([id, { nodes, workloads, warnings }]) =>
+                !settledRuns.includes(id) && (nodes.length + workloads.length > 0 || warnings !== undefined),
+        );
+        const after = Object.fromEntries(kept);
+        if (!isDeepStrictEqual(before, after)) await ports.faultRecord.write(after);
+        return "";
     };
     const failure = await untilOrLast({
         deadline: SETTLING,
         clock: ports.clock,
-        observe: attempt,
+        observe: () => attempt().catch(unlessLockLost),
         satisfied: (why) => why === "",
         describe: (why) => why,
     });

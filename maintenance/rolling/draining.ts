@@ -1,7 +1,7 @@
 import { Duration } from "../../model/duration";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
 import { AVOIDED_TAINT } from "../adapters/kubernetes/nodeControl";
-import { errorLine, LockLostError } from "../base/errors";
+import { errorLine, unlessLockLost } from "../base/errors";
 import { untilOrLast } from "../base/until";
 import type { BatchLimit } from "../ports/batchLimit";
 import type { HostScope } from "../phases/hostScope";
@@ -149,8 +149,7 @@ async function setTaints({ plan, ports }: PlanRun, hosts: readonly string[], isP
         if (nodes.length > 0) await ports.nodes.setAvoided(nodes, isPending);
         return "";
     } catch (error) {
-        if (error instanceof LockLostError) throw error;
-        return errorLine(error);
+        return unlessLockLost(error);
     }
 }
 

@@ -57,21 +57,18 @@ export function actionOf(
     actions: readonly RollingAction[],
 ): RollingAction {
     const action = actions.find((one) => one.name === name);
-    if (action === undefined) throw refused(ofAnotherVersion(runId, `action ${name}`));
+    if (action === undefined) throw ofAnotherVersion(runId, `action ${name}`);
     const known = Object.values(action.sequences).flatMap((sequence) => allPhases(sequence).map((phase) => phase.name));
     const isUnderWay = ({ stage }: HostRecord) => stage === "away" || stage === "back";
     const begun = Object.values(runState(entries))
         .filter(isUnderWay)
         .flatMap((host) => host.begun);
     const unknown = begun.find((phase) => ![...known, ...HOOKS].includes(phase));
-    if (unknown !== undefined) throw refused(ofAnotherVersion(runId, `phase ${unknown}`));
+    if (unknown !== undefined) throw ofAnotherVersion(runId, `phase ${unknown}`);
     return action;
 }
 
-function ofAnotherVersion(runId: string, what: string): string {
-    return `run ${runId} was started by another version of quorate, whose ${what} this one does not know; continue with that version`;
-}
-
-function refused(message: string): ConfigError {
+function ofAnotherVersion(runId: string, what: string): ConfigError {
+    const message = `run ${runId} was started by another version of quorate, whose ${what} this one does not know; continue with that version`;
     return new ConfigError("command line", [{ path: "--run", message }]);
 }

@@ -8,8 +8,7 @@ const PARALLEL = 20;
 
 /** Compares these hosts with their baselines. Never throws. */
 export async function compareHosts(hosts: readonly string[], control: DriftControl): Promise<Comparison> {
-    const limit = pLimit(PARALLEL);
-    const all = await Promise.all(hosts.map((name) => limit(() => control.compare(name))));
+    const all = await pLimit(PARALLEL).map(hosts, (name) => control.compare(name));
     return { drift: all.flatMap(({ drift }) => drift), unknown: all.flatMap(({ unknown }) => unknown) };
 }
 

@@ -12,16 +12,12 @@ import { RunLock } from "./runLock";
 import { isAlive } from "../../base/isAlive";
 
 /** The run for which a process takes the lock. */
-export interface Purpose extends Pick<LockOptions, "isInOutage"> {
+export interface Purpose extends Pick<LockOptions, "isInOutage" | "isTransient" | "borrows"> {
     readonly runId: string;
     /** The directory of all runs on this machine. */
     runs(): string;
     /** Whether the run is new: it has changed nothing yet. */
     readonly isNew: boolean;
-    /** Whether it never leaves anything to resume. */
-    readonly isTransient?: boolean;
-    /** Whether it may borrow the lock from a run that has stopped half-way. */
-    readonly borrows?: boolean;
     /** Aborts the wait for another holder. */
     readonly stop: StopRequest;
 }
