@@ -74,8 +74,8 @@ export interface BalancerReadings {
     ingressServers(host: string): Promise<readonly ServerView[]>;
 }
 
-/** Changes the state of servers on the load balancers. */
-interface BalancerChanges {
+/** Controls the load balancers, through their admin sockets or the hook of an external load balancer. */
+export interface BalancerControl extends BalancerReadings {
     /**
      * Sets the state of a host's ingress servers on every load balancer, and verifies it.
      * @throws Error naming the load balancer that did not apply it
@@ -92,9 +92,6 @@ interface BalancerChanges {
     /** Closes those ingress connections to the host that are between two requests, where the load balancer can. */
     endIngressConnections(host: string): Promise<void>;
 }
-
-/** Controls the load balancers, through their admin sockets or the hook of an external load balancer. */
-export interface BalancerControl extends BalancerReadings, BalancerChanges {}
 
 /** A node's server in an ingress backend, on every load balancer. */
 export type ServerName = Pick<ServerView, "backend" | "host">;

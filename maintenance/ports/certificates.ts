@@ -42,8 +42,8 @@ export interface CertificateReadings {
     onHost(host: string): Promise<readonly CertificateFacts[]>;
 }
 
-/** Renews certificates. */
-export interface CertificateChanges {
+/** Certificates of the cluster's hosts. */
+export interface CertificateControl extends CertificateReadings {
     /**
      * Stages a new client certificate for a node's kubelet next to the current one; its key never leaves the host. The
      * cluster signs a worker's certificate, and a control plane signs its own without the API. An etcd-only host needs
@@ -75,9 +75,6 @@ export interface CertificateChanges {
      */
     renewInPlace(host: string, report?: Report): Promise<void>;
 }
-
-/** Certificates of the cluster's hosts. */
-export interface CertificateControl extends CertificateReadings, CertificateChanges {}
 
 /** The pseudo host name under which the client certificate of the operator's kubeconfig is listed. */
 export const KUBECONFIG = "(kubeconfig)";

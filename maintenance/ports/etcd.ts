@@ -49,8 +49,8 @@ export interface EtcdReadings {
     alarms(host: string): Promise<readonly EtcdAlarm[]>;
 }
 
-/** Changes etcd's leadership and membership. */
-interface EtcdChanges {
+/** The cluster's etcd. */
+export interface EtcdControl extends EtcdReadings {
     /**
      * Transfers leadership from this host's member to another healthy voting member. Does nothing if it is not the
      * leader.
@@ -62,9 +62,6 @@ interface EtcdChanges {
      */
     removeMember(host: string): Promise<void>;
 }
-
-/** The cluster's etcd. */
-export interface EtcdControl extends EtcdReadings, EtcdChanges {}
 
 /** An entry of `etcdctl member list`. `id` is hexadecimal, as etcdctl expects. */
 export interface EtcdMember {

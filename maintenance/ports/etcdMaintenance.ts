@@ -39,7 +39,8 @@ export interface EtcdMaintenanceReadings {
     fill(host: string): Promise<readonly KindSize[]>;
 }
 
-export interface EtcdMaintenanceChanges {
+/** etcd maintenance: compaction, defragmentation, alarms and consistency checks. */
+export interface EtcdMaintenance extends EtcdMaintenanceReadings {
     /** Compacts the history before a revision, and returns when this member has finished. */
     compact(host: string, revision: number): Promise<void>;
     /** Releases free space to the file system. The member serves no requests meanwhile. */
@@ -49,6 +50,3 @@ export interface EtcdMaintenanceChanges {
     /** Verifies that the member accepts a write, without leaving a key behind. @throws RemoteError if it is rejected */
     verifyWrite(host: string): Promise<void>;
 }
-
-/** etcd maintenance: compaction, defragmentation, alarms and consistency checks. */
-export interface EtcdMaintenance extends EtcdMaintenanceReadings, EtcdMaintenanceChanges {}

@@ -139,8 +139,8 @@ export interface StopOptions {
     readonly warn?: Report;
 }
 
-/** Changes hosts. */
-export interface HostChanges {
+/** Hosts over SSH. */
+export interface HostControl extends HostReadings {
     /**
      * Pods of other nodes and the cluster's DNS respond to the host and to a pod on it, several times in a row (TRAPS 63, 64).
      * Creates probe pods.
@@ -173,9 +173,6 @@ export interface HostChanges {
      */
     reset(host: string): Promise<void>;
 }
-
-/** Hosts over SSH. */
-export interface HostControl extends HostReadings, HostChanges {}
 
 /** A process on the host holds a systemd inhibitor lock that blocks shutdown, so no reboot was requested. */
 export class RebootInhibitedError extends Error {

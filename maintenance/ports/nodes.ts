@@ -160,8 +160,8 @@ export interface NodeReadings {
     missingLocalPods(name: string, before: NodeLocalPods): Promise<readonly string[]>;
 }
 
-/** The changes that a run makes to nodes. */
-export interface NodeChanges {
+/** Nodes of the Kubernetes API. */
+export interface NodeControl extends NodeReadings {
     /**
      * Cordons a node, and records the run and the previous state on it. An existing cordon keeps its owner. The same
      * patch excludes the node from remediation, unless it has that label already.
@@ -186,9 +186,6 @@ export interface NodeChanges {
     /** Deletes the Node. Succeeds if it is already gone. */
     remove(name: string): Promise<void>;
 }
-
-/** Nodes of the Kubernetes API. */
-export interface NodeControl extends NodeReadings, NodeChanges {}
 
 /** A Kubernetes Event on a Node. */
 export interface NodeEvent {

@@ -49,8 +49,8 @@ export interface RotationReadings {
     isOwnCredentialOld(host: string): Promise<boolean>;
 }
 
-/** Changes keys. Every method fails on a host that takes part in another rotation than `id`. */
-export interface RotationChanges {
+/** The keys of a cluster. Every change fails on a host that takes part in another rotation than `id`. */
+export interface RotationControl extends RotationReadings {
     /** Creates the new keys on a control plane, unless it has them. Nothing uses them yet. */
     create(host: string, id: string, scope: RotationScope): Promise<void>;
     /** Copies to each host the files that its role needs, unless it has them. */
@@ -71,9 +71,6 @@ export interface RotationChanges {
     /** Deletes the host's files of the rotation, with the old keys. */
     forget(host: string, id: string): Promise<void>;
 }
-
-/** The keys of a cluster. */
-export interface RotationControl extends RotationReadings, RotationChanges {}
 
 /** Whether a host has completed a milestone. */
 export function hasReached(progress: RotationProgress | undefined, milestone: Milestone): boolean {

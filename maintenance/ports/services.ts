@@ -1,4 +1,4 @@
-import type { ServerView } from "./balancers";
+import type { ServerName } from "./balancers";
 
 /** A pod of an ingress controller that has neither finished nor started to terminate. */
 export interface IngressPod {
@@ -35,18 +35,16 @@ export interface ServiceReadings {
     loadBalanced(): Promise<readonly LoadBalancedService[]>;
 }
 
-type Server = Pick<ServerView, "backend" | "host">;
-
 /** Whether a server is expected to be down, because its backend's pods are all on other nodes. */
-export function hasNoPod(movable: readonly MovableIngress[], server: Server): boolean {
+export function hasNoPod(movable: readonly MovableIngress[], server: ServerName): boolean {
     return podsAt(movable, server)?.length === 0;
 }
 
 /** Whether a server cannot respond now, because its node has no ready pod of its backend. */
-export function hasNoReadyPod(movable: readonly MovableIngress[], server: Server): boolean {
+export function hasNoReadyPod(movable: readonly MovableIngress[], server: ServerName): boolean {
     return podsAt(movable, server)?.every(({ ready }) => !ready) ?? false;
 }
 
-function podsAt(movable: readonly MovableIngress[], { backend, host }: Server): IngressPod[] | undefined {
+function podsAt(movable: readonly MovableIngress[], { backend, host }: ServerName): IngressPod[] | undefined {
     return movable.find((each) => each.backend === backend)?.pods.filter(({ node }) => node === host);
 }
