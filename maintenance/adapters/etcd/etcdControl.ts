@@ -22,10 +22,7 @@ export function openEtcdControl(etcd: Etcd, inventory: ClusterInventory, clock: 
         status: (host) => etcd.status(at(host), { withQuota: true }),
         health: (host) => etcd.health(at(host)),
         alarms: (host) => etcd.alarms(at(host)),
-        async view() {
-            const { members, leader, alarms } = await views.view();
-            return { members, leader, alarms };
-        },
+        view: () => views.view(),
         moveLeaderAway: (host) => transferLeadershipFrom(host, { etcd, inventory, clock }),
         async removeMember(host) {
             const { on, members } = await views.list(host);

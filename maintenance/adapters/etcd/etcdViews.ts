@@ -8,11 +8,6 @@ import type { Etcd } from "./etcdctl";
 /** How long the first host is queried alone. It usually responds sooner, so a poll costs one command. */
 const HEAD_START_MS = 500;
 
-/** The host that responded. */
-interface Responder {
-    readonly on: InventoryHost;
-}
-
 /** Reads the state of the whole etcd cluster, through any member that serves a linearizable read. */
 export class EtcdViews {
     constructor(
@@ -21,11 +16,11 @@ export class EtcdViews {
     ) {}
 
     /**
-     * The member list. Unreachable hosts are queried concurrently, so together they cost one timeout.
+     * The member list, and the host that responded. Unreachable hosts are queried concurrently, so together they cost one timeout.
      * @param queryLast a host whose response is used only if all others fail
      * @throws if no host responds
      */
-    async list(queryLast?: string): Promise<Responder & { readonly members: readonly EtcdMember[] }> {
+    async list(queryLast?: string): Promise<{ readonly on: InventoryHost; readonly members: readonly EtcdMember[] }> {
         const all = inventoryMembers(this.inventory);
         const preferred = all.filter(({ name }) => name !== queryLast);
         const hosts = [...preferred, ...all.filter(({ name }) => name === queryLast)];
@@ -42,8 +37,8 @@ export class EtcdViews {
     }
 
     /** The member list with each member's health, the leader and the alarms. */
-    async view(queryLast?: string): Promise<Responder & EtcdView> {
-        const { on, members } = await this.list(queryLast);
+    async view(): Promise<EtcdView> {
+        const { on, members } = await this.list();
         // A drained member may be off, and would cost every poll a timeout.
         const inService = members.filter((member) => !drainOf(this.inventory, hostOfMember(this.inventory, member)));
         const addresses = inService.flatMap(({ clientUrls }) => clientUrls.slice(0, 1));
@@ -54,7 +49,7 @@ export class EtcdViews {
         ]);
         const healthOf = ({ clientUrls: [url] }: EtcdMember) =>
             url === undefined ? "it has no client address" : typeof health === "string" ? health : health.get(url);
-        return { on, ...etcdView(this.inventory, { members, leaderId, alarms }, healthOf) };
+        return etcdView(this.inventory, { members, leaderId, alarms }, healthOf);
     }
 }
 

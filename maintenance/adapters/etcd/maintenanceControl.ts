@@ -4,7 +4,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { FILL_DEADLINE, showFillScript } from "../../../steps/etcd/etcdScripts";
 import { etcdctlScript } from "../../../steps/etcd/etcdctlCommand";
 import { DEFRAGMENT_DEADLINE, defragmentScript } from "../../../steps/members/defragmentScript";
-import type { EtcdMaintenance, KindSize, MemberDatabase, MemberHash } from "../../ports/etcdMaintenance";
+import type { EtcdMaintenance, KindSize, MemberDatabase } from "../../ports/etcdMaintenance";
 import { runDetached } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, tail, type ExecResult, type Remote } from "../ssh/remote";
@@ -32,13 +32,6 @@ const getSchema = z.object({
     kvs: z.array(z.object({ mod_revision: z.number(), value: z.string().default("") })).default([]),
 });
 
-/** The value of an etcd key. */
-interface StoredValue {
-    readonly value: Buffer;
-    /** The revision at which it was last written. */
-    readonly revision: number;
-}
-
 /** etcd maintenance over SSH. Each member is queried on its own host. */
 export function openEtcdMaintenance(remote: Remote, inventory: ClusterInventory): EtcdMaintenance {
     const exec = (host: string, command: string, time = SHORT) => {
@@ -53,9 +46,10 @@ export function openEtcdMaintenance(remote: Remote, inventory: ClusterInventory)
         const command = `get ${LEASE} -w json --rev=${revision}`;
         const result = await exec(host, command);
         if (COMPACTED.test(result.stderr)) return undefined;
-        const stored = parseFirstValue(succeeded(host, command, result));
-        const time = stored && leaseTime(stored.value);
-        return stored && time !== undefined ? { revision: stored.revision, time } : undefined;
+        const [stored] = read(getSchema, succeeded(host, command, result), "get").kvs;
+        if (stored === undefined) return undefined;
+        const time = leaseTime(Buffer.from(stored.value, "base64"));
+        return time === undefined ? undefined : { revision: stored.mod_revision, time };
     };
     const etcd = openEtcd(remote);
     const database = async (host: string): Promise<MemberDatabase> => {
@@ -74,7 +68,9 @@ export function openEtcdMaintenance(remote: Remote, inventory: ClusterInventory)
             const command = `endpoint hashkv --rev=${revision} -w json`;
             const result = await exec(host, command, LONG);
             if (FUTURE.test(result.stderr) || COMPACTED.test(result.stderr)) return undefined;
-            return parseHash(succeeded(host, command, result), revision);
+            const [{ HashKV: response }] = read(hashListSchema, succeeded(host, command, result), "endpoint hashkv");
+            // etcd 3.5 omits the revision from its response.
+            return { hash: response.hash, revision, compactedTo: response.compact_revision };
         },
         async revisionBefore(host, age) {
             const newest = await leaseAt(host, 0);
@@ -139,26 +135,6 @@ async function lastRenewal(
 function succeeded(host: string, command: string, { code, stdout, stderr }: ExecResult): string {
     if (code === 0) return stdout;
     throw new RemoteError(host, `etcdctl ${command} failed with exit status ${code}`, code, tail(stderr, 1));
-}
-
-/**
- * Parses `etcdctl endpoint hashkv -w json` for one endpoint.
- * @param revision the requested revision, which etcd 3.5 omits from its response
- * @throws Error quoting unexpected output
- */
-function parseHash(text: string, revision: number): MemberHash {
-    const [{ HashKV: response }] = read(hashListSchema, text, "endpoint hashkv");
-    return { hash: response.hash, revision, compactedTo: response.compact_revision };
-}
-
-/**
- * The first value that `etcdctl get -w json` prints; undefined if there is none.
- * @throws Error quoting unexpected output
- */
-function parseFirstValue(text: string): StoredValue | undefined {
-    const [first] = read(getSchema, text, "get").kvs;
-    if (first === undefined) return undefined;
-    return { value: Buffer.from(first.value, "base64"), revision: first.mod_revision };
 }
 
 /** Reads lines `fill COUNT BYTES PREFIX`. */

@@ -32,10 +32,11 @@ import type { Report } from "../../ports/report";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
 import { parseKubeadmSettings, readKubeadmSettings } from "../kubernetes/kubeadmSettings";
 import { signKubeletRequest } from "../kubernetes/kubeletSigning";
-import { runDetached, type DetachedStep } from "../ssh/detachedStep";
+import type { DetachedStep } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, type Remote } from "../ssh/remote";
 import { readCertificateFiles } from "./certificateFiles";
+import { openHostScripts } from "./hostScripts";
 
 const SHORT = Duration.seconds(30);
 
@@ -56,17 +57,14 @@ export function openCertificateControl(
         clock,
     }: { readonly inventory: ClusterInventory; readonly api?: ApiCaller; readonly clock: Clock },
 ): CertificateControl {
-    const host = (name: string) => inventoryHost(inventory, name);
-    const change = async (name: string, step: DetachedStep, report?: Report) => {
-        await runDetached(remote, host(name), step, { report });
-    };
-    const isMemberAlone = (name: string) => host(name).role === "etcd";
+    const { run, change, at } = openHostScripts(remote, inventory, SHORT);
+    const isMemberAlone = (name: string) => at(name).role === "etcd";
     let kubeadm: KubeadmSettings | undefined;
     /** The settings are read once, before an API server stops. Without an API, kubeadm's defaults apply. */
     const kubeadmHost = async (name: string): Promise<KubeadmHost | undefined> => {
-        if (profileOf(host(name)).hasManagedPki) return undefined;
+        if (profileOf(at(name)).hasManagedPki) return undefined;
         kubeadm ??= api === undefined ? {} : await readKubeadmSettings(api);
-        return { address: host(name).address, layout: layoutOf(host(name)), kubeadm };
+        return { address: at(name).address, layout: layoutOf(at(name)), kubeadm };
     };
     /**
      * Falls back to the settings that `prepare` has left on the host, because a run may resume while its own renewal
@@ -74,38 +72,37 @@ export function openCertificateControl(
      */
     const preparedHost = (name: string): Promise<KubeadmHost | undefined> =>
         kubeadmHost(name).catch(async (error: unknown) => {
-            const { stdout } = await remote.exec(host(name), SHOW_RENEWAL_CONFIG, { timeout: SHORT });
+            const { stdout } = await remote.exec(at(name), SHOW_RENEWAL_CONFIG, { timeout: SHORT });
             if (stdout === "") throw error;
-            return { address: host(name).address, layout: layoutOf(host(name)), kubeadm: parseKubeadmSettings(stdout) };
+            return { address: at(name).address, layout: layoutOf(at(name)), kubeadm: parseKubeadmSettings(stdout) };
         });
     const renewServers = async (name: string, report?: Report) => {
         const script = isMemberAlone(name)
             ? renewMemberScript(inventory)
             : renewControlPlaneScript(inventory, await preparedHost(name));
-        return change(name, { ...RENEWAL, script }, report);
+        await change(name, { ...RENEWAL, script }, report);
     };
     return {
-        onHost: (name) => readCertificateFiles(remote, host(name)),
+        onHost: (name) => readCertificateFiles(remote, at(name)),
         async prepare(name) {
-            const run = (script: string, what: string) => execOk(remote, host(name), script, { timeout: SHORT, what });
             if (isMemberAlone(name)) {
-                await run(REQUIRE_MEMBER_AUTHORITY, "checking for the etcd CA");
+                await run(name, REQUIRE_MEMBER_AUTHORITY, "checking for the etcd CA");
                 return;
             }
-            if (host(name).role === "load-balancer") return prepareBalancer(remote, inventory, name);
-            if (host(name).role === "control-plane") {
-                await run(signKubeletScript(name, await kubeadmHost(name)), "signing its kubelet certificate");
+            if (at(name).role === "load-balancer") return prepareBalancer(remote, inventory, name);
+            if (at(name).role === "control-plane") {
+                await run(name, signKubeletScript(name, await kubeadmHost(name)), "signing its kubelet certificate");
                 return;
             }
             if (api === undefined) throw new Error(`only the API can sign a certificate for the worker ${name}`);
-            const request = await run(kubeletRequestScript(name), "requesting its kubelet certificate");
+            const request = await run(name, kubeletRequestScript(name), "requesting its kubelet certificate");
             const certificate = await signKubeletRequest(api, name, request, clock);
-            await run(keepCertificateScript(certificate), "saving its new kubelet certificate");
+            await run(name, keepCertificateScript(certificate), "saving its new kubelet certificate");
         },
         async renewKubelet(name, report) {
             const step = {
                 unit: "quorate-renew-kubelet",
-                script: installKubeletScript(name, host(name).layout),
+                script: installKubeletScript(name, at(name).layout),
                 what: "installing its new kubelet certificate",
                 deadline: INSTALL_DEADLINE,
             };

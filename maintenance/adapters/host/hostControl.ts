@@ -31,7 +31,6 @@ import { ingressPods } from "../proofs/ingressPods";
 import { closedIngress, whyIngressInconclusive, ingressCheck } from "../proofs/ingressCheck";
 import { podNetworkCheck, reachable } from "../proofs/podNetworkCheck";
 import type { DetachedStep } from "../ssh/detachedStep";
-import { inventoryHost } from "../ssh/inventoryHost";
 import { withExpiredCertificates } from "./bootCertificates";
 import { HostKeyError, type Remote, RemoteError, UnreachableError, execOk } from "../ssh/remote";
 import { parseAddresses } from "./addressOutput";
@@ -70,9 +69,8 @@ export interface HostControlOptions {
 
 /** Hosts over SSH. */
 export function openHostControl(remote: Remote, { inventory, route, api, timeout }: HostControlOptions): HostControl {
-    const { run, change } = openHostScripts(remote, inventory, SHORT);
+    const { run, change, at } = openHostScripts(remote, inventory, SHORT);
     const teardown = openHostTeardown(remote);
-    const at = (name: string) => inventoryHost(inventory, name);
     return {
         services: (host) => readServices(remote, at(host), unitsOf(inventory, at(host))),
         etcdDisk: (host) => readDisk(remote, at(host)),
@@ -116,7 +114,7 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
             return (await run(host, SHOW_RUNNING_STEP, "checking whether `pulumi up` is in progress there")).trim();
         },
         hostLock: async (host) => parseStoredState(await run(host, SHOW_RESTORES, "reading the host lock"), host).claim,
-        unreadyApiServer: (host) => unreadyApiServer(remote, inventoryHost(inventory, host)),
+        unreadyApiServer: (host) => unreadyApiServer(remote, at(host)),
         async stopApiServer(host, options) {
             const pods = options.withIngress ? await ingressPods(api, inventory, host) : [];
             await stopApiServer(remote, inventory, at(host), pods, options);
@@ -140,8 +138,8 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
             }
         },
         markRemoval: async (host) => void (await run(host, MARK_REMOVAL, "recording its removal", timeout)),
-        stopKubelet: (host) => teardown.stopKubelet(inventoryHost(inventory, host)),
-        reset: (host) => teardown.reset(inventoryHost(inventory, host), markOf(inventory)),
+        stopKubelet: (host) => teardown.stopKubelet(at(host)),
+        reset: (host) => teardown.reset(at(host), markOf(inventory)),
         podNetworkCheck: (host, before, isTrial) => podNetworkCheck(remote, inventory, api, host, before, isTrial),
         reachable: (host) => reachable(remote, inventory, api, host),
         ingressCheck: (host, down): Promise<CheckResult> => ingressCheck(remote, { inventory, route, api, down }, host),

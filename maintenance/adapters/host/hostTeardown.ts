@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { runDetached, type DetachedStep } from "../ssh/detachedStep";
+import { runDetached } from "../ssh/detachedStep";
 import { type ClusterMark, type StoredHostState, parseStoredState, RESET } from "./storedHostState";
 import { resetScript, SHOW_STORED_STATE, STOP_KEEPALIVED, STOP_KUBELET } from "../../../steps/teardown/teardownScripts";
 import { execOk, type Remote, type RemoteHost } from "../ssh/remote";
@@ -26,37 +26,12 @@ export interface HostTeardown {
 const SERVICE = Duration.seconds(60);
 const RESET_DEADLINE = Duration.seconds(540);
 
-/** These run as systemd units, so that a lost connection cannot leave a host half removed. */
-const STEPS = {
-    stopKubelet: {
-        unit: "quorate-leave-stop-kubelet",
-        script: STOP_KUBELET,
-        what: "stopping kubelet",
-        deadline: SERVICE,
-    },
-    stopKeepalived: {
-        unit: "quorate-leave-stop-keepalived",
-        script: STOP_KEEPALIVED,
-        what: "stopping keepalived",
-        deadline: SERVICE,
-    },
-} as const satisfies Record<string, DetachedStep>;
-
-function resetStep(cluster: ClusterMark | undefined): DetachedStep {
-    return {
-        unit: "quorate-leave-reset",
-        script: resetScript(cluster ? [cluster.name, cluster.foundingId] : []),
-        what: `running ${RESET}`,
-        deadline: RESET_DEADLINE,
-    };
-}
-
 /** Removes hosts over SSH. @param report receives a line while a host is unreachable */
 export function openHostTeardown(remote: Remote, report: (line: string) => void = () => undefined): HostTeardown {
-    const run = (host: RemoteHost, step: DetachedStep) =>
-        runDetached(remote, host, step, { report: (line) => report(`${host.name}: ${line}`) });
-    const change = (step: DetachedStep) => async (host: RemoteHost) => {
-        await run(host, step);
+    /** As a systemd unit, so that a lost connection cannot leave a host half removed. */
+    const run = async (host: RemoteHost, unit: string, script: string, what: string, deadline = SERVICE) => {
+        const step = { unit, script, what, deadline };
+        await runDetached(remote, host, step, { report: (line) => report(`${host.name}: ${line}`) });
     };
     return {
         async storedState(host) {
@@ -66,10 +41,11 @@ export function openHostTeardown(remote: Remote, report: (line: string) => void 
                 host.name,
             );
         },
-        stopKubelet: change(STEPS.stopKubelet),
-        stopKeepalived: change(STEPS.stopKeepalived),
+        stopKubelet: (host) => run(host, "quorate-leave-stop-kubelet", STOP_KUBELET, "stopping kubelet"),
+        stopKeepalived: (host) => run(host, "quorate-leave-stop-keepalived", STOP_KEEPALIVED, "stopping keepalived"),
         async reset(host, cluster) {
-            await run(host, resetStep(cluster));
+            const script = resetScript(cluster ? [cluster.name, cluster.foundingId] : []);
+            await run(host, "quorate-leave-reset", script, `running ${RESET}`, RESET_DEADLINE);
         },
     };
 }

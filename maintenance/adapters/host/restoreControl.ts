@@ -45,10 +45,9 @@ const LONG = Duration.parse("10m");
 export function openRestoreControl(remote: Remote, options: SnapshotCallerOptions): RestoreReadings & RestoreChanges {
     const { inventory } = options;
     const caller = new SnapshotCaller(remote, options);
-    const { run, change } = openHostScripts(remote, inventory, SHORT);
+    const { run, change, at } = openHostScripts(remote, inventory, SHORT);
     const isExternal = inventory.etcd.topology === "external";
     const { restore, snapshots, hasStack } = distributionOf(inventory);
-    const on = (host: string) => inventoryHost(inventory, host);
     const hosts = { remote, caller, scripts: { run, change }, inventory };
     const deleteDatabase = async (host: string) => {
         await run(host, DELETE_DATABASES, "deleting the decrypted database");
@@ -56,7 +55,7 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
     return {
         storedState: async (host) =>
             parseStoredState(
-                await run(host, showRestoresScript(on(host)), "reading the host lock and restore state"),
+                await run(host, showRestoresScript(at(host)), "reading the host lock and restore state"),
                 host,
             ),
         newerThan: async (host, revision) => parseNewer(await caller.query(host, ["newer", String(revision)], LONG)),
@@ -87,7 +86,7 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
             await run(host, markDrainedScript(isDrained), "recording the state of its load balancer backend");
         },
         async keepNodes(host, id) {
-            await run(host, keepNodesScript(id, on(host)), "saving node labels, taints and cordons");
+            await run(host, keepNodesScript(id, at(host)), "saving node labels, taints and cordons");
         },
         makeData: (host, source, report) =>
             isExternal
@@ -100,17 +99,17 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
         },
         deleteDatabase,
         async exchangeData(host, id) {
-            await run(host, exchangeDataScript(inventory, id, on(host)), "swapping etcd's data directory");
+            await run(host, exchangeDataScript(inventory, id, at(host)), "swapping etcd's data directory");
         },
         async rollBackData(host, id) {
-            await run(host, rollBackDataScript(inventory, id, on(host)), "rolling back etcd's data directory");
+            await run(host, rollBackDataScript(inventory, id, at(host)), "rolling back etcd's data directory");
         },
         ...serverChanges({ run, change }, inventory),
         startEtcd: (hosts, report) => startEtcd(remote, inventory, hosts, report),
         async settle(host, id, revision, absent) {
             const stdout = await run(
                 host,
-                settleScript(inventory, id, revision, on(host), absent),
+                settleScript(inventory, id, revision, at(host), absent),
                 "reconciling the restored cluster",
                 LONG,
             );
@@ -121,7 +120,7 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
         restoreNodes: (host, id, unknown, report) => restoreNodes({ run, inventory, report }, host, id, unknown),
         async waitForLeaders(host) {
             const what = "waiting for the scheduler and the controller manager";
-            return (await run(host, waitForLeadersScript(on(host)), what, LONG)).match(/\S+/g) ?? [];
+            return (await run(host, waitForLeadersScript(at(host)), what, LONG)).match(/\S+/g) ?? [];
         },
         ...adoptionControl({ run, change }, inventory),
     };

@@ -4,6 +4,7 @@ import { Version } from "../../../model/version";
 import { showServicesScript } from "../../../steps/host/showServices";
 import type { HostServices } from "../../ports/hosts";
 import type { Remote } from "../ssh/remote";
+import { parseDescribed } from "./described";
 
 const TIMEOUT = Duration.seconds(5);
 const NEW_SETS = Version.parse("1.1.3");
@@ -15,22 +16,20 @@ export async function readServices(
     units: readonly string[],
 ): Promise<HostServices> {
     const { stdout } = await remote.exec(host, showServicesScript(units, host), { timeout: TIMEOUT });
-    const lines = stdout.split("\n");
-    const values = (key: string) =>
-        lines.filter((line) => line.startsWith(`${key}\t`)).map((line) => line.slice(key.length + 1));
-    const states = values("unit");
+    const described = parseDescribed(stdout);
+    const states = described.values("unit");
     return {
         units: Object.fromEntries(units.map((unit, index) => [unit, states[index] || "unknown"])),
-        hostnames: [...new Set(values("hostname"))],
+        hostnames: [...new Set(described.values("hostname"))],
         packetFilter: {
-            lacksFirewall: values("lacks").includes("firewall"),
-            lacksQueue: values("lacks").includes("queue"),
-            hasNewSets: values("nft").some((version) => Version.parse(version).compare(NEW_SETS) >= 0),
+            lacksFirewall: described.values("lacks").includes("firewall"),
+            lacksQueue: described.values("lacks").includes("queue"),
+            hasNewSets: described.values("nft").some((version) => Version.parse(version).compare(NEW_SETS) >= 0),
         },
         controlPlane: {
-            watchdog: values("watchdog")[0],
-            ejected: values("ejected"),
-            manifestCopies: values("manifest-copy"),
+            watchdog: described.values("watchdog")[0],
+            ejected: described.values("ejected"),
+            manifestCopies: described.values("manifest-copy"),
         },
     };
 }

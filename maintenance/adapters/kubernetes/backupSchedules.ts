@@ -49,7 +49,23 @@ export async function readBackupSchedules(api: ApiCaller): Promise<readonly Back
     const schedules = (await orUndefined(list<VeleroSchedule>("schedules"))) ?? [];
     if (schedules.length === 0) return [];
     const [backups, claims] = await Promise.all([list<VeleroBackup>("backups"), hostPathClaims(api)]);
-    return withBackups(schedules, backups, claims);
+    return schedules.map(({ metadata: { namespace, name, creationTimestamp }, spec }) => {
+        const ended = backups
+            .filter(({ metadata }) => metadata.namespace === namespace && metadata.labels?.[SCHEDULE_LABEL] === name)
+            .map(endedBackup)
+            .filter(({ phase }) => ENDED.includes(phase))
+            .sort((one, other) => other.startedAt.getTime() - one.startedAt.getTime());
+        return {
+            namespace,
+            name,
+            schedule: spec.schedule,
+            paused: spec.paused ?? false,
+            createdAt: new Date(creationTimestamp),
+            last: ended[0],
+            completedAt: ended.find(({ phase }) => phase === COMPLETED)?.startedAt,
+            skippedClaims: claims.filter((claim) => covers(spec.template ?? {}, claim)).map(qualifiedName),
+        };
+    });
 }
 
 /** Velero skips these with only a line in its log (https://velero.io/docs/main/file-system-backup/#limitations). */
@@ -72,30 +88,6 @@ function covers(
     if (defaultVolumesToFsBackup === false || labels[EXCLUDE_LABEL] === "true") return false;
     if (excludedNamespaces?.some(matches) || !labelTest(labelSelector ?? {})(labels)) return false;
     return !includedNamespaces?.length || includedNamespaces.some(matches);
-}
-
-function withBackups(
-    schedules: readonly VeleroSchedule[],
-    backups: readonly VeleroBackup[],
-    onHostPaths: readonly V1PersistentVolumeClaim[],
-): readonly BackupSchedule[] {
-    return schedules.map(({ metadata: { namespace, name, creationTimestamp }, spec }) => {
-        const ended = backups
-            .filter(({ metadata }) => metadata.namespace === namespace && metadata.labels?.[SCHEDULE_LABEL] === name)
-            .map(endedBackup)
-            .filter(({ phase }) => ENDED.includes(phase))
-            .sort((one, other) => other.startedAt.getTime() - one.startedAt.getTime());
-        return {
-            namespace,
-            name,
-            schedule: spec.schedule,
-            paused: spec.paused ?? false,
-            createdAt: new Date(creationTimestamp),
-            last: ended[0],
-            completedAt: ended.find(({ phase }) => phase === COMPLETED)?.startedAt,
-            skippedClaims: onHostPaths.filter((claim) => covers(spec.template ?? {}, claim)).map(qualifiedName),
-        };
-    });
 }
 
 function endedBackup({ metadata: { name, creationTimestamp }, status = {} }: VeleroBackup): EndedBackup {

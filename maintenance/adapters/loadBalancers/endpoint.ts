@@ -3,9 +3,8 @@ import { balancerUnits, type InventoryLoadBalancer } from "../../../model/invent
 import { balancerStatesScript } from "../../../steps/loadBalancer/balancerQueries";
 import { type BalancerReadings, type BalancerServer, isAmong, type ServerName } from "../../ports/balancers";
 import type { ClusterPorts } from "../../ports/clusterPorts";
-import type { AvailabilityGap } from "../../ports/gaps";
 import { inventoryHost } from "../ssh/inventoryHost";
-import { type Balancer, controlAll, type EndpointContext } from "./balancer";
+import { controlAll, type EndpointContext } from "./balancer";
 import { traitsOf, vipOf } from "./design";
 import { withForwarding } from "./forwarding";
 import { availabilityGaps } from "./gaps/availabilityGaps";
@@ -17,20 +16,13 @@ import { whyNotServing } from "./keepalived/withoutHaproxy";
 import { openKubeVip } from "./kubeVip/kubeVip";
 import { moveServiceAddresses } from "./kubeVip/serviceLeases";
 import { openPound } from "./pound/pound";
-import type { Vip } from "./vip";
 
 const TIMEOUT = Duration.seconds(10);
 /** Matches a passed health check, also while the next one runs, and the empty status of a server without checks. */
 const CHECKED = /^(\* )?(L[467]OK)?$/;
 
-/** Everything between clients and the cluster's servers. */
-interface Endpoint {
-    readonly balancers: readonly Balancer[];
-    readonly vip: Vip | undefined;
-    gaps(): Promise<AvailabilityGap[]>;
-}
-
-function openEndpoint(context: EndpointContext): Endpoint {
+/** Everything between clients and the cluster's servers, as checks and phases use it. */
+export function endpointPorts(context: EndpointContext): Pick<ClusterPorts, "balancers" | "virtualAddress"> {
     const { remote, inventory, clock } = context;
     const { loadBalancers, balancerHook } = inventory;
     const onHosts = loadBalancers
@@ -38,17 +30,9 @@ function openEndpoint(context: EndpointContext): Endpoint {
         .map((each) => (each.kind === "pound" ? openPound(context, each) : openHaproxy(context, each)));
     const isExisting = loadBalancers.some(({ kind }) => kind === "hand-written" || kind === "keepalived");
     const openKeepalived = isExisting ? openExistingKeepalived : openManagedKeepalived;
-    return {
-        balancers: [...onHosts, ...(balancerHook ? [openHook(balancerHook, { clock })] : [])],
-        vip: vipOf(inventory) && (inventory.endpoint.kind === "kube-vip" ? openKubeVip : openKeepalived)(context),
-        gaps: () => availabilityGaps(remote, inventory),
-    };
-}
-
-/** The cluster's endpoint, as checks and phases use it. */
-export function endpointPorts(context: EndpointContext): Pick<ClusterPorts, "balancers" | "virtualAddress"> {
-    const { balancers, vip, gaps } = openEndpoint(context);
-    const control = controlAll(balancers);
+    const vip = vipOf(inventory) && (inventory.endpoint.kind === "kube-vip" ? openKubeVip : openKeepalived)(context);
+    const control = controlAll([...onHosts, ...(balancerHook ? [openHook(balancerHook, { clock })] : [])]);
+    const gaps = () => availabilityGaps(remote, inventory);
     return {
         balancers: { ...control, gaps, unserved: (host, down) => unservedByBalancer(context, control, host, down) },
         virtualAddress: {

@@ -17,6 +17,7 @@ import {
 } from "../../../steps/proofs/ingressScripts";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, type Remote } from "../ssh/remote";
+import { linesOf } from "../host/releaseOutput";
 
 const TIMEOUT = Duration.seconds(60);
 /** A host name that no DNS zone has (RFC 6761), so no Ingress matches it by accident. */
@@ -49,13 +50,10 @@ export async function ingressCheck(remote: Remote, options: IngressCheckOptions,
         ingressScript(targets),
         `the ingress of ${host}`,
     );
-    const lines = output.split("\n");
-    const linesWith = (verdict: string) =>
-        lines.filter((line) => line.startsWith(`${verdict} `)).map((line) => line.slice(verdict.length + 1));
-    const proven = linesWith("proven");
-    const good = [...proven, ...linesWith("alike")];
+    const proven = linesOf(output, "proven");
+    const good = [...proven, ...linesOf(output, "alike")];
     if (good.length < targets.length) {
-        const failed = linesWith("failed");
+        const failed = linesOf(output, "failed");
         const seen = failed[0] ?? `unexpected output from the check of ${host}: ${output.trim()}`;
         const byPort = targets.flatMap(({ through }) =>
             failed

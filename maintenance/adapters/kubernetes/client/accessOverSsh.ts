@@ -1,5 +1,6 @@
 import { Duration } from "../../../../model/duration";
 import { type HostLayout, layoutOf } from "../../../../model/hostLayout";
+import { API_SERVER_NAME } from "../../../base/trust";
 import { openLoopbackForward } from "../../ssh/loopbackForward";
 import { execOk, type Remote, type RemoteHost, type Tunnels } from "../../ssh/remote";
 import { dialDirectly } from "./dial";
@@ -7,8 +8,6 @@ import { readKubeconfig, type ClusterAccess } from "./kubeconfig";
 
 /** kubeadm's admin kubeconfig on a control plane. */
 const ADMIN = "/etc/kubernetes/admin.conf";
-/** Tunnels start at 127.0.0.1, which no certificate names. kubeadm puts this name in every API server's certificate. */
-const CERTIFICATE_NAME = "kubernetes";
 const TIMEOUT = Duration.seconds(10);
 
 type ControlPlane = RemoteHost & { readonly layout?: HostLayout | undefined };
@@ -23,7 +22,8 @@ export interface AccessOverSsh extends ClusterAccess {
 export async function readAdminAccess(remote: Remote, host: RemoteHost): Promise<ClusterAccess> {
     const text = await execOk(remote, host, `cat ${ADMIN}`, { timeout: TIMEOUT, what: `reading ${ADMIN}` });
     const access = readKubeconfig({ subject: `${ADMIN} of ${host.name}`, text });
-    return { ...access, dial: dialDirectly, serverName: CERTIFICATE_NAME };
+    // Tunnels start at 127.0.0.1, which no certificate names.
+    return { ...access, dial: dialDirectly, serverName: API_SERVER_NAME };
 }
 
 /**
