@@ -46,10 +46,7 @@ export class DeferredError extends RefusedError {
 
 /** A change has failed in a way that its rollback fixes. The engine rolls the host back, also past the point of no return. */
 export class RollbackError extends Error {
-    constructor(message: string) {
-        super(message);
-        this.name = "RollbackError";
-    }
+    override readonly name = "RollbackError";
 }
 
 /** The run was stopped on request, while a rollback was still possible. Exit code 130. */

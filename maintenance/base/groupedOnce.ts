@@ -4,9 +4,5 @@
  */
 export function groupedOnce<K, V>(keyOf: (value: V) => K): (values: readonly V[]) => ReadonlyMap<K, readonly V[]> {
     const known = new WeakMap<readonly V[], ReadonlyMap<K, readonly V[]>>();
-    return (values) => {
-        const groups = known.get(values) ?? Map.groupBy(values, keyOf);
-        known.set(values, groups);
-        return groups;
-    };
+    return (values) => known.getOrInsertComputed(values, () => Map.groupBy(values, keyOf));
 }

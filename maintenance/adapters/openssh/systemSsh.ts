@@ -5,7 +5,7 @@ import { Duration } from "../../../model/duration";
 import { readAnswer } from "../../../steps/remoteCommand";
 import { systemClock } from "../../base/clock";
 import type { DialAttempt } from "../ssh/dialBackoff";
-import { type Bastion, type Connection, type PoolOptions, pooledRemote } from "../ssh/pooledRemote";
+import { type Bastion, type Connection, type PoolOptions, PooledRemote } from "../ssh/pooledRemote";
 import {
     BrokenConnectionError,
     dialAddress,
@@ -46,7 +46,7 @@ const FORWARDING_OPEN = "master session id";
  * precedence over those. Never prompts.
  */
 export function openSystemSsh(options: PoolOptions & OpenSshSettings): Remote & Tunnels {
-    return pooledRemote<MasterConnection>(
+    return new PooledRemote<MasterConnection>(
         (host, timeout, bastion, attempt) => dial(host, timeout, options, bastion, attempt),
         options,
     );

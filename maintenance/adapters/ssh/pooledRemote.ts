@@ -75,14 +75,10 @@ export type Dial<C> = (
 const DIAL_TIMEOUT = Duration.seconds(5);
 const DEFAULT_TIMEOUT = Duration.seconds(30);
 
-/** Runs commands over one connection for each host, opened at the first command and kept until `close`. */
-export function pooledRemote<C extends Connection>(dial: Dial<C>, options: PoolOptions): Remote & Tunnels {
-    return new PooledRemote(dial, options);
-}
-
 type Pending<C> = Promise<{ readonly connection: C; readonly limit: SessionLimit }>;
 
-class PooledRemote<C extends Connection> implements Remote, Tunnels {
+/** Runs commands over one connection for each host, opened at the first command and kept until `close`. */
+export class PooledRemote<C extends Connection> implements Remote, Tunnels {
     private readonly connections = new Map<string, Pending<C>>();
     private readonly backoffs = new Map<string, DialAttempt>();
     private readonly handshakes = handshakeLimit();
@@ -135,8 +131,7 @@ class PooledRemote<C extends Connection> implements Remote, Tunnels {
         const known = this.connections.get(keyOf(host));
         if (known) return known;
         const timeout = this.options.dialTimeout ?? this.raised(DIAL_TIMEOUT);
-        const attempt = this.backoffs.get(keyOf(host)) ?? dialBackoff();
-        this.backoffs.set(keyOf(host), attempt);
+        const attempt = this.backoffs.getOrInsertComputed(keyOf(host), () => dialBackoff());
         const pending: Pending<C> = throttle(() => this.dial(host, timeout, bastion, attempt)).then((connection) => {
             connection.onClose(() => this.forget(host, pending));
             return { connection, limit: sessionLimit() };

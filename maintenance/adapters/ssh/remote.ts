@@ -87,10 +87,7 @@ export class RemoteError extends Error {
 
 /** Nothing responded at the host's address within the connection timeout. */
 export class UnreachableError extends RemoteError {
-    constructor(host: string, what: string) {
-        super(host, what);
-        this.name = "UnreachableError";
-    }
+    override readonly name = "UnreachableError";
 }
 
 /**
@@ -98,18 +95,12 @@ export class UnreachableError extends RemoteError {
  * started.
  */
 export class BrokenConnectionError extends RemoteError {
-    constructor(host: string, what: string) {
-        super(host, what);
-        this.name = "BrokenConnectionError";
-    }
+    override readonly name = "BrokenConnectionError";
 }
 
 /** The host does not have the pinned or known key: it was reinstalled, or it is another host. */
 export class HostKeyError extends RemoteError {
-    constructor(host: string, what: string) {
-        super(host, what);
-        this.name = "HostKeyError";
-    }
+    override readonly name = "HostKeyError";
 }
 
 /** SSH reaches another machine than the cluster file describes, or a host of another cluster. */

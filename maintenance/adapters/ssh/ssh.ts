@@ -1,7 +1,7 @@
 import type { Duplex } from "node:stream";
 import type { Client, ClientChannel } from "ssh2";
 import { remoteCommand } from "../../../steps/remoteCommand";
-import { type Connection, type Dial, type PoolOptions, pooledRemote } from "./pooledRemote";
+import { type Connection, type Dial, type PoolOptions, PooledRemote } from "./pooledRemote";
 import { RemoteError, type Remote, type RemoteHost, type Tunnels, SessionRefusedError } from "./remote";
 import { type Output, type Session, SIGNALLED } from "./runCommand";
 import { DEFAULT_USER, dial, type SshIdentity, type Transport } from "./sshDial";
@@ -19,7 +19,7 @@ export function openSsh(options: SshOptions): Remote & Tunnels {
             (async (milliseconds) => forward((await bastion.connect()).client, bastion.host, host, milliseconds));
         return new ClientConnection(await dial(host, options.identity, timeout, transport, attempt), host);
     };
-    return pooledRemote(connect, options);
+    return new PooledRemote(connect, options);
 }
 
 class ClientConnection implements Connection {

@@ -52,8 +52,7 @@ export class SudoPassword {
             return true;
         };
         // Each host has at most one password attempt in the shared queue, so that a host that hangs cannot fill it.
-        const queue: Limit = this.queues.get(host) ?? pLimit(1);
-        this.queues.set(host, queue);
+        const queue = this.queues.getOrInsertComputed(host, () => pLimit(1));
         const isDone = await queue(async () => needsTrial() && this.trials(async () => needsTrial() && tryOnce()));
         if (!isDone) await tryOnce();
     }

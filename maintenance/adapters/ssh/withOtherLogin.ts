@@ -25,8 +25,7 @@ export function withOtherLogin(
         });
     const loginTo = (host: RemoteHost): Promise<Login> => {
         const key = JSON.stringify([host.address, host.ssh]);
-        const login = chosen.get(key) ?? choose(host);
-        chosen.set(key, login);
+        const login = chosen.getOrInsertComputed(key, () => choose(host));
         // A host that is booting may respond next time.
         login.catch(() => chosen.delete(key));
         return login;

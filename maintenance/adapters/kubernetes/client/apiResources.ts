@@ -54,10 +54,7 @@ export async function readApis(api: ApiCaller): Promise<ServedApis> {
 /** Each resource once: in its group's preferred version, or else in the next version that has it. */
 export function preferred(resources: readonly ApiResource[]): readonly ApiResource[] {
     const byName = new Map<string, ApiResource>();
-    for (const resource of resources) {
-        const name = groupResource(resource);
-        if (!byName.has(name)) byName.set(name, resource);
-    }
+    for (const resource of resources) byName.getOrInsert(groupResource(resource), resource);
     return [...byName.values()];
 }
 

@@ -81,8 +81,7 @@ function select({ all, indexes }: CachedList, where: ListFilter): readonly Metad
     const keys = (Object.keys(VALUES) as Key[]).filter((key) => where[key] !== undefined);
     const [first, ...others] = keys;
     if (first === undefined) return all;
-    const index = indexes.get(first) ?? Map.groupBy(all, (one) => VALUES[first](one) ?? "");
-    indexes.set(first, index);
+    const index = indexes.getOrInsertComputed(first, () => Map.groupBy(all, (one) => VALUES[first](one) ?? ""));
     const found = index.get(where[first] ?? "") ?? [];
     return found.filter((one) => others.every((key) => VALUES[key](one) === where[key]));
 }
