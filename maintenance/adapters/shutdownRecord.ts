@@ -3,6 +3,7 @@ import { dirname, join } from "node:path";
 import { z } from "zod";
 import type { ClusterInventory } from "../../model/inventory";
 import { refuseNewerFormat, STORED_FORMATS, StoredFormatError } from "../../model/storedFormat";
+import { attempt } from "../base/attempt";
 import { replaceFile } from "../base/replaceFile";
 import type { DrainControl, DrainRecord } from "../ports/drains";
 import { type ShutdownRecord, shutdownRecordSchema, type ShutdownStore } from "../ports/wholeCluster";
@@ -73,11 +74,7 @@ export function savedOutputs(state: string, { stack, cwd }: StackName): string |
 }
 
 function entriesOf(directory: string): string[] {
-    try {
-        return readdirSync(directory).map((name) => join(directory, name));
-    } catch {
-        return [];
-    }
+    return attempt(() => readdirSync(directory).map((name) => join(directory, name))) ?? [];
 }
 
 function readStored(file: string): unknown {
@@ -88,9 +85,5 @@ function readStored(file: string): unknown {
 }
 
 function parsed(file: string): unknown {
-    try {
-        return JSON.parse(readFileSync(file, "utf8"));
-    } catch {
-        return undefined;
-    }
+    return attempt((): unknown => JSON.parse(readFileSync(file, "utf8")));
 }

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync, readlinkSync } from "node:fs";
 import { hostname, networkInterfaces } from "node:os";
+import { attempt } from "./attempt";
 
 /** The initial PID namespace, used outside containers (linux/include/uapi/linux/nsfs.h, PID_NS_INIT_INO). */
 const INITIAL_PID_NAMESPACE = "pid:[4026531836]";
@@ -33,9 +34,5 @@ function machineIdentifiers(): readonly string[] {
 }
 
 function readOrEmpty(path: string): string {
-    try {
-        return readFileSync(path, "utf8");
-    } catch {
-        return "";
-    }
+    return attempt(() => readFileSync(path, "utf8")) ?? "";
 }

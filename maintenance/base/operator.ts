@@ -1,5 +1,6 @@
 import { homedir, hostname, userInfo } from "node:os";
 import { ConfigError } from "../../model/configError";
+import { attempt } from "./attempt";
 
 /** Lookups in the system's user database. Both throw for a UID without an entry, which is common in containers. */
 export interface UserDatabase {
@@ -25,20 +26,6 @@ export function operatorAddress(environment: NodeJS.ProcessEnv): string {
 export function operatorHome(users: UserDatabase = database): string {
     const home = attempt(() => users.home());
     if (home) return home;
-    throw new ConfigError("environment", [
-        {
-            path: "$HOME",
-            message:
-                `is empty and user ${process.getuid?.()} has no home directory; set XDG_STATE_HOME to a ` +
-                "persistent directory",
-        },
-    ]);
-}
-
-function attempt(lookup: () => string): string | undefined {
-    try {
-        return lookup();
-    } catch {
-        return undefined;
-    }
+    const message = `is empty and user ${process.getuid?.()} has no home directory; set XDG_STATE_HOME to a persistent directory`;
+    throw new ConfigError("environment", [{ path: "$HOME", message }]);
 }

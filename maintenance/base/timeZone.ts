@@ -1,3 +1,5 @@
+import { attempt } from "./attempt";
+
 /** Three-letter names with one meaning. Node.js resolves others too, and surprisingly: BST is Asia/Dhaka, ART is Africa/Cairo. */
 const UNAMBIGUOUS = "UTC UCT GMT CET EET MET WET PRC ROC ROK JST HST CAT EAT AET".split(" ");
 
@@ -31,11 +33,7 @@ const ABBREVIATIONS: Readonly<Record<string, string>> = {
 
 /** The zone that Node.js takes a name for, if any. */
 export function resolveZone(zone: string): string | undefined {
-    try {
-        return new Intl.DateTimeFormat("en-US", { timeZone: zone }).resolvedOptions().timeZone;
-    } catch {
-        return undefined;
-    }
+    return attempt(() => new Intl.DateTimeFormat("en-US", { timeZone: zone }).resolvedOptions().timeZone);
 }
 
 /** Whether Node.js may take the name for another zone than its user means. */

@@ -1,5 +1,6 @@
 import { parse } from "yaml";
 import { z } from "zod";
+import { attempt } from "../base/attempt";
 
 /** Compares EncryptionConfigurations (kubernetes.io/docs/tasks/administer-cluster/encrypt-data). No result or error contains a secret. */
 
@@ -33,11 +34,7 @@ const IDENTITY: Reader = { name: "the provider identity" };
 /** Undefined for a text that is no EncryptionConfiguration; a parser's error would quote it. */
 function entriesOf(text: string): readonly Entry[] | undefined {
     if (text === "") return [];
-    try {
-        return schema.parse(parse(text, { logLevel: "error", merge: true })).resources;
-    } catch {
-        return undefined;
-    }
+    return attempt(() => schema.parse(parse(text, { logLevel: "error", merge: true })).resources);
 }
 
 /** `*.` names the core group, which has no suffix otherwise. */

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { versionProblem } from "../../model/storedFormat";
+import { parseJson } from "../base/attempt";
 import type { Report } from "./report";
 
 /** The unencrypted metadata file that is stored next to a snapshot. steps/snapshot/take.sh writes it. */
@@ -96,11 +97,7 @@ export interface RetentionDecision {
 
 /** Parses a manifest; undefined if the line is not one, or has a newer format. */
 export function readManifest(line: string): SnapshotManifest | undefined {
-    try {
-        return manifestSchema.safeParse(JSON.parse(line)).data;
-    } catch {
-        return undefined;
-    }
+    return parseJson(manifestSchema, line);
 }
 
 /** Why {@link readManifest} cannot read a line; undefined if it can, or if the line is JSON of something other than a snapshot. */

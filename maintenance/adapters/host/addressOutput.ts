@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { parseJson } from "../../base/attempt";
 
 const interfacesSchema = z.array(
     z.object({
@@ -17,18 +18,12 @@ export interface HostAddresses {
 
 /** Reads `ip -j -4 addr show`. @throws Error when the text is not that */
 export function parseAddresses(text: string): HostAddresses {
-    const interfaces = readInterfaces(text);
+    const interfaces = parseJson(interfacesSchema, text);
+    if (interfaces === undefined)
+        throw new Error(`"ip -j addr" printed ${JSON.stringify(text.slice(0, 200))}; expected a list of interfaces`);
     const on = (isLoopback: boolean) =>
         interfaces
             .filter(({ ifname }) => (ifname === "lo") === isLoopback)
             .flatMap(({ addr_info }) => addr_info.flatMap(({ local }) => local ?? []));
     return { reachable: on(false), onLoopback: on(true) };
-}
-
-function readInterfaces(text: string): z.output<typeof interfacesSchema> {
-    try {
-        return interfacesSchema.parse(JSON.parse(text));
-    } catch {
-        throw new Error(`"ip -j addr" printed ${JSON.stringify(text.slice(0, 200))}; expected a list of interfaces`);
-    }
 }

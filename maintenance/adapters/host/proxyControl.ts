@@ -5,6 +5,7 @@ import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { bracketed, familyOf, type IpFamily } from "../../../model/ipFamily";
 import { showProxiesScript } from "../../../steps/proofs/proxyScripts";
+import { parseJson } from "../../base/attempt";
 import type { LastSync, ProxyControl } from "../../ports/proxies";
 import { ApiError, CONFLICT, orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
@@ -79,12 +80,8 @@ async function createAndDelete(api: ApiCaller, slice: ReturnType<typeof sliceOf>
 }
 
 function parseHealth(body: string, families: readonly IpFamily[]): LastSync | undefined {
-    try {
-        const { currentTime, status } = healthSchema.parse(JSON.parse(body));
-        if (!families.every((family) => status[family]?.healthy)) return undefined;
-        const at = Math.min(...families.map((family) => status[family]?.lastUpdated ?? 0));
-        return { at, age: currentTime - at };
-    } catch {
-        return undefined;
-    }
+    const health = parseJson(healthSchema, body);
+    if (health === undefined || !families.every((family) => health.status[family]?.healthy)) return undefined;
+    const at = Math.min(...families.map((family) => health.status[family]?.lastUpdated ?? 0));
+    return { at, age: health.currentTime - at };
 }

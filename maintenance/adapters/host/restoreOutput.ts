@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { refuseNewerFormat, StoredFormatError } from "../../../model/storedFormat";
-import { parses } from "../../../model/storedValues";
 import { HOST_LOCK } from "../../../steps/restore/restoreFiles";
+import { attempt } from "../../base/attempt";
 import type { NewerObjects, RestoreLock, RestoredState, StoredRestoreState } from "../../ports/restore";
 
 const lockSchema = z.object({ id: z.string(), snapshot: z.string(), holder: z.string(), since: z.iso.datetime() });
@@ -18,7 +18,7 @@ export function lockText({ id, snapshot, holder, since }: RestoreLock): string {
 export function parseLock(text: string, host: string): RestoreLock | undefined {
     if (text.trim() === "") return undefined;
     const subject = `host lock ${HOST_LOCK.file} on ${host}`;
-    const stored: unknown = parses(() => JSON.parse(text)) ? JSON.parse(text) : undefined;
+    const stored = attempt((): unknown => JSON.parse(text));
     refuseNewerFormat("hostLock", stored, subject);
     const { data } = lockSchema.safeParse(stored);
     if (data !== undefined) return data;

@@ -2,6 +2,7 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, symlinkSync, wr
 import { homedir, tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import type { Duration } from "../../../model/duration";
+import { attempt } from "../../base/attempt";
 import { errorLine } from "../../base/errors";
 import { runProgram } from "../../base/localProgram";
 import { PowerError } from "../../ports/power";
@@ -44,7 +45,8 @@ const SNMP = [
  * @throws PowerError
  */
 export async function hideSecrets(agent: string, options: Options, timeout: Duration): Promise<AgentCall> {
-    const source = sourceOf(agent);
+    // An agent that may only be executed is no script.
+    const source = attempt(() => readFileSync(agent, "latin1")) ?? "";
     if (source.includes("vmware_prepare_command")) {
         const found = `${basename(agent)} shows the password to every user of this machine`;
         throw new PowerError(`${found}; use fence_vmware_rest or fence_vmware_soap`);
@@ -52,15 +54,6 @@ export async function hideSecrets(agent: string, options: Options, timeout: Dura
     if (/ipmitool[-_]path/.test(source)) return forIpmitool(...(await extract(options, ["password", "kg"], timeout)));
     if (!source.includes("fencing_snmp")) return { options };
     return forNetSnmp(...(await extract(options, ["community", "password", "privacy"], timeout)));
-}
-
-/** Empty for an agent that may only be executed, which is no script. */
-function sourceOf(agent: string): string {
-    try {
-        return readFileSync(agent, "latin1");
-    } catch {
-        return "";
-    }
 }
 
 /** Splits options into the others and these credentials. As in the agents, a script overrides a value. */

@@ -4,7 +4,7 @@ import { z } from "zod";
 import { ConfigError } from "../../../model/configError";
 import { EMPTY_SIDECAR, REMOVE_EMPTY_SIDECARS } from "../../../model/stateBackend";
 import { parseInventory, type ClusterInventory } from "../../../model/inventory";
-import { parses } from "../../../model/storedValues";
+import { parseJson } from "../../base/attempt";
 import { readTextFile } from "../../base/textFile";
 
 /** The outputs of a stack that `quorate` uses. */
@@ -67,8 +67,7 @@ async function componentOutputs(source: StackSource): Promise<string | undefined
     const state = await pulumiStack(source, ["export"], ["--show-secrets"])
         .catch(() => pulumiStack(source, ["export"]))
         .catch(() => "");
-    if (!parses(() => JSON.parse(state))) return undefined;
-    const { resources = [] } = stateSchema.safeParse(JSON.parse(state)).data?.deployment ?? {};
+    const resources = parseJson(stateSchema, state)?.deployment.resources ?? [];
     const outputs = resources.find(({ type }) => type === "quorate:index:HaCluster")?.outputs ?? {};
     const [inventory, kubeconfig] = [outputs["inventory"], outputs["kubeconfig"]].map((value) => {
         const secret = secretSchema.safeParse(value).data;
@@ -105,11 +104,9 @@ export function parseOutputs(text: string, subject: string): StackOutputs {
 }
 
 function readJson(text: string, subject: string): z.output<typeof outputsSchema> {
-    try {
-        return outputsSchema.parse(JSON.parse(text));
-    } catch {
-        throw configError(subject, "(whole)", whyNotJson(text.trim()));
-    }
+    const outputs = parseJson(outputsSchema, text);
+    if (outputs === undefined) throw configError(subject, "(whole)", whyNotJson(text.trim()));
+    return outputs;
 }
 
 /** Without the parser's message, which quotes the text, and the text may hold the kubeconfig. */

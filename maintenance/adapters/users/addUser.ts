@@ -1,4 +1,5 @@
 import type { Duration } from "../../../model/duration";
+import { attempt } from "../../base/attempt";
 import { RefusedError } from "../../base/errors";
 import { accountName } from "../../base/userName";
 import { ApiError, CONFLICT, orUndefined } from "../../ports/apiErrors";
@@ -147,11 +148,8 @@ async function requestToken(
     const spec = { expirationSeconds: lifetime.wholeSeconds };
     const object = { apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest", spec };
     const body = await createBody(api, { path: `${ACCOUNTS_PATH}/${account}/token`, object });
-    try {
-        const { token, expirationTimestamp = "" } = (JSON.parse(body.toString()) as TokenResponse).status ?? {};
-        if (token && Date.parse(expirationTimestamp)) return { token, expires: new Date(expirationTimestamp) };
-    } catch {
-        // Reported below.
-    }
+    const status = attempt(() => (JSON.parse(body.toString()) as TokenResponse).status);
+    const { token, expirationTimestamp = "" } = status ?? {};
+    if (token && Date.parse(expirationTimestamp)) return { token, expires: new Date(expirationTimestamp) };
     throw new Error("the API server's response to a token request has no token; run the command again");
 }

@@ -1,5 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { Duration } from "../../../../model/duration";
+import { attempt } from "../../../base/attempt";
 import { InterruptedError } from "../../../base/errors";
 import { verifyLock } from "../../../base/lockGuard";
 import { oneLine } from "../../../base/printable";
@@ -186,12 +187,8 @@ interface StatusBody {
 /** The body may be JSON, text, or missing. */
 function apiError({ status: code, body }: ApiResponse): ApiError {
     const text = body.toString();
-    let status: StatusBody | null = null;
-    try {
-        status = JSON.parse(text) as StatusBody | null;
-    } catch {
-        // Proxies, and servers that are starting, respond with plain text.
-    }
+    // Proxies, and servers that are starting, respond with plain text.
+    const status = attempt(() => JSON.parse(text) as StatusBody | null);
     const causes = status?.details?.causes ?? [];
     return new ApiError(
         code,

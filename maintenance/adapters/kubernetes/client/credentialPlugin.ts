@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { isatty } from "node:tty";
 import { z } from "zod";
 import { Duration } from "../../../../model/duration";
+import { parseJson } from "../../../base/attempt";
 import { errorLine, InterruptedError } from "../../../base/errors";
 import type { ExecConfig } from "./kubeconfigContext";
 
@@ -32,10 +33,7 @@ const plugins = new Map<string, CredentialPlugin>();
  * @param cluster the data that `provideClusterInfo` passes to it
  */
 export function credentialPlugin(exec: ExecConfig, cluster: object): CredentialPlugin {
-    const key = JSON.stringify([exec, cluster]);
-    const plugin = plugins.get(key) ?? new CredentialPlugin(exec, cluster);
-    plugins.set(key, plugin);
-    return plugin;
+    return plugins.getOrInsertComputed(JSON.stringify([exec, cluster]), () => new CredentialPlugin(exec, cluster));
 }
 
 /** Runs a credential plugin as kubectl does, with KUBERNETES_EXEC_INFO and the terminal. */
@@ -82,13 +80,8 @@ export class CredentialPlugin {
     }
 
     private accept(output: string): Secrets {
-        let status: z.output<typeof outputSchema>["status"];
-        try {
-            ({ status } = outputSchema.parse(JSON.parse(output)));
-        } catch {
-            // The parser's message would quote the token.
-            throw new Error("it printed no ExecCredential");
-        }
+        const status = parseJson(outputSchema, output)?.status;
+        if (status === undefined) throw new Error("it printed no ExecCredential");
         const { token, clientCertificateData: cert, clientKeyData: key, expirationTimestamp } = status;
         if (!token && !(cert && key)) throw new Error("it printed neither a token nor a certificate with its key");
         this.expiresAt = Date.parse(expirationTimestamp ?? "") || Infinity;

@@ -3,6 +3,7 @@ import { delimiter, join, resolve } from "node:path";
 import { parseDocument } from "yaml";
 import { ConfigError } from "../../../../model/configError";
 import { QUORATE_REMEDIES, type Remedies } from "../../../../model/remedies";
+import { attempt } from "../../../base/attempt";
 import { isMapping } from "../../../base/editYaml";
 
 /** A kubeconfig's text, and the directory against which its relative file names are resolved. */
@@ -56,12 +57,8 @@ export function parseKubeconfig({ subject, text, remedies = QUORATE_REMEDIES }: 
         const cause = error.code.toLowerCase().replaceAll("_", " ");
         throw refuse(`is not valid YAML at line ${error.linePos?.[0].line} (${cause}); fix that line`);
     }
-    let data: unknown;
-    try {
-        data = document.toJS({ maxAliasCount: 10_000 }) ?? {};
-    } catch {
-        throw refuse("has a YAML alias that cannot be resolved; fix it");
-    }
+    const data = attempt((): unknown => document.toJS({ maxAliasCount: 10_000 }) ?? {});
+    if (data === undefined) throw refuse("has a YAML alias that cannot be resolved; fix it");
     if (typeof data === "string" && data.includes("clusters:")) {
         throw refuse("is a kubeconfig inside a quoted string; save it without --json");
     }

@@ -1,6 +1,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { Duration } from "../../../../model/duration";
+import { attempt } from "../../../base/attempt";
 import { readTextFile } from "../../../base/textFile";
 import { trusting } from "../../../base/trust";
 import { credentialPlugin, type Secrets } from "./credentialPlugin";
@@ -73,11 +74,8 @@ function storedSecrets(subject: string, user: UserSettings): { current(): Secret
         current() {
             if (performance.now() - readAt < REREAD.milliseconds) return secrets;
             readAt = performance.now();
-            try {
-                secrets = read();
-            } catch {
-                // The files are being replaced, and the previous credentials may still be valid.
-            }
+            // While the files are being replaced, the previous credentials may still be valid.
+            secrets = attempt(read) ?? secrets;
             return secrets;
         },
     };
@@ -127,16 +125,13 @@ function keyPairOf(subject: string, user: UserSettings): Pick<Secrets, "cert" | 
     const key = pemOf(subject, user, "client-key");
     const certificatePath = user["client-certificate"] ? "client-certificate" : "client-certificate-data";
     const keyPath = user["client-key"] ? "client-key" : "client-key-data";
-    const parsed = <T>(path: string, what: string, parse: () => T): T => {
-        try {
-            return parse();
-        } catch {
-            throw invalid(subject, path, `is not ${what}; ${SAVE_AGAIN}`);
-        }
-    };
-    const x509 = parsed(certificatePath, "a PEM certificate", () => new X509Certificate(cert));
+    const x509 = attempt(() => new X509Certificate(cert));
+    if (x509 === undefined) throw invalid(subject, certificatePath, `is not a PEM certificate; ${SAVE_AGAIN}`);
     if (key === undefined) throw invalid(subject, keyPath, `is missing; ${SAVE_AGAIN}`);
-    if (!x509.checkPrivateKey(parsed(keyPath, "a PEM private key without passphrase", () => createPrivateKey(key)))) {
+    const privateKey = attempt(() => createPrivateKey(key));
+    if (privateKey === undefined)
+        throw invalid(subject, keyPath, `is not a PEM private key without passphrase; ${SAVE_AGAIN}`);
+    if (!x509.checkPrivateKey(privateKey)) {
         throw invalid(subject, keyPath, "does not match the client certificate; take both from the same kubeconfig");
     }
     return { cert, key };

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { certificatesIn } from "../../../../model/caCertificates";
+import { attempt } from "../../../base/attempt";
 
 /** The CA bundles of Debian, Red Hat, SUSE, and Alpine or macOS. */
 const BUNDLES = [
@@ -16,20 +17,11 @@ const BUNDLES = [
  */
 export function systemAuthorities({ SSL_CERT_FILE, SSL_CERT_DIR = "" }: NodeJS.ProcessEnv): string {
     const bundle = SSL_CERT_FILE || BUNDLES.find((path) => existsSync(path));
-    const others = SSL_CERT_DIR.split(delimiter).flatMap((directory) =>
-        ifReadable(() => readdirSync(directory).map((name) => join(directory, name))),
+    // Like Go, skip what is missing, forbidden or a directory.
+    const others = SSL_CERT_DIR.split(delimiter).flatMap(
+        (directory) => attempt(() => readdirSync(directory).map((name) => join(directory, name))) ?? [],
     );
     const files = [...(bundle ? [bundle] : []), ...others];
-    return [...new Set(files.flatMap((path) => ifReadable(() => certificatesIn(readFileSync(path, "utf8")))))].join(
-        "\n",
-    );
-}
-
-/** Like Go, skips what is missing, forbidden or a directory. */
-function ifReadable(read: () => readonly string[]): readonly string[] {
-    try {
-        return read();
-    } catch {
-        return [];
-    }
+    const certificates = files.flatMap((path) => attempt(() => certificatesIn(readFileSync(path, "utf8"))) ?? []);
+    return [...new Set(certificates)].join("\n");
 }

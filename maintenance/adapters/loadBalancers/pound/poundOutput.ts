@@ -1,5 +1,6 @@
 import { z } from "zod";
 import type { InventoryPound } from "../../../../model/inventory";
+import { parseJson } from "../../../base/attempt";
 import type { BalancerServer } from "../../../ports/balancers";
 
 /** A server as one Pound runs it. */
@@ -39,7 +40,9 @@ export function backendsOfPound({ backends }: Pick<InventoryPound, "backends">):
 export function parsePound(output: string, balancer: Pick<InventoryPound, "backends">): PoundServer[] {
     const [list = "", ...sockets] = output.split("\n");
     const busy = sockets.filter(isBusy).map((line) => line.trim().split(/\s+/)[3] ?? "");
-    const { listeners } = readList(list);
+    const listeners = parseJson(schema, list)?.listeners;
+    if (listeners === undefined)
+        throw new Error(`"poundctl list" printed ${JSON.stringify(list.slice(0, 200))}; expected Pound 4.16's list`);
     return backendsOfPound(balancer).flatMap(({ name: backend, servers }) =>
         listeners
             .flatMap(({ name: listener, services }) => services.map((service) => ({ listener, ...service })))
@@ -71,12 +74,4 @@ const IDLE_MS = 1000;
 function isBusy(line: string): boolean {
     const last = (what: string) => Number(new RegExp(` ${what}:(\\d+)`).exec(line)?.[1] ?? 0);
     return line.trim() !== "" && (last("lastsnd") < last("lastrcv") || last("lastrcv") < IDLE_MS);
-}
-
-function readList(text: string): z.output<typeof schema> {
-    try {
-        return schema.parse(JSON.parse(text));
-    } catch {
-        throw new Error(`"poundctl list" printed ${JSON.stringify(text.slice(0, 200))}; expected Pound 4.16's list`);
-    }
 }
