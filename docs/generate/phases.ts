@@ -14,7 +14,11 @@ import { purposeOf } from "../../maintenance/report/availability/looks";
 import { code, head, table } from "./markdown";
 
 /** A minimal scope for the phases' titles, which read only the host's name. */
-const HOST = { host: { name: "HOST" }, notes: { read: () => undefined } } as unknown as HostScope<Context>;
+const HOST = {
+    host: { name: "HOST" },
+    settings: { mistaken: ["HOST"] },
+    notes: { read: () => undefined },
+} as unknown as HostScope<Context>;
 
 function rows(sequence: Sequence<Context>): string[][] {
     return allSteps(sequence).flatMap((group, index) =>

@@ -1,6 +1,6 @@
 import type { Span } from "./impact";
 import type { Measurement } from "./measurement";
-import { latestOutages, namespaceOf, type ServiceOutage } from "./services/outages";
+import { covers, latestOutages, type ServiceOutage } from "./services/outages";
 import type { Target } from "./target";
 import { RECOVERY } from "./targetTally";
 
@@ -32,11 +32,10 @@ export function excusedSpans(
     );
 }
 
-/** An announced outage covers its whole namespace, because an application fails with its database. */
-function excuses({ service, cause }: ServiceOutage, { behind }: Target): boolean {
+function excuses(outage: ServiceOutage, { behind }: Target): boolean {
     if (behind === undefined) return false;
-    if (service === behind.service || service === behind.controller) return ["announced", "removed"].includes(cause);
-    return cause === "announced" && namespaceOf(service) === namespaceOf(behind.service);
+    const isOwn = [behind.service, behind.controller].includes(outage.service);
+    return isOwn ? ["announced", "removed"].includes(outage.cause) : covers(outage, behind.service);
 }
 
 /** Whether an outage is over, but still excuses failures, so that it is too early to say that all is well. */

@@ -172,7 +172,7 @@ export function leaseJob(
             const found = await checkPlan(draft, confirmed, request, io);
             const trial = await tryVerification(draft.planned, made.verification);
             refuseProblems(action.noun, [...found, ...trial.findings]).forEach((warning) => warn(warning));
-            const { services: announced, lines = [] } = (draft.run && (await announcedServices(draft.run))) ?? {};
+            const { announced, lines = [] } = (draft.run && (await announcedServices(draft.run))) ?? {};
             const learned = { ...trial.stored, ...confirmed, ...(settledRuns && { settledRuns }), announced };
             return {
                 ...opened,

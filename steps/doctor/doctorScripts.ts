@@ -6,7 +6,7 @@ import { ACTIVE_FAULT } from "../drill/faultScripts";
 import { loadScript } from "../hostScript";
 import { maintenanceScript, RETRY } from "../maintenanceScript";
 import { dnsAddress } from "../network/coredns";
-import { FIREWALL_TABLE } from "../firewall/firewallRules";
+import { FIREWALL_TABLE } from "../packetFilter/packetFilter";
 import { PREVIOUS_BOOT_SETTINGS } from "../power/powerScripts";
 
 const DNS = loadScript(__dirname, "resolves.sh");

@@ -5,9 +5,8 @@ import { familyOf } from "../../model/ipFamily";
 import { PORTS, programPorts } from "../../model/ports";
 import { servedPorts } from "../host/hostPorts";
 import { podInterfaces } from "../host/prepareScript";
+import { FIREWALL_TABLE } from "../packetFilter/packetFilter";
 
-/** The firewall has its own table, so that a reload of the rules for VRRP keeps its record of blocked sources. */
-export const FIREWALL_TABLE = "quorate-ports";
 /** The table that records what the firewall would block. */
 export const TRIAL_TABLE = "quorate-ports-trial";
 

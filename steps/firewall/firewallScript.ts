@@ -2,8 +2,8 @@ import { hasFirewall } from "../../model/cluster/security";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
 import { programPorts } from "../../model/ports";
 import { type HostScript, loadScript } from "../hostScript";
-import { FIREWALL_TABLE, firewallRules, TRIAL_TABLE } from "./firewallRules";
-import { FIREWALL_DROP_IN, FIREWALL_RULES_FILE, FIREWALL_UNIT } from "../packetFilter/packetFilter";
+import { firewallRules, TRIAL_TABLE } from "./firewallRules";
+import { FIREWALL_DROP_IN, FIREWALL_RULES_FILE, FIREWALL_TABLE, FIREWALL_UNIT } from "../packetFilter/packetFilter";
 
 /** Longer than Prometheus' default scrape interval, and than the period of TCP keep-alives in Go's servers. */
 const TRIAL_SECONDS = 65;

@@ -1,10 +1,9 @@
 import type { HostConfig } from "../../model/clusterConfig";
 import { isNode } from "../../model/hosts";
 import { WATCHDOG_UNIT } from "../etcd/watchdogScript";
-import { FIREWALL_TABLE } from "../firewall/firewallRules";
 import { loadScript } from "../hostScript";
 import { maintenanceScript } from "../maintenanceScript";
-import { FIREWALL_RULES_FILE } from "../packetFilter/packetFilter";
+import { FIREWALL_RULES_FILE, FIREWALL_TABLE } from "../packetFilter/packetFilter";
 
 /** Prints the hostname, and the states of units, the packet filter, the etcd watchdog and the manifests; see showServices.sh. */
 export function showServicesScript(units: readonly string[], host: Pick<HostConfig, "role">): string {

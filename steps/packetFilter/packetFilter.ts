@@ -155,6 +155,8 @@ function dropIn(name: string, rulesFile: string): HostFile {
 /** The unit that loads the rules of {@link packetFilterFiles}. */
 export const PACKET_FILTER_UNIT = unit("quorate's packet filter", RULES_FILE);
 
+/** The firewall has its own table, so that a reload of the rules for VRRP keeps its record of blocked sources. */
+export const FIREWALL_TABLE = "quorate-ports";
 /** Where a host keeps the rules of firewallRules.ts. */
 export const FIREWALL_RULES_FILE = `${LIBRARY_DIRECTORY}/ports.nft`;
 /** The unit that loads them. */

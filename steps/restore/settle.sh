@@ -4,7 +4,7 @@
 
 # A token works as long as its account exists, so a user who was revoked since is revoked again. Prints `user` with the name of each user
 # of whom that is not known. Another cluster's tokens do not work here.
-restored_users=$(current_users) || exit 1
+restored_users=$(retry "$seconds" 2 current_users) || exit 1
 saved_users=$(grep -s '^users ' "$nodes_file")
 for user in ${restored_users#* }; do
     if [ -z "$saved_users" ]; then

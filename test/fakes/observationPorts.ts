@@ -49,6 +49,7 @@ export function observationPorts(inventory: ClusterInventory, facts: ClusterFact
             },
         },
         reads: {
+            listMetadata: async () => [],
             async list(resource) {
                 const labels = { "quorate.dev/surge-from": "w1" };
                 const held = resource === "apps/v1/deployments" ? valueOrThrow(facts.kubernetes).held : [];

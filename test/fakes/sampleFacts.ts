@@ -168,6 +168,8 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
             ]),
         ),
         hostnames: Object.fromEntries(inventory.hosts.map(({ name }) => [name, querySucceeded([`vm-${name}`])])),
+        packetFilters: Object.fromEntries(inventory.hosts.map(({ name }) => [name, querySucceeded(undefined)])),
+        networkPolicies: querySucceeded([]),
         controlPlaneServices: Object.fromEntries(
             inventory.hosts.map(({ name }) => [name, querySucceeded(QUIET_SERVICES)]),
         ),

@@ -73,8 +73,10 @@ const limitWaiting: Phase<StartScope> = {
     title: () => "let Kubernetes replace the pods of a node that fails again",
     async run(scope) {
         const { readyTimeout, excluded, state, running } = scope.settings;
-        const down = [...state.down, ...excluded];
-        const failures = await missingAfter(scope, readyTimeout, () => running().api.stopWaitingForNodes(down));
+        const failures = await missingAfter(scope, readyTimeout, async () => {
+            const unready = (await running().api.nodes.list({ withRequests: false })).filter(({ ready }) => !ready);
+            return running().api.stopWaitingForNodes([...state.down, ...excluded, ...unready.map(({ name }) => name)]);
+        });
         state.problems.push(...failures.map((why) => `a pod would not be replaced if its node failed: ${why}`));
         state.isUndone = true;
     },

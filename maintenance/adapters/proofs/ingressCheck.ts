@@ -57,7 +57,7 @@ export async function ingressCheck(remote: Remote, options: IngressCheckOptions,
         const seen = failed[0] ?? `unexpected output from the check of ${host}: ${output.trim()}`;
         const byPort = targets.flatMap(({ through }) =>
             failed
-                .filter((line) => line.includes(` through ${through} returns `))
+                .filter((line) => ["returns", "gets"].some((verb) => line.includes(` through ${through} ${verb} `)))
                 .map((line) => [through, line] as const),
         );
         const isComplete = good.length + byPort.length === targets.length;

@@ -24,14 +24,16 @@ const UNKNOWN_HOST = "nobody.quorate.invalid";
 
 /** Tries routes with real requests, and remembers how each entry point responds to an unknown host name. */
 export class RouteTrials {
-    private readonly callers = new Map<string, { readonly caller: Caller; unknown?: Promise<Exchange[]> }>();
+    private readonly callers = new Map<string, Caller>();
+    private readonly unknowns = new Map<string, Promise<Exchange[]>>();
 
-    /** Tries the next path only if the entry points answer for this one, but not as the application would. */
+    /** Tries the next path only at the entry points that answer for this one, but not as the application would. */
     async try(route: Candidate, paths: AsyncIterable<string>): Promise<Trial> {
         let why = "its route covers neither / nor the path of its readiness probe";
+        let { entries } = route;
         for await (const path of paths) {
             const candidate = { ...route, path };
-            const attempts = route.entries.map((entry) => ({ entry, result: this.firstResponse(candidate, entry) }));
+            const attempts = entries.map((entry) => ({ entry, result: this.firstResponse(candidate, entry) }));
             const reasons: string[] = [];
             for (const { entry, result } of attempts) {
                 const first = await result;
@@ -39,16 +41,15 @@ export class RouteTrials {
                 reasons.push(first);
             }
             why = reasons.find((each) => /^HTTP 5/.test(each)) ?? reasons[0] ?? "no known entry point";
-            if (!reasons.some((each) => /^HTTP [234]/.test(each))) break;
+            entries = entries.filter((_, index) => /^HTTP [234]/.test(reasons[index] ?? ""));
+            if (entries.length === 0) break;
         }
         return { why };
     }
 
     /** The application's status, or why the response is not one. */
     private async firstResponse(candidate: Candidate, entry: EntryPoint): Promise<number | string> {
-        const { hostHeader } = candidate;
-        const state = this.stateOf(entry);
-        const unknowns = hostHeader === undefined ? [] : await (state.unknown ??= this.unknownHost(entry));
+        const unknowns = candidate.hostHeader === undefined ? [] : await this.unknownHost(entry, "/");
         const [unknown] = unknowns;
         // A thousand routes behind a closed port must not each wait for it.
         if (unknown?.error && ["refused", "timeout", "unreachable"].includes(unknown.error))
@@ -57,14 +58,20 @@ export class RouteTrials {
         const { status, error, headers } = response;
         if (status === null || error !== null || status < 200 || status >= 500) return outcomeOf(response);
         if (Number(headers["content-length"]) > MAX_BYTES) return "its response is too large";
+        // A catch-all application must not get another one's path, but a controller may answer /healthz by itself.
+        const hasCatchAll = unknown !== undefined && unknown.status !== 404;
+        if (hasCatchAll && !differs(response, unknowns)) return "an unknown host name gets the same response";
+        const others = unknown && !hasCatchAll && status < 300 ? await this.unknownHost(entry, candidate.path) : [];
         // An ingress controller sends a redirect, 401 or 403 by itself, also while the application is down.
-        const isOwn = status < 300 && differs(response, unknowns);
+        const isOwn = status < 300 && differs(response, others);
         return isOwn ? status : `HTTP ${status}, which may not come from the application`;
     }
 
     /** Two responses, because a catch-all route's body may change each time. */
-    private unknownHost(entry: EntryPoint): Promise<Exchange[]> {
-        return Promise.all([1, 2].map(() => this.get({ hostHeader: UNKNOWN_HOST, path: "/" }, entry)));
+    private unknownHost(entry: EntryPoint, path: string): Promise<Exchange[]> {
+        return this.unknowns.getOrInsertComputed(keyOf(entry) + path, () =>
+            Promise.all([1, 2].map(() => this.get({ hostHeader: UNKNOWN_HOST, path }, entry))),
+        );
     }
 
     private async steady(candidate: Candidate, entry: EntryPoint, status: number): Promise<Trial> {
@@ -79,15 +86,13 @@ export class RouteTrials {
 
     private get({ hostHeader, path }: Pick<Candidate, "hostHeader" | "path">, entry: EntryPoint): Promise<Exchange> {
         const request = routeEndpoint({ ...entry, hostHeader: hostHeader ?? entry.hostHeader, path });
-        return this.stateOf(entry).caller.call({ ...request, method: "GET" }, 0, STEADY.timeout);
+        const caller = this.callers.getOrInsertComputed(keyOf(entry), () => failoverCaller(entry.addresses, unwatched));
+        return caller.call({ ...request, method: "GET" }, 0, STEADY.timeout);
     }
+}
 
-    private stateOf({ secure, addresses, port }: EntryPoint) {
-        const key = `${secure} ${addresses.join()} ${port}`;
-        const state = this.callers.get(key) ?? { caller: failoverCaller(addresses, unwatched) };
-        this.callers.set(key, state);
-        return state;
-    }
+function keyOf({ secure, addresses, port }: EntryPoint): string {
+    return `${secure} ${addresses.join()} ${port}`;
 }
 
 function outcomeOf({ status, error }: Exchange): string {

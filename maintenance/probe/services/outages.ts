@@ -14,6 +14,8 @@ export const serviceOutageSchema = z.object({
     pod: z.string().optional(),
     uid: z.string().optional(),
     host: z.string().optional(),
+    /** It is announced, and nothing replaces its pod, so it covers no other Service of its namespace. */
+    isLasting: z.boolean().optional(),
     start: z.number(),
     milliseconds: z.number(),
     /** `down`: it has not ended. `overdue`: the run has given up waiting for its end. */
@@ -41,6 +43,11 @@ export type ServicesReport = z.output<typeof servicesReportSchema>;
 /** Whether the run has caused it. */
 export function isOfRun({ cause }: Pick<ServiceOutage, "cause">): boolean {
     return cause === "announced" || cause === "unannounced";
+}
+
+/** Whether it is announced, and covers this Service too, because an application fails with its database. */
+export function covers({ service, cause, isLasting }: ServiceOutage, other: string): boolean {
+    return cause === "announced" && !isLasting && namespaceOf(service) === namespaceOf(other);
 }
 
 /** The namespace of a Service with such a name. */

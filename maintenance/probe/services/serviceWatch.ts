@@ -4,15 +4,17 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { openApiCaller } from "../../adapters/kubernetes/client/apiCaller";
 import { apiServers, type ClusterAccess } from "../../adapters/kubernetes/client/kubeconfig";
 import { type ListWatcher, WATCH_LENGTH, watchList } from "../../adapters/kubernetes/client/watchList";
-import { isOfRun, latestOutages, namespaceOf, type ServiceOutage, type ServicesReport } from "./outages";
+import { covers, isOfRun, latestOutages, type ServiceOutage, type ServicesReport } from "./outages";
 import { ReadyPods, type ServiceChange, type ServiceEndpoint } from "./readyPods";
 
 /** What a run knows about the outages that it causes. */
 export interface OutageJudge {
     /** Undefined unless the run has taken this endpoint or its host. */
     causeOf(service: string, lost: ServiceEndpoint): "announced" | "unannounced" | undefined;
-    /** False if the pod has finished, or its workload wants no other. */
-    isWanted?(outage: ServiceOutage): Promise<boolean>;
+    /** Whether the run has evicted this pod, and expects no replacement. */
+    isLasting?(lost: ServiceEndpoint): boolean;
+    /** False if the pod has finished, or its workload wants no other. @param isNew whether the outage has just begun */
+    isWanted?(outage: ServiceOutage, isNew: boolean): Promise<boolean>;
     /** Until when the run waits for an announced outage to end; undefined if it does not. @param since when it began to wait */
     deadlineOf?(outage: ServiceOutage, since: number): Promise<number | undefined>;
 }
@@ -58,6 +60,7 @@ export class ServiceWatch implements ListWatcher<V1EndpointSlice> {
     private readonly gaps: ServicesReport["gaps"] = [];
     private seenAt: number;
     private isListed = false;
+    private hasWatched = false;
     private failure: string | undefined;
 
     constructor(
@@ -72,7 +75,8 @@ export class ServiceWatch implements ListWatcher<V1EndpointSlice> {
     }
 
     listed(slices: readonly V1EndpointSlice[]): void {
-        this.caughtUp(this.isListed);
+        this.advance(this.isListed);
+        this.failure = undefined;
         const changes = this.pods.replace(slices);
         // An earlier attempt's outage that has ended meanwhile has no known length.
         for (const outage of this.isListed ? [] : [...this.open.values()]) {
@@ -90,9 +94,9 @@ export class ServiceWatch implements ListWatcher<V1EndpointSlice> {
         this.pods.update(slice, isDeleted).forEach((change) => this.apply(change));
     }
 
-    caughtUp(hasMissedChanges = false): void {
-        this.gaps.push(...this.currentGap(hasMissedChanges));
-        this.seenAt = this.now();
+    caughtUp(): void {
+        this.advance(false);
+        this.hasWatched = true;
     }
 
     failed(why: string): void {
@@ -106,7 +110,7 @@ export class ServiceWatch implements ListWatcher<V1EndpointSlice> {
         const open = [...this.open.values()].map((outage) => this.untilNow(outage));
         return {
             ...this.pods.summary(),
-            ...(!this.isListed && { failure: this.failure }),
+            ...(!this.hasWatched && this.failure !== undefined && { watched: 0, failure: this.failure }),
             outages: [...this.ended.own, ...this.ended.others.values(), ...open],
             gaps: [...this.gaps, ...this.currentGap(false)],
         };
@@ -141,20 +145,15 @@ export class ServiceWatch implements ListWatcher<V1EndpointSlice> {
         if (last === undefined) return;
         const { pod, uid, host, state } = last;
         const cause = this.run.judge.causeOf(service, last) ?? (state === "terminating" ? "removed" : "other");
+        const isCovered = cause === "unannounced" && this.open.values().some((other) => covers(other, service));
         const outage: ServiceOutage = {
-            service,
-            cause,
-            pod,
-            uid,
-            host,
-            start: this.now(),
-            milliseconds: 0,
-            state: "down",
+            ...{ service, cause: isCovered ? "announced" : cause, pod, uid, host },
+            ...(this.run.judge.isLasting?.(last) && { isLasting: true }),
+            ...{ start: this.now(), milliseconds: 0, state: "down" },
         };
-        if (cause === "unannounced" && this.hasAnnouncedOutage(namespaceOf(service))) outage.cause = "announced";
         this.open.set(service, outage);
         this.record(outage);
-        void this.review([outage]);
+        void this.review(outage);
     }
 
     private end(outage: ServiceOutage, cause: ServiceOutage["cause"]): void {
@@ -166,17 +165,10 @@ export class ServiceWatch implements ListWatcher<V1EndpointSlice> {
             others.set(outage.service, outage);
     }
 
-    /** An application becomes unready with its database. */
-    private hasAnnouncedOutage(namespace: string): boolean {
-        return this.open
-            .values()
-            .some(({ service, cause }) => cause === "announced" && namespaceOf(service) === namespace);
-    }
-
     /** Takes the blame off the run where an autoscaler or a user has removed a workload on a host in progress. */
-    private async review(outages = [...this.open.values()]): Promise<void> {
-        for (const outage of outages.filter(isOfRun)) {
-            const isWanted = await this.run.judge.isWanted?.(outage).catch(() => true);
+    private async review(begun?: ServiceOutage): Promise<void> {
+        for (const outage of (begun ? [begun] : [...this.open.values()]).filter(isOfRun)) {
+            const isWanted = await this.run.judge.isWanted?.(outage, outage === begun).catch(() => true);
             if (isWanted === false) this.record(outage, { cause: "removed" });
         }
     }
@@ -189,6 +181,11 @@ export class ServiceWatch implements ListWatcher<V1EndpointSlice> {
 
     private untilNow(outage: ServiceOutage): ServiceOutage {
         return { ...outage, milliseconds: this.now() - outage.start };
+    }
+
+    private advance(hasMissedChanges: boolean): void {
+        this.gaps.push(...this.currentGap(hasMissedChanges));
+        this.seenAt = this.now();
     }
 
     private currentGap(hasMissedChanges: boolean): ServicesReport["gaps"] {

@@ -93,6 +93,17 @@ describe("the choice of routes", () => {
         assert.deepEqual((await applications.choose()).routes, []);
     });
 
+    for (const status of [200, 404])
+        it(`does not mistake the /healthz of a default backend with HTTP ${status} for an application's`, async () => {
+            applications.add("shop", 200, { probe: "/healthz" });
+            const paths = new Set();
+            cluster.web.handler = ({ request: { url }, response }) => {
+                paths.add(url);
+                response.writeHead(url === "/" ? status : 200).end(url);
+            };
+            assert.deepEqual([(await applications.choose()).routes, paths.has("/healthz")], [[], status === 404]);
+        });
+
     for (const body of [() => "welcome", () => `${Math.random()}`])
         it(`does not mistake a catch-all route for an Ingress of another class: ${body}`, async () => {
             applications.add("other", 200);

@@ -106,7 +106,9 @@ export class ApiConnections {
                 const chunks: Buffer[] = [];
                 const { statusCode: status = 0 } = response;
                 const read = async (): Promise<ApiResponse> => {
-                    if (onLine && status === 200) for await (const line of createInterface(response)) onLine(line);
+                    // After a failure, the connection's end would be an error without a listener.
+                    if (onLine && status === 200)
+                        for await (const line of createInterface(response).on("error", reject)) onLine(line);
                     else for await (const chunk of response) chunks.push(chunk as Buffer);
                     return { status, headers: response.headers, body: Buffer.concat(chunks) };
                 };

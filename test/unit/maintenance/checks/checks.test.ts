@@ -5,6 +5,7 @@ import { querySucceeded, queryFailed } from "../../../../maintenance/checks/fact
 import type { ClusterFacts, Observation } from "../../../../maintenance/checks/facts/clusterFacts";
 import { statusFindings } from "../../../../maintenance/report/statusReport";
 import { observation, sampleBackups, sampleServer } from "../../../fakes/sampleFacts";
+import { OLD_RELEASE } from "../../../fakes/sampleReleases";
 import { days, etcd, kubernetes, type Change } from "./changes";
 import { endpointCases } from "./endpointCases";
 import { etcdCases } from "./etcdCases";
@@ -31,7 +32,7 @@ describe("the checks", () => {
 
     it("warn of a version of which `pulumi up` warns", () => {
         const view = observation();
-        const release = { ...view.inventory.release, containerd: "2.1.0" };
+        const release = { ...OLD_RELEASE, containerd: "2.1.0" };
         const findings = statusFindings({ ...view, inventory: { ...view.inventory, release } });
         assert.match(findings.map(findingText).join(), /versions\.containerd: /);
     });

@@ -69,7 +69,7 @@ describe("the verdict of a run", () => {
         const lines = runVerdict({ ...GOOD, services }).split("\n");
         assert.deepEqual(lines.slice(1, 4), [
             "Services: 40 watched; 13 lost their last ready pod",
-            "  a/slow is still down after 1.0 s (announced, on w2)",
+            "  a/slow is still down after 1 s (announced, on w2)",
             "  a/db11 was down for 12 s (announced, on w1)",
         ]);
         assert.deepEqual(lines.slice(12, 14), ["  3 more in report.json", "  not watched for 12 s, in 1 gap"]);

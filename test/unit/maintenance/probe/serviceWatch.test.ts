@@ -66,6 +66,18 @@ describe("the watch of all Services", () => {
         assert.match((await exceeded()).join(), /^Service blog\/web[^,]*, [^,]*$/);
     });
 
+    it("lets no outage without a replacement cover its namespace", async () => {
+        start({ "shop/db": ["d@w1"], "shop/web": ["w@w1"] }, { judge: { isLasting: ({ pod }) => pod === "d" } });
+        ["shop/db", "shop/web"].forEach((service) => set(service));
+        assert.match((await exceeded()).join(), /^Service shop\/web/);
+    });
+
+    it("counts no Service as watched if it may only list them", async () => {
+        start({ "shop/db": ["d@w1"] });
+        watch.failed("forbidden");
+        assert.partialDeepStrictEqual(await watch.report(), { watched: 0, failure: "forbidden" });
+    });
+
     it("waits for an announced outage until its deadline, and then counts it", async () => {
         start({ "shop/db": ["d@w1"] }, { judge: { deadlineOf: async () => 3000 } });
         set("shop/db");

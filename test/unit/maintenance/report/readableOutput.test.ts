@@ -25,7 +25,7 @@ describe("output for a person", () => {
 
     it("has the verdict of `status` without its tables", () => {
         const [report, paint] = [statusReport(observation()), paintFor({}, {})];
-        assert.match(statusSummary(report, paint), /^[^\n]*healthy[^\n]*$/i);
+        assert.match(statusSummary(report, paint), /^stack last applied .*\n\ncluster sample is healthy .*$/);
         assert.ok(statusTable(report, paint).endsWith(`\n\n${statusSummary(report, paint)}`));
     });
 });

@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import { hostname } from "node:os";
 import { readServices } from "../../../../../maintenance/adapters/host/systemd";
 import { sampleInventory } from "../../../../fakes/sampleCluster";
+import { FIREWALL_RULES_FILE } from "../../../../../steps/packetFilter/packetFilter";
 import { QUIET_SERVICES } from "../../../../fakes/sampleFacts";
 import { bashHost } from "../../../steps/bashHost";
 import { bashRemote } from "../bashRemote";
@@ -22,7 +23,15 @@ describe("a host's services over SSH", () => {
 
     it("has the states of units, and no watchdog where none is installed", async () => {
         const units = { containerd: "active", kubelet: "inactive" };
-        assert.deepEqual(await read(), { units, hostnames: [hostname()], controlPlane: QUIET_SERVICES });
+        assert.partialDeepStrictEqual(await read(), { units, hostnames: [hostname()], controlPlane: QUIET_SERVICES });
+    });
+
+    it("has what the packet filter lacks, but only if nft says so", async () => {
+        host().write(FIREWALL_RULES_FILE, "");
+        host().fake("nft", '[ "$1" = --version ] && echo "nftables v1.1.3 (Commodore Bullmoose)"');
+        assert.deepEqual((await read()).packetFilter, { lacksFirewall: true, lacksQueue: true, hasNewSets: true });
+        host().fake("nft", "exit 127");
+        assert.deepEqual((await read()).packetFilter, { lacksFirewall: false, lacksQueue: false, hasNewSets: false });
     });
 
     it("has the hostname that the scheduler was started with, after the host was renamed", async () => {

@@ -139,7 +139,7 @@ export function sliceObject(namespace: string, name: string, endpoints: readonly
 /** A pod as an endpoint. */
 export function endpointOf(name: string, uid: string, nodeName: string, state: "ready" | "unready" | "terminating") {
     const conditions = { ready: state === "ready", serving: state !== "unready", terminating: state === "terminating" };
-    return { targetRef: { kind: "Pod", name, uid }, nodeName, conditions };
+    return { addresses: ["192.0.2.1"], targetRef: { kind: "Pod", name, uid }, nodeName, conditions };
 }
 
 /** The volume of a replica's claim: on the disk of the node that it is pinned to, or else on the network. */

@@ -50,7 +50,7 @@ const MANAGED_ONLY = [
 
 /** Single lines that may be skipped too: each needs a stack's output, lock, load balancer or pod network. */
 const MANAGED_LINES =
-    /isUpRun\(|quorate:sshPrivateKey|"pulumi up"|is in progress there|Pulumi's placeholder|has injected a fault|if they change nothing|\/`\(/;
+    /isUpRun\(|quorate:sshPrivateKey|"pulumi up"|is in progress there|Pulumi's placeholder|has injected a fault|if they change nothing|security\.networkPolicy|each Pulumi Kubernetes provider|\/`\(/;
 
 describe("advice on an existing cluster", () => {
     const refused = LIMITS.flatMap(({ commands }) => commands).filter((name) => name !== "upgrade");

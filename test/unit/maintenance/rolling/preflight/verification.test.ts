@@ -3,7 +3,7 @@ import { assertNothingLeft } from "../../engine/simulation/invariants";
 import { Operator } from "./operator";
 
 const failing = (failures: Record<string, string>) => ({ passed: false, seen: Object.values(failures)[0], failures });
-const HTTPS = { "w1:443": "https://shop/ through w1:443 returns 000" };
+const HTTPS = { "w1:443": "https://shop/ through w1:443 gets no response" };
 const HTTP = { "w1:80": "http://shop/ through w1:80 returns 404" };
 
 /** Replaces a method of a port with one that gets its result, and then its arguments. */
@@ -17,7 +17,7 @@ const FAULTS = [
     {
         name: "an ingress port that does not respond",
         host: "w1",
-        text: /through w1:443 returns 000/,
+        text: /through w1:443 gets no response/,
         plant: ({ hosts }, isBroken) => alter(hosts, "ingressCheck", (proof) => (isBroken() ? failing(HTTPS) : proof)),
     },
     {

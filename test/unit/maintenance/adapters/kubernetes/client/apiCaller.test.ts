@@ -9,10 +9,10 @@ import { testCa } from "../../../../../fakes/testCertificates";
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 
 describe("a kubeconfig that the API refuses", () => {
-    const refusalOf = async (notAfter: Date, message = "Unauthorized") => {
+    const refusalOf = async (notAfter: Date, message = "Unauthorized", status = 401) => {
         const ca = testCa();
         const path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/quorate-maintenance";
-        const server = await startApiServer(ca, { [path]: { status: 401, body: { message } } });
+        const server = await startApiServer(ca, { [path]: { status, body: { message } } });
         const { cert, key } = ca.issue("127.0.0.1", notAfter);
         const text = JSON.stringify({
             clusters: [{ name: "c", cluster: { server: server.url, "certificate-authority-data": base64(ca.pem) } }],
@@ -39,7 +39,10 @@ describe("a kubeconfig that the API refuses", () => {
     });
 
     it("is reported on one line, whatever the server's message is", async () => {
-        assert.match(await refusalOf(new Date(Date.now() + 3_600_000), "no\nquorate: done"), /^.*no.+quorate: done$/);
+        assert.match(
+            await refusalOf(new Date(Date.now() + 3_600_000), "no\nquorate: done", 403),
+            /^.*no.+quorate: done$/,
+        );
     });
 
     it("is only reported as refused while its certificate is valid", async () => {
