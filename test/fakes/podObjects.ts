@@ -54,7 +54,11 @@ export function sliceObject(service: string, pods: readonly Partial<EvictablePod
             labels: { "kubernetes.io/service-name": service },
         },
         ports: [{ name: "http", protocol }],
-        endpoints: pods.map(({ name, uid = name, node }) => ({ targetRef: { name, uid }, nodeName: node })),
+        endpoints: pods.map(({ name, uid = name, node }) => ({
+            addresses: ["192.0.2.1"],
+            targetRef: { name, uid },
+            nodeName: node,
+        })),
     };
 }
 

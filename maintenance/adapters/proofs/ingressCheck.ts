@@ -17,7 +17,6 @@ import {
 } from "../../../steps/proofs/ingressScripts";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, type Remote } from "../ssh/remote";
-import { linesOf } from "../host/releaseOutput";
 
 const TIMEOUT = Duration.seconds(60);
 /** A host name that no DNS zone has (RFC 6761), so no Ingress matches it by accident. */
@@ -50,10 +49,12 @@ export async function ingressCheck(remote: Remote, options: IngressCheckOptions,
         ingressScript(targets),
         `the ingress of ${host}`,
     );
-    const proven = linesOf(output, "proven");
-    const good = [...proven, ...linesOf(output, "alike")];
+    const linesWith = (verdict: string) =>
+        output.split("\n").flatMap((line) => (line.startsWith(`${verdict} `) ? line.slice(verdict.length + 1) : []));
+    const proven = linesWith("proven");
+    const good = [...proven, ...linesWith("alike")];
     if (good.length < targets.length) {
-        const failed = linesOf(output, "failed");
+        const failed = linesWith("failed");
         const seen = failed[0] ?? `unexpected output from the check of ${host}: ${output.trim()}`;
         const byPort = targets.flatMap(({ through }) =>
             failed

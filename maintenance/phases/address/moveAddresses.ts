@@ -97,10 +97,12 @@ export const releaseAddress: Phase<HostScope> = {
  * 30).
  */
 export const takeAddressBack: Phase<HostScope> = {
-    ...releaseAddress,
     name: "take-address-back",
+    purpose: "traffic",
     title: ({ host }) => `move the virtual IP back to ${host.name}`,
     shouldRun: ({ settings, notes }) => settings.takeAddressBack && notes.read(HAD_ADDRESS) !== undefined,
+    deadline: () => HAND_OVER_DEADLINE,
+    run: mayHaveAddress,
 };
 
 /** kube-vip ignores cordons and the exclusion label. There is nothing to undo: the node remains a candidate. */

@@ -11,26 +11,26 @@ type Location = string | readonly [file: string, callee: string, index?: number]
 
 /** Where each JSON document gets its type. Update an entry when its code is renamed. */
 const JSON_OUTPUTS: Readonly<Record<string, Location>> = {
-    "bundle list": ["runBundle.ts", "dataText"],
-    "certs list": ["runCertsList.ts", "dataText"],
+    "bundle list": ["runBundle.ts", "printResult"],
+    "certs list": ["runCertsList.ts", "printResult"],
     "certs renew --dry-run, expired": "RunPlan",
-    diff: ["runDiff.ts", "dataText"],
+    diff: ["runDiff.ts", "printResult"],
     doctor: ["runDoctor.ts", "dataText"],
     "doctor, kubeconfig only": "WorkloadReport",
     drill: "DrillReport",
     "drill --dry-run": "DrillPlan",
-    "drill --list": ["runDrill.ts", "dataText", 1],
-    "etcd check": ["runEtcdCheck.ts", "dataText"],
+    "drill --list": ["runDrill.ts", "printResult", 1],
+    "etcd check": ["runEtcdCheck.ts", "printResult"],
     "etcd compact": "CompactResult",
     "etcd defrag --dry-run": "DefragPlan",
     "etcd defrag": "DefragResult",
-    "etcd members": ["runEtcdMembers.ts", "dataText"],
+    "etcd members": ["runEtcdMembers.ts", "printResult"],
     "etcd repair": "RepairResult",
-    export: ["runExport.ts", "dataText"],
-    import: ["runImport.ts", "dataText"],
+    export: ["runExport.ts", "printResult"],
+    import: ["runImport.ts", "printResult"],
     "member change --dry-run": "PlanSummary",
     pause: "UnattendedReport",
-    probe: ["runProbe.ts", "dataText"],
+    probe: ["runProbe.ts", "printResult"],
     "probe sample": "Sample",
     "restore --dry-run": "RestorePlan",
     restore: "RestoreResult",
@@ -39,17 +39,17 @@ const JSON_OUTPUTS: Readonly<Record<string, Location>> = {
     "run event": ["runReporters.ts", "write"],
     "run lane event": ["runDisplay.ts", "write"],
     "run webhook": "Notice",
-    "snapshot create": ["runSnapshotCreate.ts", "dataText"],
-    "snapshot list": ["runSnapshotList.ts", "dataText"],
-    "snapshot prune": ["runSnapshotPrune.ts", "dataText"],
-    "snapshot pull": ["runSnapshotPull.ts", "dataText"],
+    "snapshot create": ["runSnapshotCreate.ts", "printResult"],
+    "snapshot list": ["runSnapshotList.ts", "printResult"],
+    "snapshot prune": ["runSnapshotPrune.ts", "printResult"],
+    "snapshot pull": ["runSnapshotPull.ts", "printResult"],
     "snapshot verify": ["runSnapshotVerify.ts", "dataText"],
-    status: ["runStatus.ts", "dataText"],
+    status: ["runStatus.ts", "printResult"],
     "upgrade --dry-run": "UpgradePlan",
     "users list": "UserList",
     "users revoke": "RevokedUser",
-    versions: ["runVersions.ts", "dataText", 2],
-    version: ["versionCommand.ts", "dataText"],
+    versions: ["runVersions.ts", "printResult"],
+    version: ["versionCommand.ts", "printResult"],
 };
 
 /** The program of each stack. */
@@ -114,7 +114,7 @@ function locate(source: Source, location: Location): ts.Node | undefined {
         .all(ts.isCallExpression)
         .filter((call) => fileOf(call) === file && call.expression.getText() === callee);
     const isObject = (node: ts.Node) => !(source.checker.getTypeAtLocation(node).flags & ts.TypeFlags.StringLike);
-    return calls.flatMap((call) => call.arguments[0] ?? []).filter(isObject)[index];
+    return calls.flatMap((call) => call.arguments[callee === "printResult" ? 2 : 0] ?? []).filter(isObject)[index];
 }
 
 const fileOf = (node: ts.Node): string => path.basename(node.getSourceFile().fileName);

@@ -32,9 +32,9 @@ describe("the checks", () => {
 
     it("warn of a version of which `pulumi up` warns", () => {
         const view = observation();
-        const release = { ...OLD_RELEASE, containerd: "2.1.0" };
+        const release = { ...OLD_RELEASE, runc: "1.3.4" };
         const findings = statusFindings({ ...view, inventory: { ...view.inventory, release } });
-        assert.match(findings.map(findingText).join(), /versions\.containerd: /);
+        assert.match(findings.map(findingText).join(), /versions\.runc: 1.3.4 can crash/);
     });
 
     it("do not repeat the refusal of a timer that no longer runs", () => {

@@ -59,7 +59,8 @@ describe("gathering facts", () => {
     });
 
     it("keeps the error of a failed query", async () => {
-        const { facts } = observation(({ units, controlPlaneServices, hostnames, etcd }) => ({
+        const { facts } = observation(({ units, controlPlaneServices, hostnames, packetFilters, etcd }) => ({
+            packetFilters: { ...packetFilters, w1: queryFailed("no SSH") },
             hostnames: { ...hostnames, w1: queryFailed("no SSH") },
             controlPlaneServices: { ...controlPlaneServices, w1: queryFailed("no SSH") },
             units: { ...units, w1: queryFailed("no SSH") },
