@@ -31,6 +31,8 @@ export interface HostKeys {
     readonly identity?: string | undefined;
     /** The files of a control plane's CAs that another CA has signed, before a rotation. */
     readonly intermediates: readonly string[];
+    /** The issuers of an API server's tokens that lie outside the cluster, where a copy of its keys is published. */
+    readonly externalIssuers?: readonly string[];
     /** Reasons against a rotation, each with its fix. */
     readonly problems: readonly string[];
     /** The files with a certificate or a token that an old key has signed. */

@@ -23,7 +23,7 @@ import {
     strayProblems,
     undeclaredProblems,
 } from "./problems";
-import { intermediateText, passSteps, passText, rotationWords } from "./rotationText";
+import { intermediateText, issuerText, passSteps, passText, rotationWords } from "./rotationText";
 
 /** Hosts that are inspected concurrently. */
 const PARALLEL = 20;
@@ -97,6 +97,7 @@ interface Choice {
     readonly due: readonly string[];
     readonly problems: readonly string[];
     readonly intermediates: readonly string[];
+    readonly issuers?: readonly string[];
 }
 
 async function choosePass(
@@ -129,27 +130,30 @@ async function choosePass(
     const snapshot = request.snapshot && (current === undefined || next.stage === "clean");
     const pass: Pass | undefined = isDue ? { id, scope, stage: next.stage, snapshot } : undefined;
     const intermediates = [...new Set(found.flatMap((host) => host.intermediates))];
-    return { pass, due: next.due, problems, intermediates };
+    const issuers = scope === "all" ? [...new Set(found.flatMap((host) => host.externalIssuers ?? []))] : [];
+    return { pass, due: next.due, problems, intermediates, issuers };
 }
 
 /**
  * Takes the hosts through the next stage of a rotation, which it reads from the hosts.
- * @param planned receives the stage of each plan; undefined if the command has nothing to do
+ * @param planned receives the stage of each plan, which is undefined if the command has nothing to do, and the external issuers
  */
 export function rotateJob(
     cluster: MaintenanceCluster,
     request: RotateRequest,
     io: Io,
     { action, settings, planner }: Renewal,
-    planned: (pass: Pass | undefined) => void,
+    planned: (pass: Pass | undefined, issuers: readonly string[]) => void,
 ): Job<RollingContext> {
     // A worker that is down does not concern the encryption key.
     const needs = async (_: unknown, ports: ClusterPorts): Promise<boolean> =>
         ((await currentRotation(cluster.inventory, ports))?.scope ?? wantedScope(request)) === "all";
     const run = { action, settings, request: { ...request, host: [] }, needs };
     const job = leaseJob(cluster, run, io, async (context, runId, report) => {
-        const { pass, due, problems, intermediates } = await choosePass(cluster.inventory, context, request, runId);
-        planned(pass);
+        const choice = await choosePass(cluster.inventory, context, request, runId);
+        const { pass, due, problems, intermediates, issuers = [] } = choice;
+        planned(pass, issuers);
+        const notes = [...intermediates.map(intermediateText), ...issuers.flatMap((each) => issuerText(each, pass))];
         const renewal = await planner(due)(context, runId, report);
         const skipped = renewal.plan.skipped.filter(({ host }) => due.includes(host));
         const hosts = due.length === 0 ? [] : renewal.plan.steps;
@@ -166,12 +170,7 @@ export function rotateJob(
                 ...(pass === undefined ? [] : renewal.findings),
             ],
             settings: { ...settings, rotation: pass },
-            text:
-                pass === undefined
-                    ? nothing
-                    : [passText(pass, steps, action, context.inventory), ...intermediates.map(intermediateText)].join(
-                          "\n",
-                      ),
+            text: pass ? [passText(pass, steps, action, context.inventory), ...notes].join("\n") : nothing,
         };
     });
     return { ...job, needsConsent: true };

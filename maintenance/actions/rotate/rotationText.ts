@@ -77,6 +77,18 @@ export function intermediateText(file: string): string {
     return `${file} is an intermediate CA, but the new CA is self-signed: clients that trust only the issuer need the new CA. After --finish, ask the issuer to revoke the old one.`;
 }
 
+/** What the operator does between the stages `trust` and `switch` for an issuer outside the cluster. */
+export const PUBLISH_KEYS =
+    "publish the output of `kubectl get --raw /openid/v1/jwks` there, and wait until the verifiers' caches have expired";
+
+/** The plan's line for an issuer whose verifiers have a copy of the keys. */
+export function issuerText(issuer: string, pass: Pass | undefined): string[] {
+    if (pass?.stage === "trust")
+        return [`The command stops before the switch, because ${issuer} needs the new key first.`];
+    if (pass?.stage === "switch") return [`New tokens are rejected until ${issuer} has the new key: ${PUBLISH_KEYS}.`];
+    return pass?.stage === "retire" ? [`Afterwards, publish the keys at ${issuer} again, without the old one.`] : [];
+}
+
 /** What the operator does after the switch. */
 export function switchedText(progress: RotationProgress, inventory: ClusterInventory): string {
     if (progress.applied === "retire") return "the old keys are being retired; continue with `quorate rotate --finish`";
@@ -86,6 +98,7 @@ export function switchedText(progress: RotationProgress, inventory: ClusterInven
         "every host uses the new keys, and the old ones still work. Next:",
         `  - ${remediesFor(inventory).fetchRotatedKeys(progress.generation)}`,
         `  - ${REPLACE_KUBECONFIGS}`,
+        "  - give etcd's other clients the new etcd/ca.crt now, and a new certificate before you finish",
         "  - restart scrapers that verify kubelets, such as Prometheus",
         "  - retire the old keys with `quorate rotate --finish`",
     ].join("\n");

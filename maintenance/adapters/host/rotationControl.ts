@@ -161,6 +161,7 @@ export function parseHostKeys(stdout: string, host: string): HostKeys {
         caHash: linesOf(stdout, "ca")[0],
         identity: linesOf(stdout, "identity")[0],
         intermediates: linesOf(stdout, "intermediate"),
+        externalIssuers: linesOf(stdout, "issuer").filter((url) => !/^https:\/\/kubernetes\.default\.svc\b/.test(url)),
         problems: linesOf(stdout, "problem"),
         old: linesOf(stdout, "old"),
     };

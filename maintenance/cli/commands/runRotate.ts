@@ -3,7 +3,7 @@ import { defragJob, renewalForRotation } from "../../actions/actions";
 import type { CertsRequest } from "../../actions/certs/certs";
 import { nextStage, type Pass } from "../../actions/rotate/settings";
 import { currentRotation, inspectHosts, rotateJob, type RotateRequest } from "../../actions/rotate/rotate";
-import { finishedText, switchedText } from "../../actions/rotate/rotationText";
+import { finishedText, PUBLISH_KEYS, switchedText } from "../../actions/rotate/rotationText";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { run } from "../../engine/run";
@@ -25,18 +25,26 @@ export function rotateKeys(cluster: MaintenanceCluster, options: RotateOptions, 
 }
 
 async function runStage(cluster: MaintenanceCluster, options: RotateOptions, io: Io, session: Partial<Session> = {}) {
-    const planned: { pass?: Pass | undefined } = {};
+    const planned: { pass?: Pass | undefined; issuers?: readonly string[] } = {};
     const renewal = renewalForRotation(cluster.inventory, { ...options, host: [] });
-    const job = rotateJob(cluster, options, io, renewal, (pass) => void (planned.pass = pass));
+    const job = rotateJob(cluster, options, io, renewal, (pass, issuers) => Object.assign(planned, { pass, issuers }));
     const code = await run(job, { ...(await newRunSession(cluster, options, io)), ...session });
-    return { code, stage: planned.pass?.stage, continues: code === EXIT.ok && options.dryRun !== true };
+    const { pass, issuers = [] } = planned;
+    return { code, stage: pass?.stage, issuers, continues: code === EXIT.ok && options.dryRun !== true };
 }
 
 const portsOf = (cluster: MaintenanceCluster) => cluster.ports(undefined, () => undefined);
 
 async function switchKeys(cluster: MaintenanceCluster, options: RotateOptions, io: Io): Promise<number> {
     let last = await runStage(cluster, options, io);
-    if (last.continues && last.stage === "trust") last = await runStage(cluster, { ...options, yes: true }, io);
+    if (last.continues && last.stage === "trust") {
+        if (last.issuers.length > 0) {
+            const lacks = `every host trusts the new keys, but ${last.issuers.join(" and ")} does not yet`;
+            io.stderr.write(`quorate: ${lacks}; ${PUBLISH_KEYS}. Then run \`quorate rotate\` again\n`);
+            return last.code;
+        }
+        last = await runStage(cluster, { ...options, yes: true }, io);
+    }
     if (!last.continues) return last.code;
     const progress = await currentRotation(cluster.inventory, portsOf(cluster));
     if (progress !== undefined) io.stderr.write(`quorate: ${switchedText(progress, cluster.inventory)}\n`);

@@ -30,6 +30,18 @@ describe("quorate rotate", () => {
         operator.close();
     });
 
+    it("stops before the switch until an issuer outside the cluster has the new key", async () => {
+        open();
+        keys().hosts.get("cp1").externalIssuers = ["https://oidc.example.org"];
+        assert.match(
+            await succeeds("rotate --yes"),
+            /stops before the switch[^]*oidc.example.org does not yet; publish/,
+        );
+        assert.deepEqual(stages(), ["trust"]);
+        assert.match(await succeeds("rotate --yes"), /New tokens are rejected until https:..oidc.example.org has/);
+        assert.deepEqual(stages(), ["switch"]);
+    });
+
     it("switches to new keys, says what to do next, and retires the old ones only when nothing needs them", async () => {
         open();
         assert.match(await succeeds("rotate --finish --yes"), /No rotation is in progress/);

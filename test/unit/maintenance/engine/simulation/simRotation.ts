@@ -20,6 +20,7 @@ export class HostKeys {
     tokens = "old";
     problems: string[] = [];
     intermediates: string[] = [];
+    externalIssuers: string[] = [];
 }
 
 /** The keys of a simulated cluster. */
@@ -125,8 +126,15 @@ export function withRotation(world: World, ports: ClusterPorts, request: Request
         progress: request((name: string) => on(name).progress),
         inspect: request((name: string) => {
             if (world.hosts.get(name)!.upAt > world.now) throw new Error("cannot connect");
-            const { progress, problems, intermediates } = on(name);
-            return { progress, problems, intermediates, caHash: world.inventory.caHash, old: oldUses(on(name), name) };
+            const { progress, problems, intermediates, externalIssuers } = on(name);
+            return {
+                progress,
+                problems,
+                intermediates,
+                externalIssuers,
+                caHash: world.inventory.caHash,
+                old: oldUses(on(name), name),
+            };
         }),
         encryptionProblems: request(() => []),
         isOwnCredentialOld: request(() => keys().isOwnCredentialOld),
