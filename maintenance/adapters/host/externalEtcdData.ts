@@ -18,8 +18,7 @@ import { execOk, RemoteError, type Remote } from "../ssh/remote";
 import type { HostScripts } from "./hostScripts";
 import { parseStoredState } from "./restoreOutput";
 import { PART_BYTES, type SnapshotCaller } from "./snapshotCaller";
-import { withSnapshotOn } from "./snapshotFile";
-import { openingKey } from "./snapshotProgram";
+import { decryptOn } from "./snapshotProgram";
 
 // The restore steps for external etcd. Only control planes can decrypt and take snapshots, so databases are copied
 // between them and the etcd hosts.
@@ -90,17 +89,12 @@ export function decryptOnce(
     source: RestoreSource,
     report: Report,
 ): Promise<string> {
-    const { id, snapshot, place, identities, fromOther } = source;
+    const { id, fromOther } = source;
     const job = `${id} ${host}`;
-    const work =
-        decrypting.get(job) ??
-        withSnapshotOn(caller, { host, place, snapshot, purpose: "restore", report }, async (store) => {
-            const key = await openingKey(caller, { host, store }, snapshot, identities);
-            const words = ["prepare", store, snapshot.name, String(snapshot.database.totalSize), ...key, id];
-            return caller.watch(host, fromOther ? [...words, "other"] : words, report);
-        }).finally(() => decrypting.delete(job));
-    decrypting.set(job, work);
-    return work;
+    const use = { ...source, host, purpose: "restore", report } as const;
+    return decrypting.getOrInsertComputed(job, () =>
+        decryptOn(caller, use, fromOther ? [id, "other"] : [id]).finally(() => decrypting.delete(job)),
+    );
 }
 
 /** Describes the database that a restore has set aside on a member's host; all 0 if there is none. `modified` is a Unix time. */

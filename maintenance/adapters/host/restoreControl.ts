@@ -33,8 +33,7 @@ import { openHostScripts, type HostScripts } from "./hostScripts";
 import { serverChanges } from "./serverChanges";
 import { byNode, lockText, parseLock, parseNewer, parseRestored, parseStoredState } from "./restoreOutput";
 import { SnapshotCaller, type SnapshotCallerOptions } from "./snapshotCaller";
-import { withSnapshotOn } from "./snapshotFile";
-import { openingKey } from "./snapshotProgram";
+import { decryptOn } from "./snapshotProgram";
 import { startEtcd } from "./startEtcd";
 
 const SHORT = Duration.seconds(30);
@@ -117,7 +116,7 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
                 await run(host, renderHostScript(renderInventoryRecord(inventory)), "storing the inventory", LONG);
             return parseRestored(stdout);
         },
-        restoreNodes: (host, id, unknown, report) => restoreNodes({ run, inventory, report }, host, id, unknown),
+        restoreNodes: (host, id, unknown, report) => restoreNodes(hosts.scripts, inventory, host, id, unknown, report),
         async waitForLeaders(host) {
             const what = "waiting for the scheduler and the controller manager";
             return (await run(host, waitForLeadersScript(at(host)), what, LONG)).match(/\S+/g) ?? [];
@@ -126,18 +125,14 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
     };
 }
 
-interface NodeAccess {
-    readonly run: HostScripts["run"];
-    readonly inventory: ClusterInventory;
-    readonly report: Report;
-}
-
 /** A node's host that fails is reported, and does not stop the restore. */
 async function restoreNodes(
-    { run, inventory, report }: NodeAccess,
+    { run }: HostScripts,
+    inventory: ClusterInventory,
     host: string,
     id: string,
     unknown: readonly string[],
+    report: Report,
 ): Promise<void> {
     for (const name of inventory.outOfService ?? [])
         report(`${name} is out of service; skipped. When it is back, ${remediesFor(inventory).resyncNode}`);
@@ -183,27 +178,13 @@ async function makeData(
     caller: SnapshotCaller,
     inventory: ClusterInventory,
     host: string,
-    { id, snapshot, place, identities, token, fromOther, absent }: RestoreSource,
+    source: RestoreSource,
     report: Report,
 ): Promise<void> {
-    const output = await withSnapshotOn(
-        caller,
-        { host, place, snapshot, purpose: "restore", report },
-        async (store) => {
-            const key = await openingKey(caller, { host, store }, snapshot, identities);
-            const opened = ["prepare", store, snapshot.name, String(snapshot.database.totalSize), ...key];
-            const bump = String(revisionBump(id, snapshot.database.revision));
-            const words = [
-                ...opened,
-                id,
-                token,
-                initialCluster(inventory, absent),
-                bump,
-                ...(fromOther ? ["other"] : []),
-            ];
-            return caller.watch(host, words, report);
-        },
-    );
+    const { id, snapshot, token, fromOther, absent } = source;
+    const bump = String(revisionBump(id, snapshot.database.revision));
+    const words = [id, token, initialCluster(inventory, absent), bump, ...(fromOther ? ["other"] : [])];
+    const output = await decryptOn(caller, { ...source, host, purpose: "restore", report }, words);
     const found = /^sha256 (\S+)$/m.exec(output)?.[1];
     if (found === undefined || found === snapshot.databaseSha256) return;
     throw new RemoteError(

@@ -79,7 +79,8 @@ function readPart(file: string, { offset, bytes }: FilePart): Promise<Buffer> {
     return buffer(createReadStream(file, { start: offset, end: offset + bytes - 1 }));
 }
 
-interface Use {
+/** A snapshot, and who reads it for what. */
+export interface SnapshotUse {
     /** The control plane that reads the snapshot. */
     readonly host: string;
     readonly place: SnapshotPlace;
@@ -95,7 +96,7 @@ interface Use {
  */
 export async function withSnapshotOn<T>(
     caller: SnapshotCaller,
-    { host, place, snapshot, purpose, report }: Use,
+    { host, place, snapshot, purpose, report }: SnapshotUse,
     work: (store: string) => Promise<T>,
 ): Promise<T> {
     if (place.file === undefined && (caller.hasStores || place.host === host)) return work(place.store);

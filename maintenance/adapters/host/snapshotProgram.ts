@@ -15,7 +15,7 @@ import {
 } from "../../ports/snapshots";
 import { execOk, type Remote, RemoteError, type RemoteHost, tail, UnreachableError } from "../ssh/remote";
 import { LONG, SnapshotCaller, type SnapshotCallerOptions } from "./snapshotCaller";
-import { withSnapshotOn } from "./snapshotFile";
+import { type SnapshotUse, withSnapshotOn } from "./snapshotFile";
 import { headerFor } from "./snapshotHeader";
 import { parseRetentionDecisions, parseOpened, parseStores } from "./snapshotOutput";
 
@@ -79,13 +79,8 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
             await caller.query(host, ["prune", store], LONG);
         },
         async open(place, snapshot, { identities, deep }, report) {
-            const { host } = place;
-            const use = { host, place, snapshot, purpose: "verify", report } as const;
-            const output = await withSnapshotOn(caller, use, async (store) => {
-                const key = await openingKey(caller, { host, store }, snapshot, identities);
-                const words = ["inspected", store, snapshot.name, String(snapshot.database.totalSize), ...key];
-                return caller.watch(host, [...words, ...(deep ? ["deep"] : [])], report);
-            });
+            const use = { host: place.host, place, snapshot, identities, purpose: "verify", report } as const;
+            const output = await decryptOn(caller, use, deep ? ["deep"] : []);
             if (!distributionOf(options.inventory).snapshots.areInstalled) {
                 const taken = Buffer.from(/^encryption (\S*)$/m.exec(output)?.[1] ?? "", "base64").toString();
                 const problems = await encryptionProblems(remote, options.inventory, taken);
@@ -102,10 +97,28 @@ export function openSnapshots(remote: Remote, options: SnapshotCallerOptions): S
 }
 
 /**
+ * Decrypts a snapshot on a control plane, and returns the output of the script's `inspected` or `prepare`.
+ * @param more the subcommand's arguments after the key
+ */
+export function decryptOn(
+    caller: SnapshotCaller,
+    use: SnapshotUse & { readonly identities: string },
+    more: readonly string[],
+): Promise<string> {
+    const { host, snapshot, identities, purpose, report } = use;
+    const verb = purpose === "verify" ? "inspected" : "prepare";
+    return withSnapshotOn(caller, use, async (store) => {
+        const key = await openingKey(caller, { host, store }, snapshot, identities);
+        const size = String(snapshot.database.totalSize);
+        return caller.watch(host, [verb, store, snapshot.name, size, ...key, ...more], report);
+    });
+}
+
+/**
  * Arguments for the snapshot script that let a host decrypt this one snapshot, and no other file.
  * @param identities secret keys, in the format of `age-keygen`
  */
-export async function openingKey(
+async function openingKey(
     caller: SnapshotCaller,
     { host, store }: Pick<SnapshotPlace, "host" | "store">,
     { name, recipients }: SnapshotManifest,
