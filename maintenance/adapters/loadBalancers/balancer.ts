@@ -14,6 +14,8 @@ import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, type Remote } from "../ssh/remote";
 import { serverViews } from "./serverViews";
 
+const SHORT = Duration.seconds(10);
+
 /** The servers of one host in the backends of one purpose. */
 export type Servers = Pick<ServerView, "purpose" | "host">;
 
@@ -78,6 +80,6 @@ export interface EndpointContext {
 }
 
 /** Runs a short script on a host. */
-export function runOn({ remote, inventory }: EndpointContext, host: string, script: string, what: string) {
-    return execOk(remote, inventoryHost(inventory, host), script, { timeout: Duration.seconds(10), what });
+export function runOn(context: EndpointContext, host: string, script: string, what: string, timeout = SHORT) {
+    return execOk(context.remote, inventoryHost(context.inventory, host), script, { timeout, what });
 }

@@ -10,7 +10,7 @@ import {
     unservedScript,
 } from "../../../../steps/virtualAddress/addressScripts";
 import { inventoryHost } from "../../ssh/inventoryHost";
-import { execOk, unlessUnreachable } from "../../ssh/remote";
+import { unlessUnreachable } from "../../ssh/remote";
 import { type EndpointContext, runOn } from "../balancer";
 import { API_SECONDS, LAST_REQUESTS_SECONDS } from "../forwarding";
 import type { Vip } from "../vip";
@@ -50,10 +50,9 @@ export function openManagedKeepalived(context: EndpointContext): Vip {
 }
 
 /** An unreachable load balancer keeps advertising to the removed host, which is harmless. */
-async function forgetPeer({ remote, inventory }: EndpointContext, host: string, peer: string): Promise<void> {
-    const script = renderHostScript(renderForgetPeer(peer), { cluster: inventory.clusterName, host });
-    const options = { timeout: FORGET, what: `forgetting ${peer}` };
-    await execOk(remote, inventoryHost(inventory, host), script, options).catch(unlessUnreachable);
+async function forgetPeer(context: EndpointContext, host: string, peer: string): Promise<void> {
+    const script = renderHostScript(renderForgetPeer(peer), { cluster: context.inventory.clusterName, host });
+    await runOn(context, host, script, `forgetting ${peer}`, FORGET).catch(unlessUnreachable);
 }
 
 function movingAddress({ endpoint, loadBalancers }: ClusterInventory): MovingAddress {

@@ -1,7 +1,7 @@
 import { Duration } from "../../../../model/duration";
 import type { Report } from "../../../ports/report";
 import { errorLine, RefusedError } from "../../../base/errors";
-import { DeadlineError, until } from "../../../base/until";
+import { untilOrLast } from "../../../base/until";
 import type { EndpointContext } from "../balancer";
 
 /**
@@ -33,27 +33,22 @@ export async function findSuccessor(
     const { address } = inventory.endpoint;
     const others = inventory.loadBalancers.map(({ host }) => host).filter((host) => !leaving.includes(host));
     if (others.length === 0) throw refused(address, leaving, ["there is no other load balancer"]);
-    let reasons: readonly string[] = [];
-    try {
-        return await until({
-            what: "another load balancer that can take the VIP",
-            deadline: DEADLINE,
-            clock,
-            observe: async () => {
-                const blockers = (
-                    await Promise.all(others.map(async (host) => checks.blockers?.(host).catch(errorLine) ?? []))
-                ).flat();
-                reasons = blockers.length > 0 ? blockers : await whyUnfit(checks, owner, others);
-                return others[reasons.indexOf("")] ?? "";
-            },
-            satisfied: (name) => name !== "",
-            describe: () => reasons.join("; "),
-            report,
-        });
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-        throw refused(address, leaving, reasons);
-    }
+    const reasons = await untilOrLast({
+        deadline: DEADLINE,
+        clock,
+        observe: async () => {
+            const blockers = (
+                await Promise.all(others.map(async (host) => checks.blockers?.(host).catch(errorLine) ?? []))
+            ).flat();
+            return blockers.length > 0 ? blockers : whyUnfit(checks, owner, others);
+        },
+        satisfied: (found) => found.includes(""),
+        describe: (found) => found.join("; "),
+        report,
+    });
+    const successor = others[reasons.indexOf("")];
+    if (successor === undefined) throw refused(address, leaving, reasons);
+    return successor;
 }
 
 /** For each other load balancer, why it cannot take the VIP; empty if it can. */

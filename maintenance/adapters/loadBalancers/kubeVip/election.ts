@@ -2,12 +2,10 @@ import type { V1Lease } from "@kubernetes/client-node";
 import { Duration } from "../../../../model/duration";
 import { restartKubeVipScript, stopKubeVipScript } from "../../../../steps/kubeVip/kubeVipScripts";
 import { listPages } from "../../kubernetes/client/freshReads";
-import { inventoryHost } from "../../ssh/inventoryHost";
-import { execOk } from "../../ssh/remote";
 import { errorLine } from "../../../base/errors";
 import { until } from "../../../base/until";
 import type { Report } from "../../../ports/report";
-import type { EndpointContext } from "../balancer";
+import { type EndpointContext, runOn } from "../balancer";
 import type { KubeVipProcess } from "./processes";
 
 /** A released Lease is taken within a few retry periods, however long it would have lasted. */
@@ -53,14 +51,14 @@ function electionSeconds({ leaseSeconds }: KubeVipProcess): number {
 }
 
 /** Stops kubelet and kube-vip until {@link restartKubeVip} or the host's timer. @param address stays on the host meanwhile */
-export function stopKubeVip(context: EndpointContext, process: KubeVipProcess, address?: string): Promise<void> {
+export async function stopKubeVip(context: EndpointContext, process: KubeVipProcess, address?: string): Promise<void> {
     const script = stopKubeVipScript(process.pid, electionSeconds(process), address);
-    return run(context, process.host, script, "stopping kube-vip");
+    await runOn(context, process.host, script, "stopping kube-vip", SCRIPT_TIMEOUT);
 }
 
 /** Harmless where kube-vip was not stopped. @param address is removed from the host first */
-export function restartKubeVip(context: EndpointContext, host: string, address?: string): Promise<void> {
-    return run(context, host, restartKubeVipScript(address), "starting kubelet");
+export async function restartKubeVip(context: EndpointContext, host: string, address?: string): Promise<void> {
+    await runOn(context, host, restartKubeVipScript(address), "starting kubelet", SCRIPT_TIMEOUT);
 }
 
 /** What an election must achieve. */
@@ -86,8 +84,4 @@ export async function awaitElection(
         satisfied: (missing) => missing.length === 0,
         describe: (missing) => missing.join("; "),
     });
-}
-
-async function run({ remote, inventory }: EndpointContext, host: string, script: string, what: string): Promise<void> {
-    await execOk(remote, inventoryHost(inventory, host), script, { timeout: SCRIPT_TIMEOUT, what });
 }

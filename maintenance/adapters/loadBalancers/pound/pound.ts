@@ -2,9 +2,8 @@ import { Duration } from "../../../../model/duration";
 import type { InventoryPound } from "../../../../model/inventory";
 import { poundServersScript } from "../../../../steps/loadBalancer/balancerQueries";
 import type { ServerAdminState } from "../../../ports/balancers";
-import { inventoryHost } from "../../ssh/inventoryHost";
-import { execOk, type Remote, RemoteError, type RemoteHost } from "../../ssh/remote";
-import type { Balancer, EndpointContext } from "../balancer";
+import { RemoteError } from "../../ssh/remote";
+import { type Balancer, type EndpointContext, runOn } from "../balancer";
 import { openHaproxy } from "../haproxy/haproxy";
 import { backendsOfPound, parsePound, type PoundServer } from "./poundOutput";
 
@@ -17,14 +16,19 @@ const TIMEOUT = Duration.seconds(5);
 export function openPound(context: EndpointContext, balancer: InventoryPound): Balancer {
     const backends = balancer.backends.filter((backend) => !backendsOfPound(balancer).includes(backend));
     const haproxy = openHaproxy(context, { ...balancer, backends });
-    const on = inventoryHost(context.inventory, balancer.host);
     // Pound lists only addresses. Look up the names of hosts that are out of service, which the load balancer's
     // backends omit.
     const named = (server: PoundServer): PoundServer => ({
         ...server,
         name: context.inventory.absentHosts?.find(({ address }) => address === server.address)?.name ?? server.name,
     });
-    const query: Query = async (commands) => (await poundServers(context.remote, on, balancer, commands)).map(named);
+    const query: Query = async (commands = []) => {
+        const servers = backendsOfPound(balancer).flatMap((backend) => backend.servers);
+        if (servers.length === 0) return [];
+        const script = poundServersScript(balancer.controlSocket, servers, commands);
+        const what = `Pound "${commands.join("; ") || "list"}"`;
+        return parsePound(await runOn(context, balancer.host, script, what, TIMEOUT), balancer).map(named);
+    };
     return {
         ...haproxy,
         declared: balancer,
@@ -36,6 +40,7 @@ export function openPound(context: EndpointContext, balancer: InventoryPound): B
     };
 }
 
+/** Runs `poundctl` commands, then lists Pound's servers. @param commands such as `disable /web/web/0` */
 type Query = (commands?: readonly string[]) => Promise<PoundServer[]>;
 
 /** Looks up the paths of the host's servers, sets their state, and then verifies that the right servers changed. */
@@ -61,18 +66,4 @@ async function setServers(
         balancer.host,
         `Pound shows ${found} after ${host} was set to ${state}; check whether another client changes them, or whether Pound was restarted`,
     );
-}
-
-/** Runs `poundctl` commands, then lists Pound's servers. @param commands such as `disable /web/web/0` */
-async function poundServers(
-    remote: Remote,
-    host: RemoteHost,
-    balancer: InventoryPound,
-    commands: readonly string[] = [],
-): Promise<PoundServer[]> {
-    const servers = backendsOfPound(balancer).flatMap((backend) => backend.servers);
-    if (servers.length === 0) return [];
-    const script = poundServersScript(balancer.controlSocket, servers, commands);
-    const what = `Pound "${commands.join("; ") || "list"}"`;
-    return parsePound(await execOk(remote, host, script, { timeout: TIMEOUT, what }), balancer);
 }
