@@ -7,7 +7,7 @@ import { until } from "../../base/until";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { EtcdViews, hostOfMember } from "./etcdViews";
 import type { Etcd } from "./etcdctl";
-import { transferLeadershipFrom } from "./leadership";
+import { type EtcdContext, transferLeadershipFrom } from "./leadership";
 
 /** The other members commit a removal immediately. */
 const REMOVAL_DEADLINE = Duration.seconds(10);
@@ -29,23 +29,17 @@ export function openEtcdControl(etcd: Etcd, inventory: ClusterInventory, clock: 
             const removed = members.find((member) => hostOfMember(inventory, member) === host);
             if (removed === undefined) return clearOrphanedAlarms(etcd, views, host);
             if (on.name === host) throw new Error(`no etcd member is reachable except the one on ${host}`);
-            await removeById({ etcd, views, clock }, removed.id, host);
+            await removeById({ etcd, inventory, clock }, removed.id, host);
         },
     };
-}
-
-/** The dependencies of {@link removeById}. */
-export interface RemovalContext {
-    readonly etcd: Etcd;
-    readonly views: EtcdViews;
-    readonly clock: Clock;
 }
 
 /**
  * Removes a member, and verifies the removal with a linearizable read.
  * @param host the member's host; empty if it is not in the inventory
  */
-export async function removeById({ etcd, views, clock }: RemovalContext, id: string, host: string): Promise<void> {
+export async function removeById({ etcd, inventory, clock }: EtcdContext, id: string, host: string): Promise<void> {
+    const views = new EtcdViews(etcd, inventory);
     const { on } = await views.list(host);
     await etcd.removeMember(on, id);
     await until({

@@ -40,15 +40,15 @@ function successorsOf(responses: readonly MemberStatus[]): readonly MemberStatus
     return others.toSorted((a, b) => b.raftIndex - a.raftIndex);
 }
 
-/** The dependencies of a leadership transfer. */
-export interface LeadershipContext {
+/** The dependencies of a leadership transfer or a member's removal. */
+export interface EtcdContext {
     readonly etcd: Etcd;
     readonly inventory: ClusterInventory;
     readonly clock: Clock;
 }
 
 /** Transfers leadership away from this host's member, if it is the leader. Waits for a running election first. */
-export async function transferLeadershipFrom(host: string, context: LeadershipContext): Promise<void> {
+export async function transferLeadershipFrom(host: string, context: EtcdContext): Promise<void> {
     const waitForLeader = (what: string, satisfied: (leader?: string) => boolean, why = "") =>
         until({
             what: `an etcd leader${what}`,
@@ -72,7 +72,7 @@ export async function transferLeadershipFrom(host: string, context: LeadershipCo
  * @throws RemoteError if the member is unreachable
  * @throws DeadlineError if it does not become the leader
  */
-export async function transferLeadershipTo(host: string, context: LeadershipContext): Promise<void> {
+export async function transferLeadershipTo(host: string, context: EtcdContext): Promise<void> {
     const { etcd, inventory, clock } = context;
     const on = inventoryMembers(inventory).find(({ name }) => name === host);
     if (on === undefined) throw new Error(`${host} has no etcd member in the inventory`);
@@ -92,7 +92,7 @@ export async function transferLeadershipTo(host: string, context: LeadershipCont
 /**
  * The leader's host according to any member, because the leader itself may be unreachable. Undefined if there is none.
  */
-async function findLeader({ etcd, inventory }: LeadershipContext) {
+async function findLeader({ etcd, inventory }: EtcdContext) {
     const responses = await memberStatuses(etcd, inventory);
     const status = responses.find(({ leaderId }) => leaderId !== undefined);
     const leaderStatus = responses.find(({ id }) => id === status?.leaderId);
@@ -106,7 +106,7 @@ async function findLeader({ etcd, inventory }: LeadershipContext) {
  * Asks the leader to transfer leadership to this member. Returns any error instead of throwing it: a leader with a slow
  * disk may complete the transfer and still respond too late.
  */
-async function requestTransfer(to: MemberStatus, { etcd, inventory }: LeadershipContext): Promise<string> {
+async function requestTransfer(to: MemberStatus, { etcd, inventory }: EtcdContext): Promise<string> {
     const members = await etcd.members(to.on, { consistent: false });
     const clientUrls = members.find(({ id }) => id === to.leaderId)?.clientUrls ?? [];
     const writers = inventoryHosts(inventory, "control-plane");

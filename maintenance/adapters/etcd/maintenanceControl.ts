@@ -4,7 +4,7 @@ import type { ClusterInventory } from "../../../model/inventory";
 import { FILL_DEADLINE, showFillScript } from "../../../steps/etcd/etcdScripts";
 import { etcdctlScript } from "../../../steps/etcd/etcdctlCommand";
 import { DEFRAGMENT_DEADLINE, defragmentScript } from "../../../steps/members/defragmentScript";
-import type { EtcdMaintenance, KindSize, MemberDatabase } from "../../ports/etcdMaintenance";
+import type { EtcdMaintenance, KindSize } from "../../ports/etcdMaintenance";
 import { runDetached } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, tail, type ExecResult, type Remote } from "../ssh/remote";
@@ -52,18 +52,17 @@ export function openEtcdMaintenance(remote: Remote, inventory: ClusterInventory)
         return time === undefined ? undefined : { revision: stored.mod_revision, time };
     };
     const etcd = openEtcd(remote);
-    const database = async (host: string): Promise<MemberDatabase> => {
-        const status = await etcd.status(inventoryHost(inventory, host), { withQuota: true });
-        return {
-            revision: status.revision,
-            bytes: status.databaseBytes,
-            bytesInUse: status.databaseBytesInUse,
-            quotaBytes: status.databaseQuotaBytes,
-        };
-    };
 
     return {
-        database,
+        async database(host) {
+            const status = await etcd.status(inventoryHost(inventory, host), { withQuota: true });
+            return {
+                revision: status.revision,
+                bytes: status.databaseBytes,
+                bytesInUse: status.databaseBytesInUse,
+                quotaBytes: status.databaseQuotaBytes,
+            };
+        },
         async hash(host, revision) {
             const command = `endpoint hashkv --rev=${revision} -w json`;
             const result = await exec(host, command, LONG);

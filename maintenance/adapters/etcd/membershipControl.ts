@@ -27,7 +27,7 @@ export function openMembership(
     return {
         leadership: async () => leadershipOf(await memberStatuses(etcd, inventory)),
         moveLeaderTo: (host) => transferLeadershipTo(host, { etcd, inventory, clock }),
-        remove: ({ id, host }) => removeById({ etcd, views, clock }, id, host),
+        remove: ({ id, host }) => removeById({ etcd, inventory, clock }, id, host),
         async expect(host) {
             const declared = inventory.etcd.members.find((member) => member.host === host);
             if (declared === undefined) throw new Error(`${host} has no etcd member in the inventory`);

@@ -1,10 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
-import {
-    API_SERVER_STOP_DEADLINE,
-    STOP_API_SERVER_UNIT,
-    stopApiServerScript,
-} from "../../../steps/apiServer/apiServerScripts";
+import { stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
 import { keepingNodeReady } from "../../../steps/kubelet/nodeLeaseScripts";
 import {
     writeOwnObjectsScript,
@@ -17,6 +13,7 @@ import {
     WAIT_FOR_TOKENS,
 } from "../../../steps/restore/otherClusterScripts";
 import type { AdoptionChanges } from "../../ports/restore";
+import { STOP } from "./apiServerStop";
 import type { HostScripts } from "./hostScripts";
 
 /** Long enough to copy a large cluster's own objects. */
@@ -59,16 +56,8 @@ export function adoptionControl({ run, change }: HostScripts, inventory: Cluster
             return empty.match(/\S+/g) ?? [];
         },
         async stopServer(host, report) {
-            await change(
-                host,
-                {
-                    unit: STOP_API_SERVER_UNIT,
-                    script: keepingNodeReady(inventory, host, stopApiServerScript([])),
-                    what: "stopping the API server",
-                    deadline: API_SERVER_STOP_DEADLINE,
-                },
-                report,
-            );
+            const script = keepingNodeReady(inventory, host, stopApiServerScript([]));
+            await change(host, { ...STOP, script }, report);
         },
         async removeKeys(host) {
             await run(host, FORGET_KEYS, "removing the other cluster's encryption keys");

@@ -17,7 +17,8 @@ import { runDetached } from "../ssh/detachedStep";
 import type { Remote } from "../ssh/remote";
 import { readApiRoute } from "./apiRoute";
 
-const STEP = { unit: STOP_API_SERVER_UNIT, what: "stopping the API server", deadline: API_SERVER_STOP_DEADLINE };
+/** The detached step that stops an API server, apart from its script. */
+export const STOP = { unit: STOP_API_SERVER_UNIT, what: "stopping the API server", deadline: API_SERVER_STOP_DEADLINE };
 
 /**
  * Stops one API server while the others keep serving.
@@ -39,7 +40,7 @@ export async function stopApiServer(
     const restore = preparedBy === undefined ? undefined : rollBackScript(preparedBy, []);
     const isWatched = !acceptDowntime && (await mustFailOver(remote, inventory, host));
     const script = isWatched ? watchedStopScript({ ...watch, isRequired: strict }, stop, restore) : stop;
-    const lines = (await runDetached(remote, host, { ...STEP, script }, { report })).split("\n");
+    const lines = (await runDetached(remote, host, { ...STOP, script }, { report })).split("\n");
     if (lines.includes(LEASE_NOT_RENEWED))
         warn?.(
             "its node Lease cannot be renewed with kubectl and /etc/kubernetes/admin.conf, so the node may become " +

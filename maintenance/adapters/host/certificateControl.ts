@@ -33,8 +33,7 @@ import type { ApiCaller } from "../kubernetes/client/apiCaller";
 import { parseKubeadmSettings, readKubeadmSettings } from "../kubernetes/kubeadmSettings";
 import { signKubeletRequest } from "../kubernetes/kubeletSigning";
 import type { DetachedStep } from "../ssh/detachedStep";
-import { inventoryHost } from "../ssh/inventoryHost";
-import { execOk, type Remote } from "../ssh/remote";
+import type { Remote } from "../ssh/remote";
 import { readCertificateFiles } from "./certificateFiles";
 import { openHostScripts } from "./hostScripts";
 
@@ -136,16 +135,13 @@ export function openCertificateControl(
  * them.
  */
 async function prepareBalancer(remote: Remote, inventory: ClusterInventory, name: string): Promise<void> {
-    const balancer = inventoryHost(inventory, name);
+    const { run } = openHostScripts(remote, inventory, BALANCER_TIMEOUT);
     const [signer] = inventoryHosts(inventory, "control-plane");
     if (signer === undefined) throw new Error(`no control plane in the inventory; expected one to sign for ${name}`);
     for (const certificate of BALANCER_CERTIFICATES) {
-        const what = (work: string) => ({
-            timeout: BALANCER_TIMEOUT,
-            what: `${work} the certificate ${certificate.name}`,
-        });
-        const request = await execOk(remote, balancer, balancerRequestScript(certificate), what("requesting"));
-        const signed = await execOk(remote, signer, signForBalancerScript(certificate, request), what("signing"));
-        await execOk(remote, balancer, keepForBalancerScript(certificate, signed), what("keeping"));
+        const what = `the certificate ${certificate.name}`;
+        const request = await run(name, balancerRequestScript(certificate), `requesting ${what}`);
+        const signed = await run(signer.name, signForBalancerScript(certificate, request), `signing ${what}`);
+        await run(name, keepForBalancerScript(certificate, signed), `keeping ${what}`);
     }
 }

@@ -1,23 +1,18 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
-import {
-    API_SERVER_STOP_DEADLINE,
-    STOP_API_SERVER_UNIT,
-    STOP_KUBELET,
-    stopApiServerScript,
-} from "../../../steps/apiServer/apiServerScripts";
+import { STOP_KUBELET, stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
 import { FORCE_POWER_OFF, resumeScript } from "../../../steps/power/shutdownScripts";
 import { bootIdScript, rebootScript } from "../../../steps/reboot/rebootScripts";
 import { unlessLockLost } from "../../base/errors";
 import { RebootInhibitedError } from "../../ports/hosts";
 import type { Machines } from "../../ports/wholeCluster";
 import { unreadyApiServer } from "../host/apiServerOnHost";
+import { STOP } from "../host/apiServerStop";
 import { openHostScripts } from "../host/hostScripts";
 import type { Remote } from "../ssh/remote";
 import { fenceAgents } from "./powerControl";
 
 const SHORT = Duration.seconds(10);
-const STOP = { unit: STOP_API_SERVER_UNIT, what: "stopping the API server", deadline: API_SERVER_STOP_DEADLINE };
 
 /** Hosts over SSH, and their fence agents. */
 export function openMachines(remote: Remote, inventory: ClusterInventory): Machines {

@@ -23,7 +23,8 @@ const TIMEOUT = Duration.seconds(30);
 const ANY_PORT = 1;
 
 /** A pod to probe. `address` is IPv4 if it has one. */
-interface PodTarget extends NetworkTarget {
+interface Target extends NetworkTarget {
+    readonly node: string;
     /** The other address of a dual-stack pod. */
     readonly ipv6?: string;
 }
@@ -33,8 +34,6 @@ interface FamilyProbes extends HostProbes {
     /** Prefixes the keys of its failures, which journals store; empty for IPv4. */
     readonly key: string;
 }
-
-type Target = PodTarget & { readonly node: string };
 
 /**
  * Probes pods on other nodes and the DNS Service, in each address family, first from the host and then from a pod on it (TRAPS 63, 64).
@@ -198,7 +197,7 @@ function addressesOf({ status }: V1Pod): Partial<Record<"address" | "ipv6", stri
 }
 
 /** The probes of each family in which there is a target. @param resolvers the addresses of the DNS Service */
-function probesByFamily(pods: readonly PodTarget[], resolvers: readonly string[], domain: string): FamilyProbes[] {
+function probesByFamily(pods: readonly Target[], resolvers: readonly string[], domain: string): FamilyProbes[] {
     const all = pods.flatMap((pod) => (pod.ipv6 === undefined ? [pod] : [pod, { ...pod, address: pod.ipv6 }]));
     return ["IPv4", "IPv6"].flatMap((family) => {
         const own = all.filter(({ address }) => familyOf(address) === family);
