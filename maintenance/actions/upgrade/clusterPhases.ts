@@ -1,6 +1,6 @@
 import { inventoryHosts, type InventoryHost } from "../../../model/inventory";
 import { type Addon, addonImage, ADDONS, isOwnAddon } from "../../../steps/release/releaseScripts";
-import { errorLine, LockLostError, RollbackError } from "../../base/errors";
+import { RollbackError, unlessLockLost } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import { DeadlineError, until } from "../../base/until";
 import { remediesFor } from "../../ports/distributions/distribution";
@@ -26,10 +26,8 @@ export const takeSnapshot: Phase<Scope> = {
     purpose: "check",
     title: () => "take an etcd snapshot, and verify its stored copies",
     async run({ ports, progress, runId }) {
-        const report = (line: string): void => progress.report(line);
-        report(
-            `the snapshot is ${await ports.releases.snapshot(`before upgrade ${runId}`, report, (line) => progress.warn(line))}`,
-        );
+        const snapshot = await ports.releases.snapshot(`before upgrade ${runId}`, progress.report, progress.warn);
+        progress.report(`the snapshot is ${snapshot}`);
     },
 };
 
@@ -44,7 +42,7 @@ export const configureCluster: Phase<Scope> = {
     run: (scope) =>
         scope.ports.addons.configureCluster(
             controlPlane(scope).name,
-            (line) => scope.progress.report(line),
+            scope.progress.report,
             targetRelease(scope.settings).kubernetes,
         ),
 };
@@ -128,10 +126,7 @@ async function setImage(scope: HostScope<UpgradeContext>, addon: Addon, image: s
             deadline: settings.deadlines.ready,
             clock: ports.clock,
             observe: () =>
-                ports.addons.rollout(host.name, addon).catch((error: unknown) => {
-                    if (error instanceof LockLostError) throw error;
-                    return new Error(errorLine(error));
-                }),
+                ports.addons.rollout(host.name, addon).catch((error: unknown) => new Error(unlessLockLost(error))),
             satisfied: (found) => typeof found === "string" && !seen.has(found),
             describe: String,
             report: (line) => progress.report(line),

@@ -4,10 +4,9 @@ import { minorDistance } from "../../../model/release";
 import type { KubeletChange } from "../../../steps/kubelet/stagedSettings";
 import { bypassesLocalBalancer, type ReleaseChange, type Service } from "../../../steps/release/releaseScripts";
 import { RemoteError } from "../../adapters/ssh/remote";
-import { errorLine, LockLostError, RefusedError, RollbackError } from "../../base/errors";
+import { errorLine, RefusedError, RollbackError, unlessLockLost } from "../../base/errors";
 import type { Failures, Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
-import type { Report } from "../../ports/report";
 import { distributionOf } from "../../ports/distributions/distribution";
 import { releaseAddress } from "../../phases/address/moveAddresses";
 import { stopApiServer } from "../../phases/apiServer/stopApiServer";
@@ -42,10 +41,6 @@ const UNCORDONED = "uncordoned";
 type Restart = "reboot" | "services" | "services restarted";
 
 const workOf = ({ settings, host }: Scope): HostWork => settings.upgrade.hosts[host.name] as HostWork;
-const reportTo =
-    ({ progress }: Scope): Report =>
-    (line) =>
-        progress.report(line);
 const changesRelease = (scope: Scope): boolean => workOf(scope).from !== undefined;
 const hasKubeletFields = (scope: Scope): boolean => workOf(scope).kubeletFields !== undefined;
 const restartOf = ({ notes }: Scope): Restart | undefined => notes.read(RESTART) as Restart | undefined;
@@ -224,10 +219,7 @@ export const installPackages: Phase<Scope> = {
  * its API server may be back in rotation.
  */
 async function withdrawForRollback(scope: Scope, restarts: readonly Service[]): Promise<void> {
-    const warn = (error: unknown): void => {
-        if (error instanceof LockLostError) throw error;
-        scope.progress.warn(`${errorLine(error)}; rolling back anyway`);
-    };
+    const warn = (error: unknown): void => scope.progress.warn(`${unlessLockLost(error)}; rolling back anyway`);
     if (restarts.includes("etcd")) await ensureNotLeader(scope).catch(warn);
     if (restarts.includes("control-plane") && withdrawApi.shouldRun?.(scope)) await withdrawApi.run(scope).catch(warn);
 }
@@ -273,9 +265,7 @@ export const activateRelease: Phase<Scope> = {
         const { host, ports, notes } = scope;
         if (workOf(scope).isIrreversible && notes.read(BOOT_BEFORE) === undefined)
             await notes.write(BOOT_BEFORE, await ports.hosts.bootId(host.name));
-        await scope.ports.releases
-            .activate(scope.host.name, changeOf(scope), scope.progress)
-            .catch(rethrowAsReleaseFailure(scope));
+        await ports.releases.activate(host.name, changeOf(scope), scope.progress).catch(rethrowAsReleaseFailure(scope));
     },
     async undo(scope) {
         const { host, ports, runId } = scope;
@@ -303,7 +293,7 @@ export const restartHost: Phase<Scope> = {
         return restartOf(scope) !== "services restarted";
     },
     async run(scope) {
-        const { host, ports, notes } = scope;
+        const { host, ports, notes, progress } = scope;
         if (restartOf(scope) === undefined)
             await notes.write(RESTART, (await isToReboot(scope)) ? "reboot" : "services");
         if (restartOf(scope) === "reboot") return rebootHost.run(scope);
@@ -318,7 +308,7 @@ export const restartHost: Phase<Scope> = {
                 if (withdrawsPods) await requireQuorumWithout(scope);
             }
             if (restarts.length === 0) return;
-            await ports.releases.restart(host.name, restarts, reportTo(scope)).catch(rethrowAsReleaseFailure(scope));
+            await ports.releases.restart(host.name, restarts, progress.report).catch(rethrowAsReleaseFailure(scope));
         };
         await (withdrawsPods ? withoutStaticEndpoints(scope, restart) : restart());
         // Without a reboot, the stopped VIP daemon must be started here. If its VIP needs the API server, that happens
@@ -390,7 +380,9 @@ export const useLocalBalancer: Phase<Scope> = {
     title: ({ host }) => `reconnect the kubelet of ${host.name} to its node-local load balancer`,
     shouldRun: (scope) => changesRelease(scope) && bypassesLocalBalancer(scope.inventory, scope.host, changeOf(scope)),
     run: (scope) =>
-        scope.ports.releases.useLocalBalancer(scope.host.name, reportTo(scope)).catch(rethrowAsReleaseFailure(scope)),
+        scope.ports.releases
+            .useLocalBalancer(scope.host.name, scope.progress.report)
+            .catch(rethrowAsReleaseFailure(scope)),
 };
 
 /**

@@ -57,12 +57,11 @@ export const stageRelease: Phase<Scope> = {
     run: (scope) =>
         onStagedHosts(scope, async (host, { packages, images }) => {
             const { ports, settings, progress } = scope;
-            const report = (line: string): void => progress.report(line);
-            if (images.length > 0) await ports.kubeadm.pull(host, images, report);
+            if (images.length > 0) await ports.kubeadm.pull(host, images, progress.report);
             if (!packages) return;
             // Delete an earlier run's downloads, or a rollback would install the packages that the host had back then.
             await ports.kubernetesPackages.clean(host, "all");
-            await ports.kubernetesPackages.download(host, `v${targetRelease(settings).kubernetes}`, report);
+            await ports.kubernetesPackages.download(host, `v${targetRelease(settings).kubernetes}`, progress.report);
         }),
 };
 

@@ -133,20 +133,14 @@ async function queryPackages(
     report: Report,
 ): Promise<HostFacts> {
     const { packages, reboot, selected } = choices;
-    const isSelected = selected.includes(host.name);
-    const {
-        names: updates,
-        problems: updateProblems,
-        warnings: updateWarnings,
-    } = isSelected && packages
-        ? await ports.packages.updates(host.name, packages, report)
-        : { names: [], problems: [], warnings: [] };
+    if (!selected.includes(host.name)) return { host, updates: [], needsReboot: false };
+    const listed = packages && (await ports.packages.updates(host.name, packages, report));
+    const { names: updates = [], problems: updateProblems = [], warnings: updateWarnings = [] } = listed ?? {};
     const needsReboot =
-        isSelected &&
-        (reboot === "required" ? (await ports.hosts.rebootRequired(host.name)) === true : reboot === "always");
-    const packageState = isSelected ? await ports.hosts.packageState(host.name) : undefined;
+        reboot === "required" ? (await ports.hosts.rebootRequired(host.name)) === true : reboot === "always";
+    const packageState = await ports.hosts.packageState(host.name);
     const facts = { host, updates, updateProblems, updateWarnings, needsReboot, packageState };
-    if (!isSelected || reboot === "never" || !isOwnMachine(await ports.hosts.bootId(host.name))) return facts;
+    if (reboot === "never" || !isOwnMachine(await ports.hosts.bootId(host.name))) return facts;
     const omitted = needsReboot || updates.length > 0 ? [`it is not rebooted: ${ownMachineAdvice(host.name)}`] : [];
     return { ...facts, needsReboot: false, reboot: "never", updateWarnings: [...updateWarnings, ...omitted] };
 }
