@@ -7,6 +7,7 @@ import { canReplace } from "../../checks/disruption/drainedPeers";
 import { drainedText } from "../../ports/drains";
 import { queryEach } from "../../base/concurrently";
 import { lackOfQuorumWithout } from "../../phases/etcd/preflight";
+import type { HostContext } from "../../phases/hostScope";
 import { isOtherApiServerReady } from "../../phases/lastChecks";
 import type { PreflightCheck } from "../../rolling/preflight/check";
 import { signsOfHealth, signsOfLife, unreachableOthers, WITNESSES } from "./liveness";
@@ -48,11 +49,8 @@ function healthFindings(fence: PlannedFence): Finding[] {
         response && `${name} loses power although ${response}; see \`quorate doctor node ${name}\``,
         stoppedRun &&
             `run ${stoppedRun} has stopped at ${name}; check on its console that it is not booting or updating its firmware`,
-    ];
-    return findingsOf(
-        "warning",
-        warnings.filter((line) => line !== undefined),
-    );
+    ].filter((line) => line !== undefined);
+    return findingsOf("warning", warnings);
 }
 
 /** The last load balancer may still serve traffic although SSH fails. One that does not serve may be powered off. */
@@ -67,19 +65,21 @@ async function lastBalancerFindings(fence: PlannedFence): Promise<Finding[]> {
     return findingsOf("warning", [`${found}; if it still does, all its requests fail from now on`]);
 }
 
-/**
- * The services of which this host may run the last needed instance. They would stop if it is only unreachable, not
- * dead.
- */
+/** The services would stop if the host is only unreachable, not dead. */
 async function lastInstanceFindings(fence: PlannedFence): Promise<Finding[]> {
-    const { host, inventory, ports } = fence;
     if (!cutsPower(fence)) return [];
+    return (await lastInstances(fence)).map((found) => blocker(found, adviceIfDead(fence)));
+}
+
+/** Describes the services of which this host may run the last needed instance. */
+export async function lastInstances(context: HostContext): Promise<string[]> {
+    const { host, inventory, ports } = context;
     const found: string[] = [];
     if (hasMember(inventory, host.name) && lackOfQuorumWithout(await ports.etcd.view(), host.name) !== "")
         found.push(`etcd has no quorum without ${host.name}`);
-    if (host.role === "control-plane" && !(await isOtherApiServerReady(fence)))
+    if (host.role === "control-plane" && !(await isOtherApiServerReady(context)))
         found.push(`no API server but that of ${host.name} is ready`);
-    return found.map((each) => blocker(each, adviceIfDead(fence)));
+    return found;
 }
 
 /** Why a timer must leave the host to an operator. Nothing keeps it from returning a host that it has turned off. */
@@ -133,9 +133,6 @@ async function stayingPodWarnings({ host, ports, alive, tolerating }: PlannedFen
         tolerating.length > 0 && `pods that tolerate the taint and stay on ${host.name}: ${shortList(tolerating)}`,
         bound.length > 0 &&
             `pods that wait for ${host.name}, such as for a local volume: ${shortList([...new Set(bound)])}`,
-    ];
-    return findingsOf(
-        "warning",
-        lines.filter((line) => line !== false),
-    );
+    ].filter((line) => line !== false);
+    return findingsOf("warning", lines);
 }

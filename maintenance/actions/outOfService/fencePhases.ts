@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { isNode } from "../../../model/hosts";
 import { ageOf, readClock } from "../../base/clock";
-import { errorLine, LockLostError, RefusedError } from "../../base/errors";
+import { errorLine, RefusedError, unlessLockLost } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import { shortList } from "../../base/shortList";
 import { DeadlineError } from "../../base/until";
@@ -96,10 +96,8 @@ const withdrawDead: Phase<Scope> = {
     shouldRun: (scope) => !scope.settings.isInRun && (behindBalancers(scope) || apiBehindBalancers(scope)),
     async run(scope) {
         const { host, ports, progress } = scope;
-        const warn = (error: unknown): void => {
-            if (error instanceof LockLostError) throw error;
-            progress.warn(`it may get requests as soon as it boots: ${errorLine(error)}`);
-        };
+        const warn = (error: unknown): void =>
+            progress.warn(`it may get requests as soon as it boots: ${unlessLockLost(error)}`);
         if (behindBalancers(scope)) await ports.balancers.setIngress(host.name, "maint").catch(warn);
         if (apiBehindBalancers(scope)) await ports.balancers.setApi(host.name, "drain").catch(warn);
     },

@@ -1,5 +1,4 @@
 import { isNode } from "../../../model/hosts";
-import { hasMember } from "../../../model/inventory";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { RemoteError } from "../../adapters/ssh/remote";
 import { errorLine, RefusedError, unlessLockLost } from "../../base/errors";
@@ -14,18 +13,18 @@ import type { MaintenanceCluster } from "../../engine/session";
 import { handOverAddress, moveVip } from "../../phases/address/moveAddresses";
 import { startApiServer, stopApiServer } from "../../phases/apiServer/stopApiServer";
 import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
-import { lackOfQuorumWithout } from "../../phases/etcd/preflight";
 import { awaitNewBoot } from "../../phases/host/rebootHost";
 import type { HostContext, HostScope, RollingContext } from "../../phases/hostScope";
-import { isOtherApiServerReady } from "../../phases/lastChecks";
 import { cordon } from "../../phases/node/cordon";
 import { withdrawApi } from "../../phases/traffic/withdrawApi";
 import { withdrawIngress } from "../../phases/traffic/withdrawIngress";
 import { recordHungBoot } from "../../rolling/drainRecord";
-import { deadHostJob, type DeadHostRequest, withGuardedPorts } from "./deadHostJob";
+import { deadHostJob, type DeadHostRequest } from "./deadHostJob";
 import { lastKnownState } from "./fence";
+import { lastInstances } from "./fenceChecks";
 import { liveness } from "./liveness";
 import { readPower } from "./powerChecks";
+import { REPAIR_HOST } from "./repair";
 
 // The first half of `quorate repair` for a node whose kubelet has failed, and whose host responds over SSH but has no
 // usable BMC. The host is never known to be off, so its node gets no out-of-service taint, and no pod is deleted.
@@ -53,23 +52,20 @@ export async function sshReboot(
 
 /** @throws RefusedError if the host must not go down now */
 async function refuseObstacles(context: HostContext, bootId: string): Promise<void> {
-    const { host, inventory, ports } = context;
+    const { host, ports } = context;
     const { name } = host;
     const [nodes, { problems }] = await Promise.all([
         ports.nodes.list({ withRequests: false }),
         ports.hosts.rebootObstacles(name, true),
     ]);
     const reached = nodes.filter((node) => node.bootId === bootId).map((node) => node.name);
-    const lacksQuorum = hasMember(inventory, name) && lackOfQuorumWithout(await ports.etcd.view(), name) !== "";
-    const isLastServer = host.role === "control-plane" && !(await isOtherApiServerReady(context));
     const found = [
         ...problems,
         isOwnMachine(bootId) && `quorate runs on ${name}`,
         reached.length > 0 &&
             !reached.includes(name) &&
             `SSH reaches the node ${reached.join(", ")} instead of ${name}`,
-        lacksQuorum && `etcd has no quorum without ${name}`,
-        isLastServer && `no API server but that of ${name} is ready`,
+        ...(await lastInstances(context)),
     ].filter((each) => each !== false);
     if (found.length > 0) throw refusal(name, found);
 }
@@ -137,7 +133,7 @@ export function rebootHungJob(
     request: DeadHostRequest,
     io: Io,
 ): Job<RollingContext> {
-    const command = "quorate repair";
+    const { command } = REPAIR_HOST;
     const job = deadHostJob<RollingContext>(cluster, command, name, request, io, async (found) => {
         const { inventory } = found.serving;
         const ports = found.serving.ports(undefined, found.warn);
@@ -151,12 +147,9 @@ export function rebootHungJob(
         const settings = { ...found.settings, ...(await lastKnownState(context, alive, pods)), drain };
         const retry = `${name} stays out of service; run \`${command} ${name}\` again`;
         const action: Action = {
-            name: "repair",
-            noun: "repair",
-            command,
+            ...REPAIR_HOST,
             resumeCommand: `${command} ${name}`,
             sequences: { [host.role]: sequence(alive.bootId) },
-            equip: withGuardedPorts,
             summary: (outcome) => (outcome.kind === "finished" ? `${name} has rebooted` : `${outcome.why}; ${retry}`),
         };
         return {
