@@ -15,7 +15,7 @@ import type { NodeReadings } from "../../ports/nodes";
 import type { StoredRestoreState } from "../../ports/restore";
 import type { ReadStoredState } from "./hostState";
 import { ownership } from "./ownership";
-import { type ServingReadings, awaitServing } from "./servingControlPlanes";
+import { type Serving, type ServingReadings, awaitServing } from "./servingControlPlanes";
 
 /** Access to a cluster through its control planes. */
 export interface ChangedCluster {
@@ -31,7 +31,7 @@ export interface ChangedCluster {
 export interface ChangeReadings extends ServingReadings {
     /** Reads the files that restores have left on an etcd host or a control plane. */
     readonly restores: (host: LeavingHost) => Promise<StoredRestoreState>;
-    reach(serving: readonly [LeavingHost, ...LeavingHost[]]): Promise<ChangedCluster>;
+    reach(serving: Serving): Promise<ChangedCluster>;
 }
 
 /**
@@ -51,13 +51,12 @@ export async function admitChange(
     const refuse = () => refuseHostLock(hosts, async (host) => (await readings.restores(host)).claim);
     await refuse();
     const { isNew, serving } = await awaitServing(request, readings, { clock, progress }, (seen) => !seen.isNew);
-    const [first, ...others] = serving;
     if (isNew) return;
-    if (first === undefined) {
+    if (serving === undefined) {
         progress.warn("no API server can tell whether the cluster is under maintenance; `pulumi up` continues");
         return;
     }
-    const { lease, recorded, drains, virtualAddress } = await readings.reach([first, ...others]);
+    const { lease, recorded, drains, virtualAddress } = await readings.reach(serving);
     const holder = { clusterName: request.cluster.name, runId: CHANGE_RUN, isNew: true };
     const lock = new ClusterLock({ kind: "up", lease, refuseHostLock: refuse }, holder, { io, stop });
     await lock.hold(async () => {

@@ -1,6 +1,6 @@
 import { Duration } from "../../../model/duration";
 import { inService, inventoryBalancers, type ClusterInventory } from "../../../model/inventory";
-import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
+import type { HostLeaveRequest } from "../../../model/leaveRequest";
 import { memberOn } from "../../../steps/cluster/inventory";
 import { SHOW_RESTORES } from "../../../steps/restore/restoreScripts";
 import { unreadyApiServer } from "../../adapters/host/apiServerOnHost";
@@ -20,6 +20,7 @@ import { RefusedError } from "../../base/errors";
 import type { ChangeReadings, ChangedCluster } from "./admitChange";
 import type { ReadStoredState } from "./hostState";
 import type { DepartureReadings, ReachedCluster } from "./prepareDeparture";
+import type { Serving } from "./servingControlPlanes";
 
 const API_TIMEOUT = Duration.seconds(10);
 
@@ -40,7 +41,7 @@ export class LeavingCluster implements DepartureReadings {
 
     readonly whyUnready: DepartureReadings["whyUnready"] = (host) => unreadyApiServer(this.remote, host);
 
-    async reach(serving: readonly [LeavingHost, ...LeavingHost[]], isOurs: boolean): Promise<ReachedCluster> {
+    async reach(serving: Serving, isOurs: boolean): Promise<ReachedCluster> {
         const { host } = this.request;
         this.access?.close();
         const access = (this.access = await openAccessOverSsh(this.remote, serving));
@@ -119,7 +120,7 @@ export class ChangingCluster implements ChangeReadings {
             host.name,
         );
 
-    async reach(serving: readonly [LeavingHost, ...LeavingHost[]]): Promise<ChangedCluster> {
+    async reach(serving: Serving): Promise<ChangedCluster> {
         const access = (this.access = await openAccessOverSsh(this.remote, serving));
         const api = openApiCaller(access, access.forwards, API_TIMEOUT);
         return {

@@ -9,7 +9,7 @@ import type { Session } from "../../engine/session";
 import type { ChangeReadings } from "./admitChange";
 import type { ReadStoredState } from "./hostState";
 import { ownership } from "./ownership";
-import { awaitServing, type WaitContext } from "./servingControlPlanes";
+import { awaitServing, type Serving, type WaitContext } from "./servingControlPlanes";
 
 // A host may be back in the configuration after its removal was interrupted. Pulumi then never runs that removal again.
 
@@ -20,11 +20,7 @@ const PARALLEL_HOSTS = 50;
 export interface RemovalEnds {
     finish(request: HostLeaveRequest): Promise<number>;
     /** @param isRecorded whether the host is in the cluster's inventory, as while it is being replaced */
-    rollBack(
-        request: HostLeaveRequest,
-        serving: readonly [LeavingHost, ...LeavingHost[]],
-        isRecorded: boolean,
-    ): Promise<number>;
+    rollBack(request: HostLeaveRequest, serving: Serving, isRecorded: boolean): Promise<number>;
 }
 
 /**
@@ -41,9 +37,9 @@ export async function endRemovals(
     context: WaitContext & { readonly session: Session },
 ): Promise<number> {
     const { cluster, controlPlanes } = request;
-    const [first, ...others] = (await awaitServing(request, readings, context, (seen) => seen.mayServe)).serving;
-    if (first === undefined) return EXIT.ok;
-    const reached = await readings.reach([first, ...others]).catch((error: unknown) => {
+    const { serving } = await awaitServing(request, readings, context, (seen) => seen.mayServe);
+    if (serving === undefined) return EXIT.ok;
+    const reached = await readings.reach(serving).catch((error: unknown) => {
         // These API servers are ready, so SSH does not forward to them. Only a removal needs that, so none has started.
         if (!(error instanceof NoAnswerError) || error.refusals.length > 0) throw error;
         const why = "cannot check for interrupted host removals, which needs AllowTcpForwarding on a control plane";
@@ -71,7 +67,7 @@ export async function endRemovals(
             );
             status = await ends.finish(removal);
         } else if (!isIrreversible && hasStarted && (isRecorded || isNode(host)))
-            status = await ends.rollBack(removal, [first, ...others], isRecorded);
+            status = await ends.rollBack(removal, serving, isRecorded);
         if (status !== EXIT.ok) return status;
     }
     if (isUpRun(await runOf(lease))) await releaseLock(lease, cluster.name, context.session);

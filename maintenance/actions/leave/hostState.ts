@@ -48,13 +48,9 @@ async function storedStateOrReason(host: LeavingHost, storedState: ReadStoredSta
         return await storedState(host);
     } catch (error) {
         if (error instanceof UnreachableError) return error.message;
-        if (isOtherMachine(error, host))
+        // A changed host key of the bastion does not mean that another machine has the host's address.
+        if (error instanceof HostKeyError && error.host === host.name)
             return `${host.name}: a machine with another host key has ${dialAddress(host)}`;
         throw error;
     }
-}
-
-/** Whether the error means that another machine has the host's address. A changed host key of the bastion does not. */
-function isOtherMachine(error: unknown, host: LeavingHost): boolean {
-    return error instanceof HostKeyError && error.host === host.name;
 }

@@ -13,6 +13,7 @@ import { isReachable, awaitReachableOrLost, isReadySoon } from "./awaitHost";
 import {
     API_DEADLINE,
     clusterIsGone,
+    type Serving,
     type ServingReadings,
     awaitServing,
     type WaitContext,
@@ -31,7 +32,7 @@ export interface ReachedCluster {
 /** Read-only queries that precede a removal. */
 export interface DepartureReadings extends ServingReadings {
     /** @param isOurs whether commands may be run on the host that is being removed */
-    reach(serving: readonly [LeavingHost, ...LeavingHost[]], isOurs: boolean): Promise<ReachedCluster>;
+    reach(serving: Serving, isOurs: boolean): Promise<ReachedCluster>;
 }
 
 /** A removal that is ready to start. */
@@ -56,27 +57,21 @@ export async function prepareDeparture(
 ): Promise<Departure | undefined> {
     const { host } = request;
     const { serving, seen } = await awaitServing(request, readings, watch, ({ mayServe }) => mayServe);
-    const [first, ...others] = serving;
-    if (first !== undefined && request.outOfService) {
-        const { ports } = await readings.reach([first, ...others], false);
+    if (serving && request.outOfService) {
+        const { ports } = await readings.reach(serving, false);
         if ((await ports.nodes.node(host.name))?.ready) throw stillRunning(host);
-    } else if (
-        first !== undefined &&
-        !request.gone &&
-        isNode(host) &&
-        !(await isReachable(request, readings.storedState))
-    ) {
-        const { ports } = await readings.reach([first, ...others], false);
+    } else if (serving && !request.gone && isNode(host) && !(await isReachable(request, readings.storedState))) {
+        const { ports } = await readings.reach(serving, false);
         await awaitReachableOrLost(request, readings.storedState, ownNodes(request, ports), watch);
     }
-    const state = await hostState(request, first, readings.storedState, watch.progress);
-    if (first === undefined) {
+    const state = await hostState(request, serving?.[0], readings.storedState, watch.progress);
+    if (serving === undefined) {
         if (host.role === "load-balancer" && state !== "installed") return undefined;
         const isLeft = state === "clean" || state === "foreign";
         if (isLeft || (await clusterIsGone(request, state, readings.storedState))) return undefined;
         throw noCluster(host, seen);
     }
-    const cluster = await readings.reach([first, ...others], state === "installed");
+    const cluster = await readings.reach(serving, state === "installed");
     const remains = () => remainsOf(request, state === "installed", cluster, watch);
     if (departureOf({ ...(await remains()), nodeReady: true }) === undefined) {
         const hasLock =

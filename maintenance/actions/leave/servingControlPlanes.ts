@@ -10,9 +10,12 @@ import type { HostState, ReadStoredState } from "./hostState";
 
 // Finds the control planes whose API server can be used to remove a host.
 
+/** At least one control plane with a ready API server. */
+export type Serving = readonly [LeavingHost, ...LeavingHost[]];
+
 /** The control planes through which a host can be removed, and why the others cannot be used. */
 export interface ServingControlPlanes {
-    readonly serving: readonly LeavingHost[];
+    readonly serving: Serving | undefined;
     readonly seen: readonly string[];
     /** Whether the cluster does not exist yet: all control planes are reachable, and none belongs to a cluster. */
     readonly isNew: boolean;
@@ -55,7 +58,7 @@ export async function awaitServing(
             deadline: API_DEADLINE,
             clock,
             observe: async () => (last = await servingControlPlanes(request, readings)),
-            satisfied: (seen) => seen.serving.length > 0 || !shouldWait(seen),
+            satisfied: (seen) => seen.serving !== undefined || !shouldWait(seen),
             describe: ({ seen }) => seen.join("; "),
             report: (line) => progress.report(line),
         });
@@ -94,8 +97,9 @@ async function servingControlPlanes(
             }
         }),
     );
+    const [first, ...others] = readings.filter(({ why }) => why === "").map(({ host }) => host);
     return {
-        serving: readings.filter(({ why }) => why === "").map(({ host }) => host),
+        serving: first && [first, ...others],
         seen: readings.map(({ why }) => why).filter((why) => why !== ""),
         isNew: readings.every(({ isNew }) => isNew),
         mayServe: readings.some(({ mayServe }) => mayServe),

@@ -15,9 +15,8 @@ export async function storedInventory(
 ): Promise<ClusterInventory> {
     const refused = (seen: readonly string[], next: string) => new RefusedError("adopting the cluster", seen, next);
     const { serving, seen } = await awaitServing(request, readings, context, ({ mayServe }) => mayServe);
-    const [first, ...others] = serving;
-    if (first === undefined) throw refused(seen, "bring a control plane's API server back, then run again");
-    const { recorded } = await readings.reach([first, ...others]);
+    if (serving === undefined) throw refused(seen, "bring a control plane's API server back, then run again");
+    const { recorded } = await readings.reach(serving);
     if (recorded !== undefined) return recorded;
     const next = "check the hosts' addresses; only a cluster whose first `pulumi up` has finished can be adopted";
     throw refused(["it stores no inventory"], next);
