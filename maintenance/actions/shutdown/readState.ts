@@ -35,18 +35,14 @@ export async function readHosts({ inventory, machines }: WholeCluster) {
             }),
         ),
     );
-    const groupOf = (index: number) => {
-        const [host, bootId] = [inventory.hosts[index], bootIds[index]];
-        if (host === undefined || bootId === undefined) return undefined;
-        return isOwnMachine(bootId) ? "own" : isServer(inventory, host) ? "servers" : "workers";
-    };
-    const named = (group: string) =>
-        inventory.hosts.filter((_, index) => groupOf(index) === group).map(({ name }) => name);
-    return {
-        hosts: { workers: named("workers"), servers: named("servers"), own: named("own") },
-        problems,
-        unreachable: unreachable.sort(),
-    };
+    const hosts: Record<keyof ShutdownSettings["hosts"], string[]> = { workers: [], servers: [], own: [] };
+    for (const [index, host] of inventory.hosts.entries()) {
+        const bootId = bootIds[index];
+        if (bootId === undefined) continue;
+        const group = isOwnMachine(bootId) ? "own" : isServer(inventory, host) ? "servers" : "workers";
+        hosts[group].push(host.name);
+    }
+    return { hosts, problems, unreachable: unreachable.sort() };
 }
 
 /** @throws LockHeldError while another run renews the Lease */

@@ -81,19 +81,12 @@ export function startServersJob(
             const isBlind = isUnknown && hosts === servers;
             if (isBlind && !isReviewed)
                 throw new RefusedError(START.noun, [unknown], `nothing was changed; ${NAME_FENCED}`);
-            turnedOn.splice(
-                0,
-                Infinity,
-                ...silent.filter((host) => hosts.includes(host) && hasAgent(inventory, host, record)),
-            );
+            const starting = silent.filter((host) => hosts.includes(host));
+            turnedOn.splice(0, Infinity, ...starting.filter((host) => hasAgent(inventory, host, record)));
             const expectedLocks = unvouched.length > 0 ? locks : undefined;
             const steps = [
                 expectedLocks !== undefined && "check on one host that the cluster has not run since the shutdown",
-                ...turnOnSteps(
-                    inventory,
-                    silent.filter((host) => hosts.includes(host)),
-                    record,
-                ),
+                ...turnOnSteps(inventory, starting, record),
                 "wait for etcd's quorum and an API server",
                 "turn on the workers that are neither fenced nor drained, and wait for their nodes",
                 "uncordon the nodes that the shutdown has cordoned, at the same time",
@@ -105,12 +98,10 @@ export function startServersJob(
             return {
                 action: {
                     ...START,
-                    summary: (outcome) =>
-                        outcome.kind === "finished"
-                            ? ""
-                            : outcome.kind === "refused"
-                              ? outcome.why
-                              : stopped(outcome.why, request),
+                    summary(outcome) {
+                        if (outcome.kind === "finished") return "";
+                        return outcome.kind === "refused" ? outcome.why : stopped(outcome.why, request);
+                    },
                 },
                 context: contextOf(cluster, request, { record, running, expectedLocks, silent }),
                 plan: { steps: [{ sequence: "servers", hosts }] },
@@ -145,24 +136,21 @@ export function startJob(
     const record = cluster.record.read();
     return {
         ...jobOf(cluster, cluster.recovery),
-        plan: (found) => planStart(cluster, request, { found, excluded, record, turnedOn }),
+        plan: (found) => planStart(cluster, request, found, { excluded, record, turnedOn }),
     };
+}
+
+interface KnownBeforeLock {
+    readonly excluded: ReadonlyMap<string, string>;
+    readonly record: ShutdownRecord | undefined;
+    readonly turnedOn: readonly string[];
 }
 
 async function planStart(
     cluster: WholeCluster,
     request: StartRequest,
-    {
-        found,
-        excluded,
-        record,
-        turnedOn,
-    }: {
-        found: LockState;
-        excluded: Map<string, string>;
-        record: ShutdownRecord | undefined;
-        turnedOn: readonly string[];
-    },
+    found: LockState,
+    { excluded, record, turnedOn }: KnownBeforeLock,
 ): Promise<Proposal<StartContext>> {
     const { inventory, recovery } = cluster;
     // A request that fails over may reach a server that is starting, and denies it until it has read its RBAC rules.
@@ -187,11 +175,9 @@ async function planStart(
         throw new RefusedError(START.noun, [seen], `run ${startCommand(request.outOfService)} again`);
     const { connected, drains, nodes } = seen;
     const stayOff = new Map([...excluded, ...outOfServiceHosts(inventory, drains, nodes)]);
-    const hosts = inventory.hosts.map(({ name }) => name).filter((name) => !stayOff.has(name));
-    const silent = await silentHosts(
-        cluster,
-        inventory.hosts.map(({ name }) => name),
-    );
+    const names = inventory.hosts.map(({ name }) => name);
+    const hosts = names.filter((name) => !stayOff.has(name));
+    const silent = await silentHosts(cluster, names);
     const context = contextOf(cluster, request, {
         record,
         silent: silent.filter((name) => hosts.includes(name)),

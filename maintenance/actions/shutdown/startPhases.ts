@@ -88,13 +88,11 @@ const nodesReady: Phase<StartScope> = {
     title: () => "wait until every node is Ready in its current boot",
     async run(scope) {
         const { inventory, api } = scope.settings.running();
+        const names = inventoryNodes(inventory).map(({ name }) => name);
         const bootIds = new Map<string, string>();
         const missing = await missingAfter(scope, scope.settings.readyTimeout, async () => {
-            const unread = inventoryNodes(inventory).filter(({ name }) => !bootIds.has(name));
-            await onAllHosts(
-                unread.map(({ name }) => name),
-                async (host) => bootIds.set(host, await scope.ports.machines.bootId(host)),
-            );
+            const unread = names.filter((name) => !bootIds.has(name));
+            await onAllHosts(unread, async (host) => bootIds.set(host, await scope.ports.machines.bootId(host)));
             const nodes = await api.nodes.list({ withRequests: false });
             const waiting = [...bootIds].filter(([host, bootId]) => {
                 const node = nodes.find(({ name }) => name === host);
@@ -127,15 +125,11 @@ const releaseOldLocks: Phase<StartScope> = {
     purpose: "check",
     title: () => "release the lock of the shutdown on the hosts that came up last",
     async run(scope) {
-        const {
-            ports: { recovery },
-            settings,
-            runId,
-        } = scope;
+        const { ports, settings, runId } = scope;
         const failures = await missingAfter(scope, settings.readyTimeout, async () => {
-            for (const [host, { claim }] of (await recovery.survey()).storedState)
+            for (const [host, { claim }] of (await ports.recovery.survey()).storedState)
                 if (claim && isShutdownLock(claim) && parseHolder(claim.holder)?.runId !== runId)
-                    await recovery.restore.release(host, claim);
+                    await ports.recovery.restore.release(host, claim);
             return [];
         });
         settings.state.problems.push(...failures);
