@@ -112,7 +112,6 @@ async function store(
         clock: ports.clock,
         observe: () => attempt().catch(unlessLockLost),
         satisfied: (why) => why === "",
-        describe: (why) => why,
     });
     if (failure !== "") reporter.warn(`could not record for later runs what this run disrupts: ${failure}`);
 }

@@ -78,11 +78,9 @@ export function recordFence(scope: HostScope, fence: Fence): Promise<void> {
 }
 
 /** Reads the record, and retries while the API is unreachable. */
-export async function awaitDrains(scope: HostScope): Promise<DrainRecord> {
+export function awaitDrains(scope: HostScope): Promise<DrainRecord> {
     const wait = { what: "the record of drained hosts", deadline: scope.settings.deadlines.ready };
-    let record: DrainRecord = {};
-    await retryUntilAccepted(scope, wait, async () => void (record = await scope.ports.drains.read()));
-    return record;
+    return retryUntilAccepted(scope, wait, () => scope.ports.drains.read());
 }
 
 /** How far the host's fence has come; undefined if it is not fenced. */

@@ -22,12 +22,10 @@ export async function servingPodLines(run: PlannedRun): Promise<string[]> {
         const pods = found.filter(({ nodeWorkload }) => nodeWorkload !== undefined);
         const first = pods.find(({ isReplaceable }) => isReplaceable);
         const refusal = first === undefined ? "" : await ports.pods.markUnready(first, { dryRun: true });
-        const outcomes = new Map<string, Set<string>>();
-        for (const pod of pods) {
-            const outcome = outcomeOf(run, pod, refusal);
-            outcomes.set(outcome, (outcomes.get(outcome) ?? new Set<string>()).add(pod.nodeWorkload ?? ""));
-        }
-        const lines = [...outcomes].map(([outcome, workloads]) => `  ${shortList([...workloads])}: ${outcome}`);
+        const lines = [...Map.groupBy(pods, (pod) => outcomeOf(run, pod, refusal))].map(([outcome, same]) => {
+            const workloads = new Set(same.map(({ nodeWorkload }) => nodeWorkload ?? ""));
+            return `  ${shortList([...workloads])}: ${outcome}`;
+        });
         return lines.length === 0 ? [] : ["DaemonSet and static pods behind a Service:", ...lines];
     } catch (error) {
         return [`DaemonSet and static pods behind a Service could not be checked: ${errorLine(error)}`];

@@ -1,7 +1,7 @@
 import { Duration } from "../../model/duration";
 import type { ClusterInventory } from "../../model/inventory";
 import { errorLine } from "../base/errors";
-import { DeadlineError, until, untilOrLast } from "../base/until";
+import { untilOrLast } from "../base/until";
 import { HEALTH } from "../checks/checks";
 import { reasons } from "../checks/evaluate";
 import type { ClusterPorts } from "../ports/clusterPorts";
@@ -29,28 +29,23 @@ export async function settleAfter(context: HostRunContext, hosts: readonly strin
     const { inventory, ports, stop, reporter } = context;
     const span = steadySpan(inventory, hosts);
     let healthySince: number | undefined;
-    let last: readonly string[] = [];
-    const isSteady = (blockers: readonly string[]) => {
-        if (blockers.length > 0) healthySince = undefined;
-        else healthySince ??= ports.clock.monotonic();
-        return healthySince !== undefined && ports.clock.monotonic() - healthySince >= span;
-    };
-    try {
-        await until({
-            what: "the cluster to be healthy after the last host",
-            deadline: SETTLE.plus(Duration.milliseconds(span)),
-            interval: POLL_INTERVAL,
-            clock: ports.clock,
-            observe: async () => (last = await currentHealthProblems(inventory, ports, context.settings.baseline)),
-            satisfied: (blockers) => stop.reason !== undefined || isSteady(blockers),
-            describe: (blockers) => blockers.join("; "),
-            report: (line) => reporter.line(`after the last host: ${line || "the cluster is healthy"}`),
-        });
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-        if (last.length === 0) return `it was never healthy for ${span} ms in a row`;
-    }
-    return last.join("; ");
+    const isOver = (): boolean =>
+        stop.reason !== undefined || (healthySince !== undefined && ports.clock.monotonic() - healthySince >= span);
+    const last = await untilOrLast({
+        deadline: SETTLE.plus(Duration.milliseconds(span)),
+        interval: POLL_INTERVAL,
+        clock: ports.clock,
+        observe: () => currentHealthProblems(inventory, ports, context.settings.baseline),
+        satisfied(blockers) {
+            if (blockers.length > 0) healthySince = undefined;
+            else healthySince ??= ports.clock.monotonic();
+            return isOver();
+        },
+        describe: (blockers) => blockers.join("; "),
+        report: (line) => reporter.line(`after the last host: ${line || "the cluster is healthy"}`),
+    });
+    if (last.length > 0) return last.join("; ");
+    return isOver() ? "" : `it was never healthy for ${span} ms in a row`;
 }
 
 function steadySpan(inventory: ClusterInventory, hosts: readonly string[]): number {

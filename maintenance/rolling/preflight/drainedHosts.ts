@@ -1,20 +1,13 @@
-import type { ClusterInventory } from "../../../model/inventory";
 import type { Finding } from "../../base/check";
 import { drainedPeers } from "../../checks/disruption/drainedPeers";
-import { type Plan, plannedHosts } from "../../engine/plan";
-import type { PreflightCheck } from "./check";
+import { plannedHosts } from "../../engine/plan";
+import type { PlannedRun, PreflightCheck } from "./check";
 
 /** The cluster can afford the plan while the hosts that `quorate drain` has taken out of service are away. */
 export const drainedHosts: PreflightCheck = { name: "the drained hosts", evaluate: drainedPeerFindings };
 
 /** The findings about drained hosts, for any plan. Pure. */
-export function drainedPeerFindings({
-    plan,
-    inventory,
-}: {
-    readonly plan: Plan;
-    readonly inventory: ClusterInventory;
-}): readonly Finding[] {
+export function drainedPeerFindings({ plan, inventory }: Pick<PlannedRun, "plan" | "inventory">): readonly Finding[] {
     // A step without hosts changes the whole cluster, and requires that every control plane and etcd member takes part.
     const isClusterWide = plan.steps.some(({ hosts }) => hosts.length === 0);
     const servers = inventory.hosts.filter(
