@@ -1,4 +1,5 @@
-import { parseSchedule, type NextDue } from "../../model/cron";
+import { parseSchedule } from "../../model/cron";
+import { attempt } from "../base/attempt";
 import { shortList } from "../base/shortList";
 import type { BackupSchedule } from "../ports/components";
 import { valueOf } from "./facts/queryResult";
@@ -49,7 +50,7 @@ function skipped({ namespace, name, skippedClaims }: BackupSchedule): Finding[] 
  */
 function overdue({ namespace, name, schedule, createdAt, completedAt }: BackupSchedule, now: Date): Finding[] {
     const subject = `Velero's schedule ${namespace}/${name}`;
-    const next = dueBy(schedule);
+    const next = attempt(() => parseSchedule(schedule));
     if (next === undefined) {
         const found = `cannot parse ${JSON.stringify(schedule)}, so late backups are not detected`;
         return [warning({ subject, found, expected: "a cron schedule", next: "write it in five fields" })];
@@ -70,12 +71,4 @@ function overdue({ namespace, name, schedule, createdAt, completedAt }: BackupSc
             next: `\`kubectl -n ${namespace} logs deployment/velero\` shows why`,
         }),
     ];
-}
-
-function dueBy(schedule: string): NextDue | undefined {
-    try {
-        return parseSchedule(schedule);
-    } catch {
-        return undefined;
-    }
 }

@@ -48,11 +48,11 @@ function count(view: MemberFacts & PlannedDisruption, { members }: EtcdView): Vo
     const voters = members.filter(({ learner }) => !learner);
     const out = voters.filter(({ host }) => !staysUp(view, host));
     const inService = voters.filter(({ host }) => !drainOf(view.inventory, host));
-    const healthy = inService.filter((member) => staysUp(view, member.host) && isHealthy(member)).length;
+    const healthy = inService.filter((member) => staysUp(view, member.host) && isHealthyVoter(member)).length;
     // Removing a healthy member shrinks the quorum. A dead member counts until its removal commits, and cannot vote for
     // it (TRAPS 74).
-    const counted = view.forGood && out.every(isHealthy) ? voters.length - out.length : voters.length;
-    const failed = inService.find((member) => staysUp(view, member.host) && !isHealthy(member));
+    const counted = view.forGood && out.every(isHealthyVoter) ? voters.length - out.length : voters.length;
+    const failed = inService.find((member) => staysUp(view, member.host) && !isHealthyVoter(member));
     return {
         voters: voters.length,
         inService: inService.length,
@@ -69,7 +69,7 @@ function unhealthyMembers(
     { out, healthy, needed }: Votes,
 ): Finding[] {
     // A dead member may be removed while others are dead too: none can be replaced until it is gone (TRAPS 74).
-    if (view.forGood && healthy >= needed && !out.every(isHealthy)) return [];
+    if (view.forGood && healthy >= needed && !out.every(isHealthyVoter)) return [];
     return (
         members
             .filter(
@@ -129,8 +129,4 @@ function quorum(
                     : "bring the missing members back before anything else",
         }),
     ];
-}
-
-function isHealthy({ started, unhealthy }: EtcdMemberView): boolean {
-    return started && unhealthy === "";
 }

@@ -1,19 +1,12 @@
 import { Duration } from "../../../model/duration";
 import type { Clock } from "../../base/clock";
-import { errorLine } from "../../base/errors";
+import { queryEach } from "../../base/concurrently";
 import { until } from "../../base/until";
 import type { MemberHash, EtcdMaintenanceReadings } from "../../ports/etcdMaintenance";
 import type { Report } from "../../ports/report";
 
 /** A compaction reaches all members within a moment, and the next one follows minutes later. */
 const DEADLINE = Duration.seconds(60);
-
-/** A member's hash, or why it could not be read. */
-export interface HashResult {
-    readonly host: string;
-    readonly hash?: MemberHash | undefined;
-    readonly why?: string;
-}
 
 /** The result of comparing the data of all members at one revision. */
 export interface Comparison {
@@ -37,29 +30,27 @@ export async function compareData(
         report,
     }: { readonly etcdMaintenance: EtcdMaintenanceReadings; readonly clock: Clock; readonly report: Report },
 ): Promise<Comparison> {
-    const { responses, revision } = await until({
+    const { revision, answers, failed } = await until({
         what: "all members to report the same revisions",
         deadline: DEADLINE,
         clock,
         observe: async () => {
             const revision = Math.max(...(await Promise.all(hosts.map((host) => revisionOf(host, etcdMaintenance)))));
-            const responses = await Promise.all(hosts.map((host) => readHash(host, revision, etcdMaintenance)));
-            return { responses, revision };
+            return { revision, ...(await queryEach(hosts, (host) => etcdMaintenance.hash(host, revision))) };
         },
-        satisfied: (seen) => areComparable(seen.responses),
+        satisfied: (seen) => areComparable(Object.values(seen.answers)),
         describe: () => "a compaction ran meanwhile, or a member is behind",
         report: (line) => report(`retrying: ${line}`),
     });
     return {
         revision,
-        different: divergentHosts(responses),
-        silent: Object.fromEntries(responses.flatMap(({ host, why }) => (why === undefined ? [] : [[host, why]]))),
+        different: divergentHosts(hosts, answers),
+        silent: Object.fromEntries(Object.entries(failed).sort(([a], [b]) => hosts.indexOf(a) - hosts.indexOf(b))),
     };
 }
 
 /** Whether all members that responded have hashed the same range of revisions. */
-function areComparable(responses: readonly HashResult[]): boolean {
-    const hashes = responses.filter(({ why }) => why === undefined).map(({ hash }) => hash);
+function areComparable(hashes: readonly (MemberHash | undefined)[]): boolean {
     const kinds = new Set(hashes.map((hash) => hash && `${hash.revision} ${hash.compactedTo}`));
     return !kinds.has(undefined) && kinds.size <= 1;
 }
@@ -67,12 +58,12 @@ function areComparable(responses: readonly HashResult[]): boolean {
 /**
  * The hosts whose hash differs from the majority's. Members that did not respond count toward the size of a majority.
  */
-function divergentHosts(responses: readonly HashResult[]): readonly string[] {
-    const hashes = responses.flatMap(({ host, hash }) => (hash === undefined ? [] : [{ host, hash: hash.hash }]));
-    const countOf = (hash: number) => hashes.filter((other) => other.hash === hash).length;
-    return hashes
-        .filter(({ hash }) => countOf(hash) < hashes.length && countOf(hash) * 2 <= responses.length)
-        .map(({ host }) => host);
+function divergentHosts(hosts: readonly string[], hashes: Readonly<Record<string, MemberHash | undefined>>): string[] {
+    const responded = hosts.filter((host) => hashes[host]?.hash !== undefined);
+    return responded.filter((host) => {
+        const agreeing = responded.filter((other) => hashes[other]?.hash === hashes[host]?.hash).length;
+        return agreeing < responded.length && agreeing * 2 <= hosts.length;
+    });
 }
 
 /** 0 for a member that does not respond; the query for its hash then reports the error. */
@@ -81,12 +72,4 @@ function revisionOf(host: string, { database }: EtcdMaintenanceReadings): Promis
         ({ revision }) => revision,
         () => 0,
     );
-}
-
-async function readHash(host: string, revision: number, { hash }: EtcdMaintenanceReadings): Promise<HashResult> {
-    try {
-        return { host, hash: await hash(host, revision) };
-    } catch (error) {
-        return { host, why: errorLine(error) };
-    }
 }

@@ -23,13 +23,8 @@ export function newestSnapshots({ inventory, facts }: Observation): NewestSnapsh
         );
     }
     return stores.flatMap((place) => {
-        const [first, ...others] = statuses.flatMap(({ newest }) => newest[place] ?? (place in newest ? [null] : []));
-        if (first === undefined) return [];
-        return [{ place, takenAt: others.reduce(later, first) }];
+        if (!statuses.some(({ newest }) => place in newest)) return [];
+        const times = statuses.flatMap(({ newest }) => newest[place] ?? []);
+        return [{ place, takenAt: times.sort((a, b) => b.getTime() - a.getTime())[0] ?? null }];
     });
-}
-
-function later(one: Date | null, other: Date | null): Date | null {
-    if (one === null || other === null) return one ?? other;
-    return one.getTime() > other.getTime() ? one : other;
 }

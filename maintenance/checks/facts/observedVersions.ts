@@ -1,4 +1,5 @@
 import { Version } from "../../../model/version";
+import { attempt } from "../../base/attempt";
 import { distributionOf } from "../../ports/distributions/distribution";
 import { valueOf } from "./queryResult";
 import type { Observation } from "./clusterFacts";
@@ -42,9 +43,5 @@ export function runsActiveRelease({ facts }: Observation, { host, component, fou
 }
 
 function sameVersion(declared: string, found: string): boolean {
-    try {
-        return Version.parse(declared).equals(Version.parse(found));
-    } catch {
-        return declared === found;
-    }
+    return attempt(() => Version.parse(declared).equals(Version.parse(found))) ?? declared === found;
 }
