@@ -6,7 +6,8 @@ import {
     type FileHaproxy,
 } from "../../model/clusterFileBalancers";
 import { ConfigError, keyPath } from "../../model/configError";
-import { type HostLayout, layoutOf } from "../../model/hostLayout";
+import { layoutOf } from "../../model/hostLayout";
+import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../model/inventory";
 import type { Supervisor } from "../adapters/host/described";
 import {
     backendsOf,
@@ -32,21 +33,23 @@ import { discoverKeepalived } from "../adapters/loadBalancers/keepalived/without
 
 const PARALLEL = 20;
 
-/** A control plane; its layout has its API server's port. */
-export interface ControlPlane {
-    readonly name: string;
-    readonly layout?: HostLayout | undefined;
-}
-
-/** Where clients reach the API. */
-export interface Endpoint {
-    /** IPv4. */
-    readonly address: string;
-    readonly port: number;
-}
+type ControlPlane = Pick<InventoryHost, "name" | "layout">;
+type Endpoint = Pick<ClusterInventory["endpoint"], "address" | "port">;
 
 /** A host; one without a role counts as a node. */
 type Host = RemoteHost & { readonly role?: string };
+
+/** The `balancers` of a cluster file; undefined if the cluster has none. @throws as {@link discoverBalancers} does */
+export async function balancersOf(remote: Remote, inventory: ClusterInventory): Promise<FileBalancers | undefined> {
+    const hosts = inventory.hosts.filter(({ role }) => role !== "etcd");
+    const found = await discoverBalancers(
+        remote,
+        hosts,
+        inventoryHosts(inventory, "control-plane"),
+        inventory.endpoint,
+    );
+    return found.haproxy.length === 0 && !found.keepalived ? undefined : found;
+}
 
 /**
  * Finds each HAProxy that serves the endpoint, and the keepalived on its host. If there is no HAProxy, looks for a

@@ -6,6 +6,7 @@ import { keyHashes } from "../adapters/host/keyHashes";
 import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
 import { openDrainStore } from "../adapters/kubernetes/runRecords";
 import type { Remote } from "../adapters/ssh/remote";
+import { attempt } from "../base/attempt";
 import { errorLine } from "../base/errors";
 import { markDrained } from "../ports/drains";
 import type { FileDifference } from "../ports/fileDifference";
@@ -105,11 +106,7 @@ export function otherMachine(caHash: string, { address }: InventoryHost, found: 
 
 /** None if the host's CA file is missing or damaged. */
 export function rootCaHashes(found: HostDescription): readonly string[] {
-    try {
-        return keyHashes(Buffer.from(found["root-ca"] ?? "", "base64").toString());
-    } catch {
-        return [];
-    }
+    return attempt(() => keyHashes(Buffer.from(found["root-ca"] ?? "", "base64").toString())) ?? [];
 }
 
 /** How a machine differs from a host of the file. */

@@ -25,12 +25,12 @@ import { readClusterText } from "../adapters/readClusterFile";
 import type { Remote } from "../adapters/ssh/remote";
 import { errorLine, RefusedError } from "../base/errors";
 import { noticeIfSlow } from "../base/noticeIfSlow";
-import { discoverBalancers } from "./balancers";
+import { balancersOf } from "./balancers";
 import { clusterFileText, disposableComments, withoutDefaults } from "./clusterFileText";
 import { type ClusterObjects, readClusterObjects } from "./clusterObjects";
 import { withEtcdHosts } from "./etcdHosts";
 import { findBalancerHosts, findNodes, type FoundHost, refuseAny } from "./findHosts";
-import { discoverKubeVip, withKubeVip } from "./kubeVip";
+import { discoverKubeVip } from "./kubeVip";
 import {
     chosenName,
     knownBalancers,
@@ -118,18 +118,10 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
     const unreached = failures.map(([name]) => name);
     // Validated before any discovered value reaches a host.
     const first = inService(clusterFileInventory(parseClusterFile(draft, SUBJECT), SUBJECT), unreached);
-    const [etcd, balancers] = await Promise.all([
-        readMembers(login.remote, first),
-        discoverBalancers(
-            login.remote,
-            first.hosts.filter(({ role }) => role !== "etcd"),
-            inventoryHosts(first, "control-plane"),
-            first.endpoint,
-        ),
-    ]);
+    const [etcd, balancers] = await Promise.all([readMembers(login.remote, first), balancersOf(login.remote, first)]);
+    const setups = [...(balancers?.haproxy ?? []), ...(balancers?.keepalived ?? [])];
     const idle = inventoryHosts(first, "load-balancer").filter(
-        ({ name }) =>
-            ![...balancers.haproxy, ...(balancers.keepalived ?? [])].some(({ hosts }) => hosts.includes(name)),
+        ({ name }) => !setups.some(({ hosts }) => hosts.includes(name)),
     );
     refuseAny(
         idle.map(
@@ -145,9 +137,11 @@ export async function discover(request: DiscoveryRequest): Promise<Discovery> {
             ...host,
             etcd: withoutDefaults({ ...host.etcd, ...etcd.members.get(host.name) }, defaultMember(host)),
         })),
-        balancers: balancers.haproxy.length === 0 && !balancers.keepalived ? undefined : balancers,
+        balancers,
     };
-    const file = withKubeVip(withFileSettings(discovered, previous), await discoverKubeVip(login.remote, first));
+    const merged = withFileSettings(discovered, previous);
+    const kubeVip = await discoverKubeVip(login.remote, first);
+    const file = { ...merged, balancers: withoutDefaults({ ...merged.balancers, kubeVip }, {}) };
     const comments = new Map(unreached.map((name) => [name, "SSH did not reach this host; check its destination."]));
     const warnings = [
         ...failures.map(

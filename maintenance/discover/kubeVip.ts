@@ -1,9 +1,7 @@
 import pLimit from "p-limit";
-import type { ClusterFileInput } from "../../model/clusterFile";
 import { type ClusterInventory, hasApiServer, inventoryNodes } from "../../model/inventory";
 import type { Remote } from "../adapters/ssh/remote";
 import { readKubeVip, servesEndpoint } from "../adapters/loadBalancers/kubeVip/processes";
-import { withoutDefaults } from "./clusterFileText";
 
 const PARALLEL = 20;
 
@@ -19,9 +17,4 @@ export async function discoverKubeVip(
     );
     const services = movable.some(({ servesServices }) => servesServices);
     return controlPlane || services ? { controlPlane, services } : undefined;
-}
-
-/** The file with this `balancers.kubeVip` in place of any previous one. */
-export function withKubeVip(file: ClusterFileInput, kubeVip: ClusterInventory["kubeVip"]): ClusterFileInput {
-    return { ...file, balancers: withoutDefaults({ ...file.balancers, kubeVip }, {}) };
 }

@@ -7,12 +7,12 @@ import {
     parseClusterFile,
 } from "../../model/clusterFile";
 import { nameSchema } from "../../model/fields";
-import { inventoryHosts } from "../../model/inventory";
 import { STORED_FORMATS } from "../../model/storedFormat";
 import { readClusterText } from "../adapters/readClusterFile";
 import type { Remote } from "../adapters/ssh/remote";
+import { attempt } from "../base/attempt";
 import { errorLine, RefusedError } from "../base/errors";
-import { discoverBalancers } from "./balancers";
+import { balancersOf } from "./balancers";
 import { clusterFileText, withoutDefaults } from "./clusterFileText";
 import { ownClusterError } from "./clusterObjects";
 import { rootCaHashes } from "./differences";
@@ -106,14 +106,7 @@ async function findBalancers(
             isLost(host.name) ? Promise.resolve({ code: 0, stdout: "", stderr: "" }) : remote.exec(host, ...command),
         close: () => remote.close(),
     };
-    const hosts = inventory.hosts.filter(({ role }) => role !== "etcd");
-    const found = await discoverBalancers(
-        withoutLost,
-        hosts,
-        inventoryHosts(inventory, "control-plane"),
-        inventory.endpoint,
-    );
-    return found.haproxy.length === 0 && !found.keepalived ? undefined : found;
+    return balancersOf(withoutLost, inventory);
 }
 
 /** The host of a listed member, unless it was reinstalled. */
@@ -152,12 +145,8 @@ async function findControlPlane(login: Login, destination: string): Promise<Foun
 
 /** Never the host name, which may differ: the renewal signs a kubelet certificate for this name. */
 function nodeName(found: HostDescription): string | undefined {
-    try {
-        const { subject } = new X509Certificate(Buffer.from(found["kubelet-certificate"] ?? "", "base64"));
-        return /^CN=system:node:(.+)$/m.exec(subject)?.[1];
-    } catch {
-        return undefined;
-    }
+    const certificate = attempt(() => new X509Certificate(Buffer.from(found["kubelet-certificate"] ?? "", "base64")));
+    return /^CN=system:node:(.+)$/m.exec(certificate?.subject ?? "")?.[1];
 }
 
 /**

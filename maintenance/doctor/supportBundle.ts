@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { redact } from "../base/redact";
@@ -48,16 +48,12 @@ export function supportFiles(
 
 /** Writes them as a .tar.gz that only its owner can read. @throws Error if tar is missing or the file cannot be written */
 export function writeSupportBundle(path: string, files: Readonly<Record<string, string>>): void {
-    const scratch = mkdtempSync(join(tmpdir(), "quorate-support-"));
-    try {
-        for (const [name, text] of Object.entries(files)) {
-            const file = join(scratch, "quorate-support", name);
-            mkdirSync(dirname(file), { recursive: true });
-            writeFileSync(file, text);
-        }
-        const archive = execFileSync("tar", ["-czf", "-", "-C", scratch, "quorate-support"], { maxBuffer: 2 ** 30 });
-        replaceFile(path, archive, 0o600);
-    } finally {
-        rmSync(scratch, { recursive: true, force: true });
+    using scratch = mkdtempDisposableSync(join(tmpdir(), "quorate-support-"));
+    for (const [name, text] of Object.entries(files)) {
+        const file = join(scratch.path, "quorate-support", name);
+        mkdirSync(dirname(file), { recursive: true });
+        writeFileSync(file, text);
     }
+    const archive = execFileSync("tar", ["-czf", "-", "-C", scratch.path, "quorate-support"], { maxBuffer: 2 ** 30 });
+    replaceFile(path, archive, 0o600);
 }
