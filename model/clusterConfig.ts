@@ -1,9 +1,10 @@
 import { z } from "zod";
 import { clusterKeyAdvice } from "./cluster/keyAdvice";
 import { type ClusterConfig, clusterFields } from "./clusterFields";
-import { crossFieldProblems } from "./clusterRules";
-import { ConfigError, keyPath, pathsDownTo } from "./configError";
+import { RULES } from "./clusterRules";
+import { ConfigError, pathsDownTo } from "./configError";
 import { parseConfig } from "./parseConfig";
+import { withRules } from "./rules";
 
 export type { ClusterConfig, ClusterConfigInput, HealthCheck, HostConfig, Ingress, Role } from "./clusterFields";
 export type { PoolConfig } from "./pool";
@@ -49,14 +50,5 @@ function hasOwnProblem(path: string, message: string): boolean {
     return path === "hosts" || message.startsWith('unknown "');
 }
 
-/** The rules between fields. They run even if some fields are invalid, so that all problems are reported at once. */
-const rules = z.check<ClusterConfig>((payload) => {
-    const wrongPaths = payload.issues.map((issue) => keyPath(issue.path ?? []));
-    for (const { path, message } of crossFieldProblems(payload.value, wrongPaths)) {
-        payload.issues.push({ code: "custom", message, input: payload.value, path: [path] });
-    }
-});
-rules._zod.def.when = () => true;
-
 /** The shape of `quorate:cluster`, with its rules. */
-export const clusterSchema = clusterFields.check(rules);
+export const clusterSchema = withRules(clusterFields, RULES);

@@ -13,7 +13,7 @@ import {
 } from "./networkRules";
 import { frontendNames, freePorts } from "./portRules";
 import { repeated } from "./repeated";
-import { type ConfigProblem, pathsDownTo, problem, problemIf } from "./configError";
+import { type ConfigProblem, problem, problemIf } from "./configError";
 import { noticesWithin } from "./healthCheck";
 import { ingressHosts, isInService, nodeHosts } from "./hosts";
 import { POD_GRACE } from "./podEnd";
@@ -35,27 +35,8 @@ import { metricsFromVerifiedKubelets } from "./cluster/security";
 import { separateIssuers } from "./cluster/serviceAccounts";
 import { Version } from "./version";
 
-/**
- * Runs every rule that compares fields of a configuration.
- * @param wrongPaths fields that are already invalid. Problems about them, and rules that throw because of them, are
- * skipped until the user has corrected them.
- */
-export function crossFieldProblems(config: ClusterConfig, wrongPaths: readonly string[]): ConfigProblem[] {
-    const problems = RULES.flatMap((rule) => {
-        try {
-            return rule(config);
-        } catch (error) {
-            if (wrongPaths.length > 0) return [];
-            throw error;
-        }
-    });
-    // Sets, because thousands of hosts can each have a problem of both kinds.
-    const wrong = new Set(wrongPaths);
-    const aboveWrong = new Set(wrongPaths.flatMap(pathsDownTo));
-    return problems.filter(({ path }) => !aboveWrong.has(path) && !pathsDownTo(path).some((above) => wrong.has(above)));
-}
-
-const RULES: readonly ((config: ClusterConfig) => ConfigProblem[])[] = [
+/** Every rule that compares fields of a configuration. */
+export const RULES: readonly ((config: ClusterConfig) => ConfigProblem[])[] = [
     oddVoters,
     rolesInUse,
     uniqueHosts,
@@ -111,18 +92,11 @@ function knownPools({ hosts, pools }: ClusterConfig): ConfigProblem[] {
     const names = ["default", ...pools.map((pool) => pool.name)];
     return hosts.flatMap((host, index) => {
         if (host.pool === undefined) return [];
-        if (host.role !== "worker") {
-            return [
-                problem(`hosts[${index}].pool`, `only workers belong to pools; ${host.name} has role ${host.role}`),
-            ];
-        }
+        const path = `hosts[${index}].pool`;
+        if (host.role !== "worker")
+            return [problem(path, `only workers belong to pools; ${host.name} has role ${host.role}`)];
         if (names.includes(host.pool)) return [];
-        return [
-            problem(
-                `hosts[${index}].pool`,
-                `no pool "${host.pool}"; write one of ${names.join(", ")} or add it to pools`,
-            ),
-        ];
+        return [problem(path, `no pool "${host.pool}"; write one of ${names.join(", ")} or add it to pools`)];
     });
 }
 

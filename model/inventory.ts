@@ -3,12 +3,11 @@ import { Cidr } from "./address";
 import { ROLES } from "./cluster/hosts";
 import { storedPower } from "./cluster/power";
 import { SECURITY_PRESETS } from "./cluster/security";
-import { ConfigError, keyPath } from "./configError";
 import { hostLayoutSchema } from "./hostLayout";
 import { isNode } from "./hosts";
 import { releaseSchema } from "./release";
 import { storedResourceCheck } from "./resourceChecks";
-import { refuseNewerFormat, STORED_FORMATS } from "./storedFormat";
+import { parseStored, STORED_FORMATS } from "./storedFormat";
 import {
     parses,
     storedAddress,
@@ -279,13 +278,7 @@ export interface StackInventory extends ClusterInventory {
  * @throws ConfigError with every problem at once
  */
 export function parseInventory(input: unknown, subject = "stack output inventory"): ClusterInventory {
-    refuseNewerFormat("inventory", input, subject);
-    const parsed = pinnedSchema.safeParse(input);
-    if (parsed.success) return parsed.data;
-    throw new ConfigError(
-        subject,
-        parsed.error.issues.map((issue) => ({ path: keyPath(issue.path) || "(whole)", message: issue.message })),
-    );
+    return parseStored("inventory", pinnedSchema, input, subject);
 }
 
 /**

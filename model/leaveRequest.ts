@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { ROLES } from "./cluster/hosts";
-import { ConfigError, keyPath } from "./configError";
-import { refuseNewerFormat } from "./storedFormat";
+import { ConfigError } from "./configError";
+import { parseStored } from "./storedFormat";
 import { storedUser } from "./storedValues";
 
 /** Only RFC 1123 labels, because names become arguments of kubectl on the hosts. */
@@ -153,14 +153,7 @@ const SUBJECT = "quorate leave, standard input";
 
 /** @throws ConfigError with every problem at once; never with a value, because a private key may be among them */
 export function parseLeaveRequest(text: string): LeaveRequest {
-    const request = readJson(text);
-    refuseNewerFormat("leaveRequest", request, SUBJECT);
-    const parsed = schema.safeParse(request);
-    if (parsed.success) return parsed.data;
-    throw new ConfigError(
-        SUBJECT,
-        parsed.error.issues.map((issue) => ({ path: keyPath(issue.path) || "(whole)", message: issue.message })),
-    );
+    return parseStored("leaveRequest", schema, readJson(text), SUBJECT);
 }
 
 function readJson(text: string): unknown {

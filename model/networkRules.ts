@@ -37,21 +37,17 @@ export function addressesInHostNetwork(config: ClusterConfig): ConfigProblem[] {
     });
     if (endpoint.kind === "external") return [...outside, ...externalBalancerProblems({ network, endpoint })];
     const same = hosts.findIndex((host) => host.address === endpoint.address);
-    if (same >= 0) {
-        outside.push(
-            problem("endpoint.address", `${endpoint.address} is also hosts[${same}]; write an unused address`),
-        );
-    }
-    outside.push(...unusable("endpoint.address", endpoint.address, { path: "network.hosts", cidr: network.hosts }));
-    if (!network.hosts.contains(endpoint.address)) {
-        outside.push(
-            problem(
-                "endpoint.address",
-                `${endpoint.address} is outside network.hosts ${network.hosts}; a VIP can only move inside it`,
-            ),
-        );
-    }
-    return outside;
+    const vipPath = "endpoint.address";
+    return [
+        ...outside,
+        ...problemIf(same >= 0, vipPath, `${endpoint.address} is also hosts[${same}]; write an unused address`),
+        ...unusable(vipPath, endpoint.address, { path: "network.hosts", cidr: network.hosts }),
+        ...problemIf(
+            !network.hosts.contains(endpoint.address),
+            vipPath,
+            `${endpoint.address} is outside network.hosts ${network.hosts}; a VIP can only move inside it`,
+        ),
+    ];
 }
 
 const LOOPBACK = Cidr.parse("127.0.0.0/8");

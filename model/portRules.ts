@@ -129,13 +129,8 @@ function targetPortNodeConflicts(config: ClusterConfig): ConfigProblem[] {
         if (node === undefined) return [];
         const message = `${target} is in use on ${node.name}, by SSH or Kubernetes`;
         const at = `endpoint.ingress[${index}]`;
-        return targetPort === undefined
-            ? [
-                  problem(
-                      `${at}.port`,
-                      `${message}; write targetPort, another port on which the ingress controller listens`,
-                  ),
-              ]
-            : [problem(`${at}.targetPort`, `${message}; write another port`)];
+        if (targetPort !== undefined) return [problem(`${at}.targetPort`, `${message}; write another port`)];
+        const advice = "write targetPort, another port on which the ingress controller listens";
+        return [problem(`${at}.port`, `${message}; ${advice}`)];
     });
 }

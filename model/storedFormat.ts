@@ -1,4 +1,5 @@
-import { ConfigError } from "./configError";
+import type { z } from "zod";
+import { ConfigError, keyPath } from "./configError";
 
 interface StoredFormat {
     /** Where the version is stored. Data without this field has the version of quorate 0.1.0. */
@@ -76,4 +77,13 @@ export function versionProblem(format: FormatName, stored: unknown): string | un
 export function refuseNewerFormat(format: FormatName, stored: unknown, subject: string): void {
     const problem = versionProblem(format, stored);
     if (problem !== undefined) throw new StoredFormatError(subject, STORED_FORMATS[format].field, problem);
+}
+
+/** Checks the version of stored data, and then its shape. @throws ConfigError with every problem at once */
+export function parseStored<T>(format: FormatName, schema: z.ZodType<T>, stored: unknown, subject: string): T {
+    refuseNewerFormat(format, stored, subject);
+    const parsed = schema.safeParse(stored);
+    if (parsed.success) return parsed.data;
+    const problems = parsed.error.issues.map(({ path, message }) => ({ path: keyPath(path) || "(whole)", message }));
+    throw new ConfigError(subject, problems);
 }

@@ -7,41 +7,30 @@ import { balancerHosts, etcdHosts, hostsWithRole } from "./hosts";
  * failures (etcd FAQ).
  */
 export function oddVoters(config: ClusterConfig): ConfigProblem[] {
+    const invalid = (message: string) => [problem("hosts", message)];
     const controlPlanes = hostsWithRole(config, "control-plane").length;
-    if (controlPlanes === 0) return [problem("hosts", "no host has role control-plane; write 3 of them")];
+    if (controlPlanes === 0) return invalid("no host has role control-plane; write 3 of them");
     const voters = etcdHosts(config).length;
     const them = config.etcd.topology === "external" ? "hosts with role etcd" : "control planes";
-    if (voters === 0)
-        return [problem("hosts", `no host has role etcd, and etcd.topology is external; write 3 of them`)];
+    if (voters === 0) return invalid("no host has role etcd, and etcd.topology is external; write 3 of them");
     if (voters < 3 && config.etcd.topology === "external")
-        return [problem("hosts", `${voters} ${them} cannot tolerate a failure; write 3, 5 or 7`)];
-    if (voters > 7) return [problem("hosts", `${voters} ${them}; etcd gets slower beyond 7, write 3, 5 or 7`)];
+        return invalid(`${voters} ${them} cannot tolerate a failure; write 3, 5 or 7`);
+    if (voters > 7) return invalid(`${voters} ${them}; etcd gets slower beyond 7, write 3, 5 or 7`);
     if (voters % 2 === 1) return [];
-    return [
-        problem(
-            "hosts",
-            `${voters} ${them} make an even etcd cluster, which tolerates no more failures than ` +
-                `${voters - 1}; write ${voters - 1} or ${voters + 1}`,
-        ),
-    ];
+    return invalid(
+        `${voters} ${them} make an even etcd cluster, which tolerates no more failures than ` +
+            `${voters - 1}; write ${voters - 1} or ${voters + 1}`,
+    );
 }
 
 /** Reports hosts whose role is unused in the configured topology. */
 export function rolesInUse({ hosts, etcd, endpoint }: ClusterConfig): ConfigProblem[] {
     return hosts.flatMap(({ name, role }, index) => {
-        if (role === "etcd" && etcd.topology === "stacked") {
-            return [
-                problem(
-                    `hosts[${index}].role`,
-                    `${name} has role etcd, but etcd runs on the control planes; set etcd.topology: external`,
-                ),
-            ];
-        }
+        const unused = (why: string) => [problem(`hosts[${index}].role`, `${name} has role ${role}, but ${why}`)];
+        if (role === "etcd" && etcd.topology === "stacked")
+            return unused("etcd runs on the control planes; set etcd.topology: external");
         if (role !== "load-balancer" || endpoint.kind !== "haproxy" || endpoint.placement === "own-hosts") return [];
-        const message =
-            `${name} has role load-balancer, but the load balancers run on the control planes; set ` +
-            "endpoint.placement: own-hosts";
-        return [problem(`hosts[${index}].role`, message)];
+        return unused("the load balancers run on the control planes; set endpoint.placement: own-hosts");
     });
 }
 

@@ -1,7 +1,7 @@
 import type { z } from "zod";
 import { ConfigError, type ConfigProblem, keyPath } from "../../model/configError";
 import { type DeepInput, type ResolvedInput, type WithInputs, withValues } from "../inputs";
-import type { Rule } from "./rules";
+import type { Rule } from "../../model/rules";
 import { standInsFor } from "./standIns";
 
 /** Arguments that may be Outputs at any depth. The `Plain` ones may only contain Outputs. */

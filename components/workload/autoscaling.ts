@@ -1,8 +1,8 @@
 import type { types } from "@pulumi/kubernetes";
 import type { Input, Unwrap } from "@pulumi/pulumi";
 import { z } from "zod";
+import { problemIf } from "../../model/rules";
 import { wholeNumber } from "./fields";
-import { problemIf } from "./rules";
 
 type MetricSpec = types.input.autoscaling.v2.MetricSpec;
 type HorizontalPodAutoscalerBehavior = types.input.autoscaling.v2.HorizontalPodAutoscalerBehavior;

@@ -1,7 +1,7 @@
 import type { types } from "@pulumi/kubernetes";
+import { type Rule, problemIf } from "../../model/rules";
 import { wholeNumber } from "./fields";
 import { type Identity, metadataOf, selectorOf } from "./labels";
-import { type Rule, problemIf } from "./rules";
 
 /** How many replicas drains may evict at the same time. 0 would block every drain (TRAPS 31). */
 export const maxUnavailableSchema = wholeNumber(1).default(1);

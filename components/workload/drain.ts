@@ -2,8 +2,8 @@ import type { types } from "@pulumi/kubernetes";
 import { z } from "zod";
 import type { Duration } from "../../model/duration";
 import { POD_END } from "../../model/podEnd";
+import { type Rule, problemIf } from "../../model/rules";
 import { secondsSchema, secondsWithDefault } from "./fields";
-import { type Rule, problemIf } from "./rules";
 
 /** Graceful termination: a pod keeps serving while it is removed from endpoints, then gets SIGTERM, then SIGKILL. */
 export const drainSchema = z

@@ -4,6 +4,7 @@ import { httpPathSchema } from "../../model/fields";
 import { imageSchema } from "../../model/image";
 import { parseConfig } from "../../model/parseConfig";
 import { repeated } from "../../model/repeated";
+import { type Rule, problemIf, withRules } from "../../model/rules";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import {
     requiredBecause,
@@ -16,7 +17,6 @@ import {
 } from "./fields";
 import { podFields } from "./podTemplate";
 import { burstableExceedsRequests } from "./resources";
-import { type Rule, problemIf, withRules } from "./rules";
 import { rootMatchesUser } from "./security";
 
 /** Extra time after the drain, for requests that were accepted at its very end. */

@@ -1,9 +1,9 @@
 import type { types } from "@pulumi/kubernetes";
 import { z } from "zod";
 import { repeated } from "../../model/repeated";
+import type { Rule } from "../../model/rules";
 import { portName, portNumber } from "./fields";
 import { type Identity, metadataOf, selectorOf } from "./labels";
-import type { Rule } from "./rules";
 
 const portSchema = z
     .strictObject({

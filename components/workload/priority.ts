@@ -1,8 +1,8 @@
 import type { types } from "@pulumi/kubernetes";
 import { z } from "zod";
+import { type Rule, problemIf } from "../../model/rules";
 import { otherObject, wholeNumber } from "./fields";
 import { type Identity, metadataOf } from "./labels";
-import { type Rule, problemIf } from "./rules";
 
 /** Higher values are reserved for Kubernetes. */
 const HIGHEST_PRIORITY = 1_000_000_000;

@@ -2,8 +2,8 @@ import type { types } from "@pulumi/kubernetes";
 import { z } from "zod";
 import type { Duration } from "../../model/duration";
 import { argumentSchema, httpPathSchema } from "../../model/fields";
+import { type Rule, problemIf } from "../../model/rules";
 import { portName, portNumber, secondsWithDefault, wholeNumber } from "./fields";
-import { type Rule, problemIf } from "./rules";
 
 const NO_READINESS =
     "is missing; without a readiness path, requests go to pods that cannot serve them; set path, or one of " +

@@ -1,4 +1,5 @@
 import type { ConfigProblem } from "../../model/configError";
+import { type Rule, problemIf } from "../../model/rules";
 import { budgetBelowReplicas, moreThanOneReplica } from "./disruptionBudget";
 import { graceOutlastsDrain } from "./drain";
 import { portsDiffer } from "./ports";
@@ -7,7 +8,6 @@ import { livenessOutlastsReadiness, probeProblems } from "./probes";
 import type { Replicated } from "./replicated";
 import { defaultProbePort, otherContainers, portsServedBy } from "./replicatedPod";
 import { burstableExceedsRequests } from "./resources";
-import { type Rule, problemIf } from "./rules";
 import { rootMatchesUser } from "./security";
 
 /** The cross-field rules of the arguments of workloads with several replicas. */

@@ -1,8 +1,8 @@
 import type { types } from "@pulumi/kubernetes";
 import { z } from "zod";
+import { type Rule, problemIf } from "../../model/rules";
 import { requiredBecause } from "./fields";
 import { amountOf, cpuSchema, memorySchema } from "../../model/quantity";
-import { type Rule, problemIf } from "./rules";
 
 const amounts = z.strictObject({ cpu: cpuSchema, memory: memorySchema });
 

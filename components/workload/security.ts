@@ -1,7 +1,7 @@
 import type { types } from "@pulumi/kubernetes";
 import { z } from "zod";
+import { type Rule, problemIf } from "../../model/rules";
 import { wholeNumber } from "./fields";
-import { type Rule, problemIf } from "./rules";
 
 /** A container's security context. The defaults meet the "restricted" Pod Security Standard. */
 export const securitySchema = z

@@ -4,12 +4,12 @@ import { parseConfig } from "../../model/parseConfig";
 import { memorySchema } from "../../model/quantity";
 import { repeated } from "../../model/repeated";
 import { spreadSchema } from "../../model/spread";
+import { type Rule, withRules } from "../../model/rules";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import { requiredBecause, objectName, otherObject, type WithoutName } from "./fields";
 import { type KubernetesArgs, misplacedKeyAdvice } from "./kubernetesFields";
 import { PLAIN_IF_OMITTED, replicatedFields } from "./replicated";
 import { REPLICATED_RULES, volumeProblems } from "./replicatedRules";
-import { type Rule, withRules } from "./rules";
 
 const volumeSchema = z.strictObject({
     /** Name of the volume, and the prefix of its PVC names. */

@@ -4,11 +4,11 @@ import { parseSchedule } from "../../model/cron";
 import { imageSchema } from "../../model/image";
 import { parseConfig } from "../../model/parseConfig";
 import { secretSchema } from "../../model/snapshotSecrets";
+import { problemIf, type Rule, withRules } from "../../model/rules";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import { environmentSchema } from "./environment";
 import { requiredBecause, wholeNumber } from "./fields";
 import { burstableExceedsRequests, resourcesSchema } from "./resources";
-import { problemIf, type Rule, withRules } from "./rules";
 
 const { endpoint, region, bucket, accessKeyId, ca } = s3StoreSchema.shape;
 

@@ -2,13 +2,13 @@ import { z } from "zod";
 import { httpPathSchema, servedNameSchema } from "../../model/fields";
 import { parseConfig } from "../../model/parseConfig";
 import { spreadSchema } from "../../model/spread";
+import { type Rule, problemIf, withRules } from "../../model/rules";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import { type AutoscalingArgs, autoscalingSchema, metricsHaveSources, needsRequests } from "./autoscaling";
 import { annotationsSchema, requiredBecause, objectName, otherObject, portName, type WithoutName } from "./fields";
 import { type KubernetesArgs, misplacedKeyAdvice } from "./kubernetesFields";
 import { PLAIN_IF_OMITTED, replicatedFields } from "./replicated";
 import { REPLICATED_RULES, volumeProblems } from "./replicatedRules";
-import { type Rule, problemIf, withRules } from "./rules";
 
 const ingressSchema = z.strictObject({
     /** Host name, or a wildcard: `*.` and a domain. */

@@ -83,12 +83,8 @@ export function registryWarnings({ registries = [] }: RegistriesConfig): ConfigP
         if (hasHub && host === LEGACY_HUB)
             return [problem(path, `is the same registry as ${DOCKER_HUB}; merge the two`)];
         if (!/^(registry(-1)?\.docker\.io|(registry\.)?hub\.docker\.com)$/.test(host)) return [];
-        return [
-            problem(
-                path,
-                `applies only to images that name ${host}; for all images of Docker Hub, write ${DOCKER_HUB}`,
-            ),
-        ];
+        const message = `applies only to images that name ${host}; for all images of Docker Hub, write ${DOCKER_HUB}`;
+        return [problem(path, message)];
     });
 }
 

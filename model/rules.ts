@@ -1,9 +1,9 @@
 import { z } from "zod";
-import { type ConfigProblem, isWithin, keyPath } from "../../model/configError";
+import { type ConfigProblem, keyPath, pathsDownTo } from "./configError";
 
-export { problemIf } from "../../model/configError";
+export { problemIf } from "./configError";
 
-/** A cross-field validation of arguments that are each valid on their own. */
+/** A cross-field validation of values that are each valid on their own. */
 export type Rule<T> = (args: T) => readonly ConfigProblem[];
 
 /**
@@ -13,12 +13,12 @@ export type Rule<T> = (args: T) => readonly ConfigProblem[];
 export function withRules<T extends z.ZodType>(schema: T, rules: readonly Rule<z.output<T>>[]): T {
     if (rules.length === 0) return schema;
     const check = z.check<z.output<T>>((payload) => {
-        const wrong = payload.issues.map((issue) => keyPath(issue.path ?? []));
-        for (const rule of rules) {
-            for (const { path, message } of findings(rule, payload.value, wrong.length > 0)) {
-                if (wrong.some((other) => isWithin(path, other) || isWithin(other, path))) continue;
-                payload.issues.push({ code: "custom", message, input: payload.value, path: [path] });
-            }
+        // Sets, because thousands of hosts can each have a problem of both kinds.
+        const wrong = new Set(payload.issues.map((issue) => keyPath(issue.path ?? [])));
+        const aboveWrong = new Set([...wrong].flatMap(pathsDownTo));
+        for (const { path, message } of rules.flatMap((rule) => findings(rule, payload.value, wrong.size > 0))) {
+            if (aboveWrong.has(path) || pathsDownTo(path).some((above) => wrong.has(above))) continue;
+            payload.issues.push({ code: "custom", message, input: payload.value, path: [path] });
         }
     });
     check._zod.def.when = () => true;
