@@ -22,18 +22,13 @@ export async function workloadsStack() {
     for (const warning of proxyWarnings(config, inventory)) void pulumi.log.warn(warning);
     const provider = clusterProvider(cluster.requireOutput("kubeconfig"), inventory);
     const on = { provider };
-    const ingress =
-        config.ingress.controller === "none"
-            ? []
-            : [
-                  new HaIngress(
-                      "skipper",
-                      skipperArgs(config.ingress, config.ingressClass, inventory, balancerNotices(inventory)),
-                      on,
-                  ),
-              ];
+    const { ingress, ingressClass } = config;
+    const skipper =
+        ingress.controller === "none"
+            ? undefined
+            : new HaIngress("skipper", skipperArgs(ingress, ingressClass, inventory, balancerNotices(inventory)), on);
     const applications = config.applications.map(
-        (application) => new HaWorkload(application.name, applicationArgs(application, config.ingressClass), on),
+        (application) => new HaWorkload(application.name, applicationArgs(application, ingressClass), on),
     );
     const { backups } = config;
     if (backups !== undefined) {
@@ -42,7 +37,7 @@ export async function workloadsStack() {
         new VeleroBackups("velero", backupsArgs({ ...config, backups }, inventory.clusterName, stores), on);
     }
     return {
-        ingressClass: pulumi.output(ingress[0]?.ingressClassName ?? config.ingressClass),
+        ingressClass: pulumi.output(skipper?.ingressClassName ?? ingressClass),
         services: pulumi.all(applications.map(({ serviceName }) => serviceName)),
     };
 }

@@ -13,19 +13,22 @@ import { renderNodes } from "../../steps/cluster/nodesScript";
 import { renderVerify, renderVerifyNode, verifiedConfig } from "../../steps/cluster/verifyScript";
 import { onlyFields } from "../../steps/controlPlane/handedOut";
 import { formedCluster, isRecordedMachine, mustTrustFirst } from "../../steps/machines";
+import { renderJoinToken, renderWithdrawTokens } from "../../steps/workers/joinTokenScripts";
 import { populatedPools } from "../../steps/workers/pools";
 import type { HostScript } from "../../steps/hostScript";
 import { answer, hostCommand } from "../command/hostCommand";
+import type { ClusterContext } from "../command/quorateCommand";
 import { canRender, rendered, secretIfAnyIs } from "../command/rendered";
 import { ControlPlane } from "./controlPlane";
 import { clusterDeparture, departure, endedRemovals } from "./departure";
 import { Etcd } from "./etcd";
 import { founding } from "./founding";
 import { Host } from "./host";
-import { joinToken, withdrawnTokens } from "./joinTokens";
+import { joinTokenStep } from "./joinTokens";
 import { LoadBalancer } from "./loadBalancer";
 import { type Departures, LocalBalancers } from "./localBalancers";
 import { Network } from "./network";
+import { oneAtATime } from "./oneAtATime";
 import { type ReplacementResources, replacement } from "./replacement";
 import { runtimes } from "./runtimes";
 import type { HaClusterArgs } from "./settings/clusterArgs";
@@ -68,16 +71,12 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
     // The keys may have been rotated since an attempt that failed, so each attempt reads them again.
     const isJoining = hostsWithRole(config, "control-plane").some((host) => joining.has(host.name));
     const joinAttempt = formed && isJoining ? randomUUID() : formed?.joinAttempt;
-    const cluster = { name: config.name, foundingId };
-    const removals = endedRemovals(`${name}-removals`, config, cluster, access, childOptions);
+    const context = { config, cluster: { name: config.name, foundingId }, access };
+    const removals = endedRemovals(`${name}-removals`, context, childOptions);
     const afterRemovals = { ...childOptions, dependsOn: formed ? [removals] : [] };
-    const locked = upGuard(`${name}-turn`, { config, cluster, access, turn }, afterRemovals);
+    const locked = upGuard(`${name}-turn`, { ...context, turn }, afterRemovals);
     const accepted = (host: string): pulumi.Resource | undefined => hosts.get(host)?.accepted;
-    const replacing = replacement(
-        `${name}-replace`,
-        { config, recorded, cluster, access, turn: locked, accepted },
-        childOptions,
-    );
+    const replacing = replacement(`${name}-replace`, { ...context, recorded, turn: locked, accepted }, childOptions);
     const { admitted } = replacing;
     const isServing = (host: HostConfig) => host.role !== "worker" && isRecordedMachine(formed, host);
     // Resolved once all hosts exist.
@@ -94,7 +93,7 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
             return [host.name, new Host(host.name, hostArgs, childOptions)];
         }),
     );
-    const departures = prepareDepartures(name, args, foundingId, hosts, replacing, childOptions);
+    const departures = prepareDepartures(name, context, hosts, replacing, childOptions);
     // Steps on one node run under a lock, and an installation can take longer than another step waits for that lock.
     // Control planes can start without the endpoint, so the load balancers can wait for them.
     const balancersWaitForJoins = balancerHosts(config).some((host) => isServing(host) || isNode(host));
@@ -105,9 +104,7 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
     const controlPlane = new ControlPlane(
         `${name}-control-plane`,
         {
-            config,
-            access,
-            cluster,
+            ...context,
             turn,
             first,
             joining,
@@ -186,9 +183,9 @@ function joinWorkers(
 ): pulumi.Resource[] {
     const newWorkers = hostsWithRole(config, "worker").filter((host) => joining.has(host.name));
     const needed = newWorkers.length > 0;
-    const token = joinToken(
+    const token = joinTokenStep(
         `${name}-join-token`,
-        { host: first, access, needed },
+        { host: first, access, needed, render: renderJoinToken },
         // Depends on the workers' hosts, so that --target-dependents of a worker's machine includes the token.
         {
             ...childOptions,
@@ -217,9 +214,9 @@ function joinWorkers(
             ),
     );
     const joined = pools.flatMap((pool) => pool.joined);
-    withdrawnTokens(
+    joinTokenStep(
         `${name}-withdraw-tokens`,
-        { host: first, access, needed },
+        { host: first, access, needed, render: renderWithdrawTokens },
         { ...childOptions, dependsOn: [token, ...joined] },
     );
     return joined;
@@ -252,22 +249,17 @@ function verification(
  */
 function prepareDepartures(
     name: string,
-    { config, access }: HaClusterArgs,
-    foundingId: pulumi.Output<string>,
+    context: ClusterContext,
     hosts: ReadonlyMap<string, Host>,
     replacing: ReplacementResources,
     { parent }: ChildOptions,
 ): Departures {
-    const controlPlanes = hostsWithRole(config, "control-plane");
-    const cluster = { name: config.name, foundingId };
-    const whole = clusterDeparture(`${name}-departure`, config.hosts, cluster, access, {
-        parent,
-        protect: config.protect,
-    });
+    const { config } = context;
+    const whole = clusterDeparture(`${name}-departure`, context, { parent, protect: config.protect });
     const hostDeparture = (host: HostConfig, dependsOn: pulumi.Resource[]) =>
         departure(
             `${host.name}-departure`,
-            { host, cluster, controlPlanes, access },
+            { ...context, host },
             {
                 parent,
                 dependsOn: [...dependsOn, ...replacing.before(host.name), hosts.get(host.name)?.accepted].filter(
@@ -279,7 +271,7 @@ function prepareDepartures(
     // Hosts with an etcd member or an API server are removed one at a time. Each removal depends on all earlier ones,
     // because a chain through a host that is not removed would impose no order. Other hosts are removed in any order.
     const byHost = new Map<string, pulumi.Resource>();
-    for (const host of [...controlPlanes, ...hostsWithRole(config, "etcd")]) {
+    for (const host of [...hostsWithRole(config, "control-plane"), ...hostsWithRole(config, "etcd")]) {
         byHost.set(host.name, hostDeparture(host, [...byHost.values()]));
     }
     for (const host of config.hosts) if (!byHost.has(host.name)) byHost.set(host.name, hostDeparture(host, []));
@@ -299,17 +291,11 @@ function sequentialBalancers(
 ): pulumi.Resource[] {
     const balancers = balancerHosts(config);
     const ordered = [...balancers.filter(isServing), ...balancers.filter((host) => !isServing(host))];
-    return ordered.reduce<pulumi.Resource[]>((before, host) => {
-        const dependsOn = [...first, hosts.get(host.name)?.prepared, ...before.slice(-1)].filter(
-            (item) => item !== undefined,
-        );
-        const balancer = new LoadBalancer(
-            `${host.name}-load-balancer`,
-            { host, access, config, certificates },
-            { parent, dependsOn },
-        );
-        return [...before, balancer.ready];
-    }, []);
+    return oneAtATime(ordered, (host, previous) => {
+        const dependsOn = [...first, hosts.get(host.name)?.prepared, ...previous].filter((item) => item !== undefined);
+        const args = { host, access, config, certificates };
+        return new LoadBalancer(`${host.name}-load-balancer`, args, { parent, dependsOn }).ready;
+    });
 }
 
 function etcdMembers(

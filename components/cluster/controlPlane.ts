@@ -71,7 +71,7 @@ export class ControlPlane extends pulumi.ComponentResource {
         const pki = hostCommand(
             `${name}-pki`,
             { host: first, access, script: () => renderPki(config, first, args.joinAttempt), secretOutput: true },
-            { parent: this, dependsOn: runtimeOf(first, args), protect: config.protect },
+            { parent: this, dependsOn: stepOf(args.runtimes, first), protect: config.protect },
         );
         const verifiedPki = answer(pki).apply((text) => ({ text, caHash: caHashOf(text, recordedCaHash, first.name) }));
         this.caHash = pulumi.unsecret(verifiedPki.caHash);
@@ -176,7 +176,7 @@ export class ControlPlane extends pulumi.ComponentResource {
                         secretInput: identity,
                         hasRun: !joining.has(host.name),
                     },
-                    { parent: this, dependsOn: [pki, ...runtimeOf(host, args)] },
+                    { parent: this, dependsOn: [pki, ...stepOf(args.runtimes, host)] },
                 );
                 const bootstrapped = hostCommand(
                     `${host.name}-found`,
@@ -210,10 +210,6 @@ export class ControlPlane extends pulumi.ComponentResource {
     }
 }
 
-function runtimeOf(host: HostConfig, { runtimes }: ControlPlaneArgs): pulumi.Resource[] {
-    return [runtimes.get(host.name)].filter((runtime) => runtime !== undefined);
-}
-
-function stepOf(steps: Steps, host: HostConfig): readonly remote.Command[] {
+function stepOf(steps: ReadonlyMap<string, pulumi.Resource>, host: HostConfig): pulumi.Resource[] {
     return [steps.get(host.name)].filter((step) => step !== undefined);
 }

@@ -1,15 +1,11 @@
 import type { local } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
-import { type ClusterConfig, type HostConfig, hostsWithRole } from "../../model/clusterConfig";
+import { type HostConfig, hostsWithRole } from "../../model/clusterConfig";
 import { isInService, outOfServiceNames } from "../../model/hosts";
-import type { ClusterAccess } from "../command/hostCommand";
-import { type ClusterIdentity, quorateCommand, reachable } from "../command/quorateCommand";
+import { type ClusterContext, quorateCommand, reachable } from "../command/quorateCommand";
 
-export interface DepartureArgs {
+export interface DepartureArgs extends ClusterContext {
     readonly host: HostConfig;
-    readonly cluster: ClusterIdentity;
-    readonly controlPlanes: readonly HostConfig[];
-    readonly access: ClusterAccess;
 }
 
 /**
@@ -18,11 +14,11 @@ export interface DepartureArgs {
  * host that no longer exists (pulumi-command issue 104). Creating the resource does nothing.
  */
 export function departure(name: string, args: DepartureArgs, options: pulumi.CustomResourceOptions): local.Command {
-    const { host, controlPlanes, cluster, access } = args;
+    const { host, config, cluster, access } = args;
     const request = (): object => ({
         purpose: "leave",
         host: reachable(host, access),
-        controlPlanes: controlPlanes.map((other) => reachable(other, access)),
+        controlPlanes: hostsWithRole(config, "control-plane").map((other) => reachable(other, access)),
         ...(!isInService(host) && { outOfService: true }),
     });
     return quorateCommand(name, { on: "delete", request, hosts: [host], cluster, access }, options);
@@ -34,18 +30,16 @@ export function departure(name: string, args: DepartureArgs, options: pulumi.Cus
  */
 export function clusterDeparture(
     name: string,
-    hosts: readonly HostConfig[],
-    cluster: ClusterIdentity,
-    access: ClusterAccess,
+    { config, cluster, access }: ClusterContext,
     options: pulumi.CustomResourceOptions,
 ): local.Command {
-    const outOfService = outOfServiceNames({ hosts: [...hosts] });
+    const outOfService = outOfServiceNames(config);
     const request = (): object => ({
         purpose: "destroy",
-        hosts: hosts.filter(isInService).map((host) => reachable(host, access)),
+        hosts: config.hosts.filter(isInService).map((host) => reachable(host, access)),
         ...(outOfService.length > 0 && { outOfService }),
     });
-    return quorateCommand(name, { on: "delete", request, hosts, cluster, access }, options);
+    return quorateCommand(name, { on: "delete", request, hosts: config.hosts, cluster, access }, options);
 }
 
 /**
@@ -54,9 +48,7 @@ export function clusterDeparture(
  */
 export function endedRemovals(
     name: string,
-    config: ClusterConfig,
-    cluster: ClusterIdentity,
-    access: ClusterAccess,
+    { config, cluster, access }: ClusterContext,
     options: pulumi.CustomResourceOptions,
 ): local.Command {
     const request = (): object => ({

@@ -4,6 +4,7 @@ import { type ClusterConfig, type HostConfig, etcdHosts } from "../../model/clus
 import { renderEtcdBootstrap, renderEtcdIdentity, renderEtcdRollingUpdate } from "../../steps/etcd/etcdHostScripts";
 import type { HostScript } from "../../steps/hostScript";
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";
+import { oneAtATime } from "./oneAtATime";
 
 export interface EtcdArgs {
     readonly config: ClusterConfig;
@@ -30,14 +31,11 @@ export class Etcd extends pulumi.ComponentResource {
         const hosts = etcdHosts(config);
         const bootstrapped = hosts.map((host) => this.bootstrap(host, args));
         // One membership change at a time (TRAPS 1).
-        this.members = hosts.reduce<readonly remote.Command[]>((memberSteps, host) => {
+        this.members = oneAtATime(hosts, (host, previous) => {
             const script = (): HostScript => renderEtcdRollingUpdate(config, host);
-            const dependsOn = [...bootstrapped, ...memberSteps.slice(-1)];
-            return [
-                ...memberSteps,
-                hostCommand(`${host.name}-member`, { host, access, script }, { parent: this, dependsOn }),
-            ];
-        }, []);
+            const dependsOn = [...bootstrapped, ...previous];
+            return hostCommand(`${host.name}-member`, { host, access, script }, { parent: this, dependsOn });
+        });
         this.registerOutputs({});
     }
 

@@ -3,7 +3,6 @@ import type { remote } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
 import type { HostConfig } from "../../model/clusterConfig";
 import type { HostScript } from "../../steps/hostScript";
-import { renderJoinToken, renderWithdrawTokens } from "../../steps/workers/joinTokenScripts";
 import { type ClusterAccess, hostCommand } from "../command/hostCommand";
 
 export interface JoinTokenArgs {
@@ -12,30 +11,17 @@ export interface JoinTokenArgs {
     readonly access: ClusterAccess;
     /** Whether any worker has not joined yet, according to the recorded inventory. */
     readonly needed: boolean;
+    readonly render: (attempt: string) => HostScript;
 }
 
 /**
- * Creates a bootstrap token for the workers that join in this `pulumi up`. Each attempt gets a new token, because the
- * previous attempt may have failed a day ago. If no worker has to join, the step is unchanged and previews do not show
- * it.
+ * A step that creates or deletes the bootstrap token of the workers that join in this `pulumi up`. Each attempt gets a
+ * new token, because the previous attempt may have failed a day ago. If no worker has to join, the step is unchanged and
+ * previews do not show it.
  */
-export function joinToken(name: string, args: JoinTokenArgs, options: pulumi.CustomResourceOptions): remote.Command {
-    return onlyWhenNeeded(name, args, renderJoinToken, options);
-}
-
-/** Deletes the bootstrap tokens after all workers have joined. */
-export function withdrawnTokens(
+export function joinTokenStep(
     name: string,
-    args: JoinTokenArgs,
-    options: pulumi.CustomResourceOptions,
-): remote.Command {
-    return onlyWhenNeeded(name, args, renderWithdrawTokens, options);
-}
-
-function onlyWhenNeeded(
-    name: string,
-    { host, access, needed }: JoinTokenArgs,
-    render: (attempt: string) => HostScript,
+    { host, access, needed, render }: JoinTokenArgs,
     options: pulumi.CustomResourceOptions,
 ): remote.Command {
     // A new ID for each run of the program reruns the step. It is empty if no worker joins, so that the script is unchanged.

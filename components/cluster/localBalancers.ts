@@ -9,6 +9,7 @@ import {
     renderProxyServer,
 } from "../../steps/localBalancer/localBalancerScripts";
 import { hostCommand } from "../command/hostCommand";
+import { oneAtATime } from "./oneAtATime";
 import type { HaClusterArgs } from "./settings/clusterArgs";
 
 /** Pulumi resources by node name. */
@@ -62,10 +63,9 @@ export class LocalBalancers {
      * @param members the last step of each control plane
      */
     ofOthers(members: readonly pulumi.Resource[]): readonly pulumi.Resource[] {
-        return this.running().reduce<pulumi.Resource[]>((done, host) => {
-            const before = done.length === 0 ? [this.args.admitted, ...members] : done.slice(-1);
-            return [...done, this.balancer(host, before)];
-        }, []);
+        return oneAtATime(this.running(), (host, previous) =>
+            this.balancer(host, previous.length === 0 ? [this.args.admitted, ...members] : previous),
+        );
     }
 
     /**
@@ -90,11 +90,7 @@ export class LocalBalancers {
                 { ...this.options, dependsOn: [joined, proxies, ...before] },
             );
         const newNodes = this.nodes.filter((host) => joining.has(host.name)).map((host) => configureKubelet(host, []));
-        const runningNodeSteps = this.running().reduce<pulumi.Resource[]>(
-            (steps, host) => [...steps, configureKubelet(host, steps.slice(-1))],
-            [],
-        );
-        return [proxies, ...newNodes, ...runningNodeSteps];
+        return [proxies, ...newNodes, ...oneAtATime(this.running(), configureKubelet)];
     }
 
     /**
@@ -107,15 +103,14 @@ export class LocalBalancers {
     private prepareRemovals(): pulumi.Resource {
         const { config, access, first, departures } = this.args;
         // Includes workers that are out of service: dropping a worker's resource would run its delete step.
-        const removals = nodeHosts(config).reduce<pulumi.Resource[]>((later, host) => {
+        const removals = oneAtATime(nodeHosts(config), (host, later) => {
             const deletedWith = departures.hosts.get(host.name) ?? departures.whole;
-            const removal = hostCommand(
+            return hostCommand(
                 `${host.name}-local-balancer-end`,
                 { host, access, script: () => renderEndLocalBalancer(config), on: "delete" },
-                { ...this.options, dependsOn: later.slice(-1), deletedWith },
+                { ...this.options, dependsOn: later, deletedWith },
             );
-            return [...later, removal];
-        }, []);
+        });
         return hostCommand(
             `${this.name}-proxy-server-end`,
             { host: first, access, script: () => renderFormerProxyServer(config), on: "delete" },

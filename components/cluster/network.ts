@@ -1,4 +1,3 @@
-import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
 import { renderAddons } from "../../steps/network/addonsScript";
@@ -12,11 +11,9 @@ export interface NetworkArgs {
 
 /** The pod network (unless the user brings one) and cluster DNS. */
 export class Network extends pulumi.ComponentResource {
-    readonly applied: remote.Command;
-
     constructor(name: string, args: NetworkArgs, options?: pulumi.ComponentResourceOptions) {
         super("quorate:index:Network", name, {}, options);
-        this.applied = hostCommand(
+        hostCommand(
             `${name}-addons`,
             { host: args.host, access: args.access, script: () => renderAddons(args.config) },
             { parent: this },

@@ -1,16 +1,12 @@
 import { randomUUID } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
-import { type ClusterConfig, hostsWithRole } from "../../model/clusterConfig";
+import { hostsWithRole } from "../../model/clusterConfig";
 import type { ClusterInventory } from "../../model/inventory";
 import { removedFirst } from "../../steps/machines";
-import type { ClusterAccess } from "../command/hostCommand";
-import { type ClusterIdentity, quorateCommand, reachable } from "../command/quorateCommand";
+import { type ClusterContext, quorateCommand, reachable } from "../command/quorateCommand";
 
-export interface ReplacementArgs {
-    readonly config: ClusterConfig;
+export interface ReplacementArgs extends ClusterContext {
     readonly recorded: ClusterInventory | undefined;
-    readonly cluster: ClusterIdentity;
-    readonly access: ClusterAccess;
     /** The step that checks that no maintenance is in progress; from `upGuard`. */
     readonly turn: pulumi.Resource;
     /** A host's preflight checks. Called after the caller has returned to the event loop, so hosts may be created later. */

@@ -1,14 +1,10 @@
 import { randomUUID } from "node:crypto";
 import type { local } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
-import { type ClusterConfig, balancerHosts, etcdHosts, hostsWithRole } from "../../model/clusterConfig";
-import type { ClusterAccess } from "../command/hostCommand";
-import { type ClusterIdentity, quorateCommand, reachable } from "../command/quorateCommand";
+import { balancerHosts, etcdHosts, hostsWithRole } from "../../model/clusterConfig";
+import { type ClusterContext, quorateCommand, reachable } from "../command/quorateCommand";
 
-export interface UpGuardArgs {
-    readonly config: ClusterConfig;
-    readonly cluster: ClusterIdentity;
-    readonly access: ClusterAccess;
+export interface UpGuardArgs extends ClusterContext {
     /** Identifies the pending change to load balancers and control planes; from {@link pendingChangeId}. */
     readonly turn: string;
 }

@@ -20,26 +20,20 @@ export function connectionTo(
     privateKey: pulumi.Output<string> | undefined,
     attempts: number,
 ): pulumi.Output<Connection> {
-    const { user, port } = sshLogin({ ssh }, host);
+    const server = { host: sshAddressOf(host), hostKey: host.hostKey, ...sshLogin({ ssh }, host) };
     return pulumi.output(privateKey).apply((key) => ({
-        host: sshAddressOf(host),
-        port,
-        user,
-        hostKey: host.hostKey,
-        dialErrorLimit: attempts,
-        perDialTimeout: 15,
-        ...(key === undefined ? {} : { privateKey: key }),
-        ...(ssh.proxy === undefined ? {} : { proxy: proxyConnection(ssh.proxy, key) }),
+        ...login(server, key, attempts),
+        ...(ssh.proxy === undefined ? {} : { proxy: login(ssh.proxy, key, 10) }),
     }));
 }
 
-function proxyConnection(proxy: NonNullable<ClusterConfig["ssh"]["proxy"]>, key: string | undefined) {
+function login(server: NonNullable<ClusterConfig["ssh"]["proxy"]>, key: string | undefined, attempts: number) {
     return {
-        host: proxy.host,
-        port: proxy.port,
-        user: proxy.user,
-        hostKey: proxy.hostKey,
-        dialErrorLimit: 10,
+        host: server.host,
+        port: server.port,
+        user: server.user,
+        hostKey: server.hostKey,
+        dialErrorLimit: attempts,
         perDialTimeout: 15,
         ...(key === undefined ? {} : { privateKey: key }),
     };

@@ -1,6 +1,6 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import type { HostConfig } from "../../model/clusterConfig";
+import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
 import { storedSsh } from "../../model/hosts";
 import type { ClusterAccess } from "./hostCommand";
 import { rendered, secretFor, secretOutputsIfAnyIs } from "./rendered";
@@ -17,6 +17,13 @@ const LEAVE = `node -e "require('quorate/leave')"`;
 export interface ClusterIdentity {
     readonly name: string;
     readonly foundingId: pulumi.Output<string>;
+}
+
+/** What a step needs to run quorate against a cluster. */
+export interface ClusterContext {
+    readonly config: ClusterConfig;
+    readonly cluster: ClusterIdentity;
+    readonly access: ClusterAccess;
 }
 
 export interface QuorateCommandArgs {

@@ -114,21 +114,16 @@ function stays(host: InventoryHost, { hosts }: MachineSettings, replaced: readon
  * cannot migrate the state either: it is meant for a new cluster that takes over the address of a lost one.
  */
 function changedTopology({ etcd, endpoint }: MachineSettings, recorded: ClusterInventory): ConfigProblem[] {
-    const before = {
-        "endpoint.kind": recorded.endpoint.kind,
-        "endpoint.placement": placementOf(recorded),
-        "etcd.topology": recorded.etcd.topology,
-    };
-    const now = {
-        "endpoint.kind": endpoint.kind,
-        "endpoint.placement": endpoint.placement,
-        "etcd.topology": etcd.topology,
-    };
-    const changed = (Object.keys(now) as (keyof typeof now)[]).filter((path) => now[path] !== before[path]);
-    return changed.map((path) => ({
+    const settings: readonly (readonly [path: string, now: string, before: string])[] = [
+        ["endpoint.kind", endpoint.kind, recorded.endpoint.kind],
+        ["endpoint.placement", endpoint.placement, placementOf(recorded)],
+        ["etcd.topology", etcd.topology, recorded.etcd.topology],
+    ];
+    const changed = settings.filter(([, now, before]) => now !== before);
+    return changed.map(([path, now, before]) => ({
         path,
         message:
-            `${now[path]}, but the cluster was created with ${before[path]}; revert to ${before[path]}. To ` +
+            `${now}, but the cluster was created with ${before}; revert to ${before}. To ` +
             "change it, create a new cluster on other hosts with its own address, and migrate the objects: " +
             "`quorate export` here, then `quorate import` there",
     }));
