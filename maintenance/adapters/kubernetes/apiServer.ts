@@ -1,4 +1,6 @@
+import type { IncomingMessage } from "node:http";
 import { Agent, request } from "node:https";
+import { buffer } from "node:stream/consumers";
 import { checkServerIdentity, type PeerCertificate, type TLSSocket } from "node:tls";
 import type { Duration } from "../../../model/duration";
 import { API_SERVER_NAME, checkApiServerIdentity, trusting } from "../../base/trust";
@@ -45,36 +47,26 @@ function readiness(
     const tls = { ...trusting(ca), rejectUnauthorized: false, checkServerIdentity: () => undefined };
     const agent = new Agent();
     useDial(agent, dial, timeout);
+    const read = async (response: IncomingMessage): Promise<Readiness> => {
+        const socket = response.socket as TLSSocket;
+        const certificate = socket.getPeerCertificate();
+        const problem = certificateProblem(socket, certificate, path);
+        const body = await buffer(response);
+        return {
+            status: response.statusCode ?? 0,
+            answer: summaryOf(body.toString()),
+            milliseconds: Math.round(performance.now() - started),
+            certificateProblem: problem,
+            certificateNotAfter: new Date(certificate.valid_to),
+        };
+    };
+    const signal = AbortSignal.timeout(timeout.milliseconds);
     return new Promise((resolve, reject) => {
-        const outgoing = request(
-            { host: path.address, port: path.port, path: "/readyz", agent, ...tls },
-            (response) => {
-                const socket = response.socket as TLSSocket;
-                const certificate = socket.getPeerCertificate();
-                const problem = certificateProblem(socket, certificate, path);
-                const chunks: Buffer[] = [];
-                response.on("data", (chunk: Buffer) => chunks.push(chunk));
-                response.on("end", () => {
-                    clearTimeout(timer);
-                    resolve({
-                        status: response.statusCode ?? 0,
-                        answer: summaryOf(Buffer.concat(chunks).toString("utf8")),
-                        milliseconds: Math.round(performance.now() - started),
-                        certificateProblem: problem,
-                        certificateNotAfter: new Date(certificate.valid_to),
-                    });
-                });
-            },
-        );
-        const timer = setTimeout(
-            () => outgoing.destroy(new Error(`no response within ${timeout}`)),
-            timeout.milliseconds,
-        );
-        outgoing.on("error", (error) => {
-            clearTimeout(timer);
-            reject(error);
-        });
-        outgoing.end();
+        const fail = (error: Error) => reject(signal.aborted ? new Error(`no response within ${timeout}`) : error);
+        request({ host: path.address, port: path.port, path: "/readyz", agent, signal, ...tls })
+            .on("response", (response) => void read(response).then(resolve, fail))
+            .on("error", fail)
+            .end();
     });
 }
 

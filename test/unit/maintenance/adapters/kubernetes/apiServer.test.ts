@@ -1,4 +1,7 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:https";
+import type { AddressInfo } from "node:net";
 import { openApiCaller } from "../../../../../maintenance/adapters/kubernetes/client/apiCaller";
 import { readBody } from "../../../../../maintenance/adapters/kubernetes/client/apiRead";
 import { readReadiness } from "../../../../../maintenance/adapters/kubernetes/apiServer";
@@ -137,6 +140,18 @@ describe("checking an API server's /readyz", () => {
         await assert.rejects(
             readReadiness({ certificateAuthority: ca.pem, dial: dialDirectly }, SHORT, path),
             /no response within 400ms/,
+        );
+    });
+
+    it("fails if the connection closes in the middle of the response", async () => {
+        await using server = createServer(ca.issue("127.0.0.1", IN_AN_HOUR), ({ socket }) => {
+            socket.end("HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\no");
+        });
+        await once(server.listen(0, "127.0.0.1"), "listening");
+        const path = { address: "127.0.0.1", port: (server.address() as AddressInfo).port, identity: "127.0.0.1" };
+        await assert.rejects(
+            readReadiness({ certificateAuthority: ca.pem, dial: dialDirectly }, TIMEOUT, path),
+            /aborted/,
         );
     });
 
