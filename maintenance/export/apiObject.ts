@@ -1,3 +1,4 @@
+import { isRecord } from "../../model/records";
 import { withGroup } from "../adapters/kubernetes/client/apiResources";
 
 /** A set of fields in the `FieldsV1` format of managedFields. */
@@ -29,20 +30,19 @@ export interface ApiObject {
     readonly [member: string]: unknown;
 }
 
-/** The `groupKind` of a CustomResourceDefinition. */
-export const DEFINITION = "CustomResourceDefinition.apiextensions.k8s.io";
-
 /** The spec of a CustomResourceDefinition. */
-export interface Definition {
+interface Definition {
     readonly group: string;
     readonly scope: string;
     readonly names: { readonly kind: string };
     readonly versions: readonly { readonly name: string; readonly served: boolean }[];
 }
 
-/** Whether a value is a JSON object. */
-export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-    return typeof value === "object" && value !== null && !Array.isArray(value);
+/** The specs of the CustomResourceDefinitions among these objects, which nothing has validated yet. */
+export function definitionsIn(objects: readonly ApiObject[]): readonly Partial<Definition>[] {
+    return objects
+        .filter((object) => groupKind(object) === "CustomResourceDefinition.apiextensions.k8s.io")
+        .map(({ spec }) => (spec ?? {}) as Partial<Definition>);
 }
 
 /** An own property of a JSON object; undefined for any other value. */

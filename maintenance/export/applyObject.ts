@@ -1,11 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
 import { amountOf } from "../../model/quantity";
+import { isRecord } from "../../model/records";
 import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
-import { applyBody, createBody, objectIn, patchBody, readBody } from "../adapters/kubernetes/client/apiRead";
+import { createBody, objectIn, patchBody, readBody } from "../adapters/kubernetes/client/apiRead";
 import { collectionPath, type ApiResource } from "../adapters/kubernetes/client/apiResources";
 import { parseExact } from "../adapters/kubernetes/client/exactJson";
 import { ApiError, CONFLICT, orUndefined, type ApiCause } from "../ports/apiErrors";
-import { type ApiObject, type FieldWriter, isRecord, memberOf } from "./apiObject";
+import { type ApiObject, type FieldWriter, memberOf } from "./apiObject";
 import { declared, withoutDebugContainers, withoutServerMetadata } from "./declared";
 import { changedFields, conflictsBetween, type FieldConflict } from "./managedFields";
 
@@ -73,10 +74,12 @@ export async function applyObject(
         readBody(api, { path }).then((body) => objectIn<ApiObject>(body, path, parseObject)),
     );
     if (before === undefined) {
-        const created = await applyBody(api, { path, query: query({ dryRun }), object }).catch((error: unknown) => {
-            if (!cannotApply(error)) throw error;
-            return createBody(api, { path: collection, query: query({ dryRun }), object });
-        });
+        const created = await patchBody(api, "apply", { path, query: query(dryRun), object }).catch(
+            (error: unknown) => {
+                if (!cannotApply(error)) throw error;
+                return createBody(api, { path: collection, query: query(dryRun), object });
+            },
+        );
         return outcome("created", parseObject(created));
     }
     if (isUnchanged(before, manifest)) return { result: "unchanged" };
@@ -108,7 +111,7 @@ async function createIfAbsent(
 ): Promise<ApiObject | undefined> {
     const object = { ...wanted, metadata: { ...wanted.metadata, resourceVersion: "1" } };
     try {
-        return parseObject(await applyBody(api, { path, query: query({ dryRun }), object }));
+        return parseObject(await patchBody(api, "apply", { path, query: query(dryRun), object }));
     } catch (error) {
         if (error instanceof ApiError) return undefined;
         throw error;
@@ -127,11 +130,11 @@ async function update(
 ): Promise<Updated> {
     const ofOthers = (all: readonly FieldConflict[]) => all.filter(({ manager }) => manager !== IMPORT_MANAGER);
     try {
-        const forced = { ...query({ dryRun }), force: `${force}` };
-        return { stored: parseObject(await applyBody(api, { path, query: forced, object })) };
+        const forced = { ...query(dryRun), force: `${force}` };
+        return { stored: parseObject(await patchBody(api, "apply", { path, query: forced, object })) };
     } catch (error) {
         if (cannotApply(error)) {
-            const stored = parseObject(await patchBody(api, "merge", { path, query: query({ dryRun }), object }));
+            const stored = parseObject(await patchBody(api, "merge", { path, query: query(dryRun), object }));
             const conflicts = dryRun && !force ? ofOthers(conflictsBetween(before, stored)) : [];
             return conflicts.length > 0 ? { conflicts } : { stored };
         }
@@ -175,7 +178,7 @@ async function releaseUnchangedFields(
     });
 }
 
-function query({ dryRun }: Pick<ApplyOptions, "dryRun">): Readonly<Record<string, string>> {
+function query(dryRun: boolean): Readonly<Record<string, string>> {
     return { fieldManager: IMPORT_MANAGER, fieldValidation: "Strict", ...(dryRun && { dryRun: "All" }) };
 }
 

@@ -1,4 +1,5 @@
-import { groupKind, isRecord, memberOf, type ApiObject } from "./apiObject";
+import { isRecord } from "../../model/records";
+import { groupKind, memberOf, type ApiObject } from "./apiObject";
 import { isClusterManager } from "./exclusions";
 import { managersOf } from "./managedFields";
 
@@ -12,16 +13,10 @@ interface FieldRule {
     /** Paths from the object's root. `*` matches each element of a list. */
     readonly paths: readonly (readonly string[])[];
     /** Whether the rule applies to the value at the path. Default: always. */
-    readonly when?: (value: unknown, object: ApiObject, context: ExportContext) => boolean;
+    readonly when?: (value: unknown, object: ApiObject, hasAutoscaler: boolean) => boolean;
     /** Whether the summary omits the rule, because no user can have written the field. */
     readonly isRoutine?: (object: ApiObject) => boolean;
     readonly why: string;
-}
-
-/** What the rules need to know about the rest of the export. */
-export interface ExportContext {
-    /** Whether a HorizontalPodAutoscaler in the export targets the object. */
-    readonly hasAutoscaler: boolean;
 }
 
 /** A field that was removed from an object, such as `spec.clusterIP`. */
@@ -44,7 +39,7 @@ const isOwnToken = (_: unknown, { type }: ApiObject) => type === "kubernetes.io/
 const isTokenVolume = (value: unknown) => TOKEN_VOLUME.test((value as { readonly name: string }).name);
 const hasOwnSelector = (_: unknown, { spec }: ApiObject) =>
     (spec as { readonly manualSelector?: boolean }).manualSelector !== true;
-const isAutoscaled = (_: unknown, { metadata: { managedFields = [] } }: ApiObject, { hasAutoscaler }: ExportContext) =>
+const isAutoscaled = (_: unknown, { metadata: { managedFields = [] } }: ApiObject, hasAutoscaler: boolean) =>
     hasAutoscaler &&
     managedFields.some(({ manager, subresource }) => manager === "kube-controller-manager" && subresource === "scale");
 /** Values that the API server allocates, and the node of a binding, have no field manager. */
@@ -231,11 +226,12 @@ export const FIELDS_LEFT_OUT: readonly FieldRule[] = [
 
 /**
  * An object without the fields that belong to its cluster. Keeps the order of fields. Pure.
+ * @param hasAutoscaler whether a HorizontalPodAutoscaler in the export targets the object
  * @param report called for each removed value that a user might miss
  */
 export function declared(
     object: ApiObject,
-    context: ExportContext = { hasAutoscaler: true },
+    hasAutoscaler = true,
     report: (removed: RemovedField) => void = () => undefined,
 ): ApiObject {
     let left: unknown = object;
@@ -243,7 +239,7 @@ export function declared(
         if (kind !== undefined && kind !== groupKind(object)) continue;
         for (const path of paths)
             left = without(left, path, (value) => {
-                if (!when(value, object, context)) return false;
+                if (!when(value, object, hasAutoscaler)) return false;
                 const isNotable = value !== null && !isEmpty(value) && isRoutine?.(object) !== true;
                 if (isNotable) report({ field: path.join(".").replaceAll(".*", "[]"), why });
                 return true;

@@ -1,9 +1,10 @@
 import { INVENTORY_RECORD } from "../../model/inventory";
+import { isRecord } from "../../model/records";
 import { PROXY_SERVER } from "../../steps/localBalancer/localBalancerScripts";
 import { ABORTED_NAME, DRAINED_NAME, FAULTS_NAME, MIRROR_NAME, POWER_NAME } from "../adapters/kubernetes/runRecords";
 import { UNATTENDED_NAME } from "../adapters/kubernetes/unattendedStore";
 import { isUserObject } from "../adapters/users/userObjects";
-import { groupKind, isRecord, objectKey, type ApiObject } from "./apiObject";
+import { groupKind, objectKey, type ApiObject } from "./apiObject";
 
 // Decides which objects `quorate export` leaves out, because the cluster creates them itself or they are valid only in
 // this cluster.
@@ -152,9 +153,9 @@ export const OBJECTS_LEFT_OUT: readonly ObjectRule[] = [
     },
 ];
 
-/** The key of the rule that excludes an object; undefined if it is exported. Needs its `managedFields`. Pure. */
-export function exclusionReason(object: ApiObject): string | undefined {
-    return OBJECTS_LEFT_OUT.find(({ applies }) => applies(object))?.key;
+/** The rule that excludes an object; undefined if it is exported. Needs its `managedFields`. Pure. */
+export function exclusionRule(object: ApiObject): ObjectRule | undefined {
+    return OBJECTS_LEFT_OUT.find(({ applies }) => applies(object));
 }
 
 /** One-time custom resources, such as Argo Workflows, Tekton runs and database backups, have a completion time and a final state. */

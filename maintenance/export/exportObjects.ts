@@ -14,7 +14,7 @@ import { listPages } from "../adapters/kubernetes/client/freshReads";
 import { objectKey, objectLabel, type ApiObject } from "./apiObject";
 import { declared } from "./declared";
 import type { WriteObject } from "./exportFolder";
-import { KINDS_LEFT_OUT, OBJECTS_LEFT_OUT, SECRETS, exclusionReason } from "./exclusions";
+import { KINDS_LEFT_OUT, SECRETS, exclusionRule } from "./exclusions";
 import { objectFile } from "./objectFile";
 
 /** Which objects are exported. */
@@ -119,14 +119,13 @@ class ExportWriter {
     async take(kind: ApiResource, object: ApiObject): Promise<void> {
         const name = groupResource(kind);
         if (name === AUTOSCALERS) this.noteTarget(object);
-        const key = exclusionReason(object);
-        if (key !== undefined) {
-            const rule = OBJECTS_LEFT_OUT.find((one) => one.key === key);
-            if (rule?.isNotable === true) this.omit(object, { why: rule.why });
-            return count(this.leftOut, key);
+        const rule = exclusionRule(object);
+        if (rule !== undefined) {
+            if (rule.isNotable === true) this.omit(object, { why: rule.why });
+            return count(this.leftOut, rule.key);
         }
-        const context = { hasAutoscaler: this.autoscaled.has(objectKey(object)) };
-        const exported = declared(object, context, (removed) => this.omit(object, removed));
+        const hasAutoscaler = this.autoscaled.has(objectKey(object));
+        const exported = declared(object, hasAutoscaler, (removed) => this.omit(object, removed));
         await this.write(objectFile(kind, exported), name in SECRETS);
         count(this.written, name);
         this.namespaces.add(object.metadata.namespace ?? "");
@@ -138,8 +137,7 @@ class ExportWriter {
 
     private omit(object: ApiObject, omission: Omit<Omission, "objects">): void {
         const key = `${omission.field} ${omission.why}`;
-        const entry = this.omitted.get(key) ?? { ...omission, objects: new Set<string>() };
-        this.omitted.set(key, entry);
+        const entry = this.omitted.getOrInsert(key, { ...omission, objects: new Set<string>() });
         entry.objects.add(objectLabel(object));
     }
 

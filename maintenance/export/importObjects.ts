@@ -7,7 +7,7 @@ import { readEach } from "../base/concurrently";
 import { untilOrLast } from "../base/until";
 import { ApiError, NOT_FOUND, NoAnswerError } from "../ports/apiErrors";
 import type { MetadataOnly } from "../ports/clusterReads";
-import { DEFINITION, groupKind, objectLabel, type ApiObject, type Definition } from "./apiObject";
+import { definitionsIn, groupKind, objectLabel, type ApiObject } from "./apiObject";
 import { type Applied, applyObject, type ApplyOptions, isUnchanged, type Listed } from "./applyObject";
 import { listObjects } from "./exportObjects";
 import { inStages } from "./importOrder";
@@ -49,7 +49,8 @@ export async function importObjects(
         });
         imported.push(...done);
         const taken = stage.filter((_, index) => ["created", "changed"].includes(done[index]?.result ?? ""));
-        if (definedBy(taken).length > 0 && !options.dryRun) resources = await servedWith(api, taken, watch.clock);
+        const kinds = definedBy(taken);
+        if (kinds.length > 0 && !options.dryRun) resources = await servedWith(api, kinds, watch.clock);
     }
     return imported;
 }
@@ -71,7 +72,7 @@ async function importObject(
     const { apiVersion, kind, metadata } = object;
     const resource = resources.find((served) => served.apiVersion === apiVersion && served.kind === kind);
     if (resource === undefined) {
-        if (coming.kinds.has(`${apiVersion} ${kind}`)) return { ...named, result: "created" };
+        if (coming.kinds.has(versionedKind(object))) return { ...named, result: "created" };
         return { ...named, result: "failed", why: `the cluster does not serve ${kind} in ${apiVersion}` };
     }
     try {
@@ -93,14 +94,11 @@ function withoutValues(message: string): string {
 
 /** The kinds that these objects' CRDs define, such as `example.org/v1 Widget`. */
 function definedBy(objects: readonly ApiObject[]): string[] {
-    return objects
-        .filter((object) => groupKind(object) === DEFINITION)
-        .map(({ spec }) => (spec ?? {}) as Partial<Definition>)
-        .flatMap(({ group, names, versions }) =>
-            (Array.isArray(versions) ? versions : [])
-                .filter((version) => version?.served)
-                .map(({ name }) => `${group}/${name} ${names?.kind}`),
-        );
+    return definitionsIn(objects).flatMap(({ group, names, versions }) =>
+        (Array.isArray(versions) ? versions : [])
+            .filter((version) => version?.served)
+            .map(({ name }) => `${group}/${name} ${names?.kind}`),
+    );
 }
 
 function creationsOf(objects: readonly ApiObject[]): Target["coming"] {
@@ -112,17 +110,12 @@ function creationsOf(objects: readonly ApiObject[]): Target["coming"] {
  * Waits until the API serves the newly defined kinds, and returns all kinds. A missing kind fails later, at its
  * objects.
  */
-function servedWith(api: ApiCaller, definitions: readonly ApiObject[], clock: Clock): Promise<readonly ApiResource[]> {
-    const wanted = definedBy(definitions);
-    const missing = (resources: readonly ApiResource[]): string[] => {
-        const served = new Set(resources.map(({ apiVersion, kind }) => `${apiVersion} ${kind}`));
-        return wanted.filter((kind) => !served.has(kind));
-    };
+function servedWith(api: ApiCaller, kinds: readonly string[], clock: Clock): Promise<readonly ApiResource[]> {
     return untilOrLast({
         deadline: SERVED_DEADLINE,
         clock,
         observe: async () => (await readApis(api)).resources,
-        satisfied: (resources) => missing(resources).length === 0,
+        satisfied: (resources) => new Set(resources.map(versionedKind)).isSupersetOf(new Set(kinds)),
     });
 }
 
@@ -133,9 +126,9 @@ async function surveyObjects(
     objects: readonly ApiObject[],
 ): Promise<ReadonlyMap<ApiObject, Listed>> {
     const known = new Map<ApiObject, Listed>();
-    const kinds = Map.groupBy(objects, ({ apiVersion, kind }) => `${apiVersion} ${kind}`);
+    const kinds = Map.groupBy(objects, versionedKind);
     for (const resource of resources) {
-        const wanted = kinds.get(`${resource.apiVersion} ${resource.kind}`) ?? [];
+        const wanted = kinds.get(versionedKind(resource)) ?? [];
         if (wanted.length < MANY) continue;
         try {
             const listed = await listPages<MetadataOnly>(api, {
@@ -157,6 +150,10 @@ async function surveyObjects(
         }
     }
     return known;
+}
+
+function versionedKind({ apiVersion, kind }: ApiResource | ApiObject): string {
+    return `${apiVersion} ${kind}`;
 }
 
 function nameOf({ metadata }: MetadataOnly | ApiObject): string {

@@ -1,8 +1,8 @@
 import { Document, isAlias, isMap, isScalar, isSeq, LineCounter, parseAllDocuments } from "yaml";
 import type { ParsedNode, Scalar, ScalarTag, Tags, YAMLMap } from "yaml";
+import { isRecord } from "../../model/records";
 import { isNumberInGo } from "../../steps/yaml";
 import { exactInteger, stringifyExact } from "../adapters/kubernetes/client/exactJson";
-import { isRecord } from "./apiObject";
 
 /** Writes YAML that kubectl and `parseYaml` read back as the same value. Multi-line strings are block scalars where that is safe. */
 export function stringifyYaml(value: object): string {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { isRecord, memberOf, type ApiObject, type FieldSet } from "./apiObject";
+import { isRecord } from "../../model/records";
+import { memberOf, type ApiObject, type FieldSet } from "./apiObject";
 
 /** A field that another field manager has set to a different value. */
 export interface FieldConflict {

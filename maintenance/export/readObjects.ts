@@ -3,10 +3,12 @@ import { readdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { z } from "zod";
 import { ConfigError, type ConfigProblem, keyPath } from "../../model/configError";
+import { isRecord } from "../../model/records";
 import { parseExact } from "../adapters/kubernetes/client/exactJson";
+import { attempt } from "../base/attempt";
 import { oneLine } from "../base/printable";
 import { readBytes, readTextFile } from "../base/textFile";
-import { type ApiObject, isRecord } from "./apiObject";
+import type { ApiObject } from "./apiObject";
 import { MARKER, readMarker } from "./exportFolder";
 import { parseYaml, type ParsedDocument } from "./kubernetesYaml";
 
@@ -81,13 +83,9 @@ function isForeign(file: string, error: unknown): boolean {
     if (path.basename(file).startsWith(".")) return true;
     if (!/\.json$/i.test(file)) return false;
     if (error instanceof NotAManifestError) return true;
-    try {
-        // In any encoding: UTF-16 has a zero byte next to each of these letters.
-        const text = readBytes(file, MANIFEST).toString("latin1").replaceAll("\0", "");
-        return !text.includes('"apiVersion"') || !text.includes('"kind"');
-    } catch {
-        return true;
-    }
+    // In any encoding: UTF-16 has a zero byte next to each of these letters.
+    const text = attempt(() => readBytes(file, MANIFEST).toString("latin1").replaceAll("\0", "")) ?? "";
+    return !text.includes('"apiVersion"') || !text.includes('"kind"');
 }
 
 /** A file or subdirectory of an export has the format of that export. Objects are three levels below its root. */
@@ -163,11 +161,9 @@ function parseJsonStream(content: string): readonly ParsedDocument[] | undefined
         if (token === "\n") line++;
         if (token === "{" && depth++ === 0) firstLine = line;
         if (token !== "}" || --depth > 0) continue;
-        try {
-            documents.push({ value: parseExact(content.slice(start, index + 1)), line: firstLine });
-        } catch {
-            return undefined;
-        }
+        const value = attempt(() => parseExact(content.slice(start, index + 1)));
+        if (value === undefined) return undefined;
+        documents.push({ value, line: firstLine });
         start = index + 1;
     }
     return content.slice(start).trim() === "" ? documents : undefined;

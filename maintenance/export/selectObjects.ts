@@ -1,5 +1,5 @@
 import { withGroup, type ApiResource } from "../adapters/kubernetes/client/apiResources";
-import { DEFINITION, groupKind, objectKey, objectLabel, type ApiObject, type Definition } from "./apiObject";
+import { definitionsIn, groupKind, objectKey, objectLabel, type ApiObject } from "./apiObject";
 
 /** How the namespaces of an import are chosen. */
 export interface Selection {
@@ -48,10 +48,9 @@ function namespaceOf(object: ApiObject): string | undefined {
 
 /** Whether a kind is namespaced, including the kinds that the import defines. */
 function scopes(objects: readonly ApiObject[], resources: readonly ApiResource[]): ReadonlyMap<string, boolean> {
-    const defined = objects
-        .filter((object) => groupKind(object) === DEFINITION)
-        .map(({ spec }) => (spec ?? {}) as Partial<Definition>)
-        .map(({ group, names, scope }) => [`${names?.kind}.${group}`, scope !== "Cluster"] as const);
+    const defined = definitionsIn(objects).map(
+        ({ group, names, scope }) => [`${names?.kind}.${group}`, scope !== "Cluster"] as const,
+    );
     const served = resources.map(
         ({ kind, apiVersion, namespaced }) => [withGroup(kind, apiVersion), namespaced] as const,
     );

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { Duration } from "../../../model/duration";
+import { parseJson } from "../../base/attempt";
 import type { Labels } from "../../ports/health";
 import type { Read } from "./alertServer";
 
@@ -48,10 +49,8 @@ export async function requireResentAlerts(read: Read, since: Date, now: Date): P
 }
 
 /** The error does not quote the body, which may be a login page. */
-function parse<T extends z.ZodType>(schema: T, body: string): z.output<T> {
-    try {
-        return schema.parse(JSON.parse(body));
-    } catch {
-        throw new Error("the response is not from the expected API; check the port and path");
-    }
+function parse<T>(schema: z.ZodType<T>, body: string): T {
+    const parsed = parseJson(schema, body);
+    if (parsed === undefined) throw new Error("the response is not from the expected API; check the port and path");
+    return parsed;
 }

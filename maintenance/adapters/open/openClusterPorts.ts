@@ -28,10 +28,11 @@ import { sharedReads } from "../kubernetes/client/sharedReads";
 import { openComponents } from "../kubernetes/components";
 import { healthResults } from "../kubernetes/healthResults";
 import { openLeaders } from "../kubernetes/leaderLeases";
+import { loadBalancedServices } from "../kubernetes/loadBalancedServices";
+import { movableIngress } from "../kubernetes/movableIngress";
 import { openNodeControl } from "../kubernetes/nodeControl";
 import { openPodControl } from "../kubernetes/podControl";
 import { openDrainStore, openFaultStore, openPowerStore, openRunLease, openRunMirror } from "../kubernetes/runRecords";
-import { openServiceReadings } from "../kubernetes/serviceReadings";
 import { openUnattendedStore } from "../kubernetes/unattendedStore";
 import { endpointPorts } from "../loadBalancers/endpoint";
 import { openPowerControl } from "../power/powerControl";
@@ -59,7 +60,10 @@ export function openClusterPorts(
         reads: freshReads(api),
         nodes: openNodeControl(api),
         pods: openPodControl(api),
-        services: openServiceReadings(api, inventory),
+        services: {
+            movableIngress: () => movableIngress(api, inventory),
+            loadBalanced: () => loadBalancedServices(api),
+        },
         proxies: openProxyControl(remote, inventory, api),
         health: {
             results: () => healthResults(api, inventory.healthChecks),

@@ -4,7 +4,7 @@ import { RefusedError } from "../../base/errors";
 import { accountName } from "../../base/userName";
 import { ApiError, CONFLICT, orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
-import { applyBody, createBody, patchBody, readJson, writeJson } from "../kubernetes/client/apiRead";
+import { createBody, patchBody, readJson, writeJson } from "../kubernetes/client/apiRead";
 import { signingKeyOf } from "../kubernetes/client/serviceAccountToken";
 import { listBindings, ownerOf, type UserRole } from "./listUsers";
 import { deleteUser, readAccount, type UserBindings } from "./revokeUser";
@@ -63,7 +63,7 @@ export async function addUser(api: ApiCaller, request: UserRequest): Promise<Iss
     await listBindings(api);
 
     if (!hasNamespace) await createBody(api, { path: "/api/v1/namespaces", object: NAMESPACE_OBJECT });
-    await applyBody(api, {
+    await patchBody(api, "apply", {
         path: `${NAMESPACE_PATH}/resourcequotas/${NO_PODS_QUOTA.metadata.name}`,
         query: { fieldManager: "quorate", force: "true" },
         object: NO_PODS_QUOTA,

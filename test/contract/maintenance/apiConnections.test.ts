@@ -4,7 +4,7 @@ import { createServer, type Server } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 import { NoAnswerError } from "../../../maintenance/ports/apiErrors";
 import { openApiCaller, type ApiCaller } from "../../../maintenance/adapters/kubernetes/client/apiCaller";
-import { applyBody, createBody, readBody, writeJson } from "../../../maintenance/adapters/kubernetes/client/apiRead";
+import { createBody, patchBody, readBody, writeJson } from "../../../maintenance/adapters/kubernetes/client/apiRead";
 import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { withLockCheck } from "../../../maintenance/base/lockGuard";
 import { Duration } from "../../../model/duration";
@@ -66,7 +66,7 @@ describe("connections to the Kubernetes API", () => {
     it("are shared by consecutive reads and writes", async () => {
         const api = await start();
         await readBody(api, QUERY);
-        await applyBody(api, { ...QUERY, query: {}, object: {} });
+        await patchBody(api, "apply", { ...QUERY, query: {}, object: {} });
         await createBody(api, { ...QUERY, query: {}, object: {} });
         await writeJson(api, "DELETE", { ...QUERY, object: {} });
         assert.equal(connections.length, 1);

@@ -1,4 +1,5 @@
-import { openServiceReadings } from "../../../maintenance/adapters/kubernetes/serviceReadings";
+import { loadBalancedServices } from "../../../maintenance/adapters/kubernetes/loadBalancedServices";
+import { movableIngress } from "../../../maintenance/adapters/kubernetes/movableIngress";
 import { EXCLUSION_LABEL } from "../../../model/drainLabel";
 import { sampleInventory } from "../../fakes/sampleCluster";
 import { idleWorld } from "../../unit/maintenance/engine/simulation/world";
@@ -32,7 +33,11 @@ class ClusterWithService extends ClusterInUse {
 
     async start() {
         await super.start();
-        this.ports.services = openServiceReadings(this.server.api, this.world.inventory);
+        const [{ api }, { inventory }] = [this.server, this.world];
+        this.ports.services = {
+            movableIngress: () => movableIngress(api, inventory),
+            loadBalanced: () => loadBalancedServices(api),
+        };
         return this;
     }
 

@@ -87,15 +87,11 @@ export class ApiConnections {
             "user-agent": USER_AGENT,
             ...(body && { "content-type": contentType, "content-length": body.length }),
         };
+        const options = { method, headers, signal };
         const outgoing =
             url.protocol === "https:"
-                ? requestSafely(url, {
-                      method,
-                      headers,
-                      signal,
-                      agent: this.agent(credentials.secureContext, isShared),
-                  })
-                : requestPlainly(url, { method, headers, signal, agent: false });
+                ? requestSafely(url, { ...options, agent: this.agent(credentials.secureContext, isShared) })
+                : requestPlainly(url, { ...options, agent: false });
         let timer: NodeJS.Timeout | undefined;
         return new Promise<ApiResponse>((resolve, reject) => {
             timer = setTimeout(() => {

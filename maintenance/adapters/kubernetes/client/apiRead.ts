@@ -24,16 +24,8 @@ export async function readJson<T>(api: ApiCaller, path: string): Promise<T> {
     return objectIn<T>(await readBody(api, { path }), path);
 }
 
-/**
- * Server-side applies an object (https://kubernetes.io/docs/reference/using-api/server-side-apply/), and returns the
- * result.
- * @throws ApiError for an error response; Error if no server responds
- */
-export function applyBody(api: ApiCaller, change: WriteRequest): Promise<Buffer> {
-    return patchBody(api, "apply", change);
-}
-
 const PATCH_TYPES = {
+    // https://kubernetes.io/docs/reference/using-api/server-side-apply/
     apply: "application/apply-patch+yaml",
     merge: "application/merge-patch+json",
     strategic: "application/strategic-merge-patch+json",

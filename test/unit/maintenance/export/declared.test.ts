@@ -86,7 +86,7 @@ describe("the declared part of an object", () => {
         const metadata = { name: "x", uid: "1", ownerReferences: [{}], managedFields };
         const fields: string[] = [];
         const object = { apiVersion: "example.org/v1", kind: "Widget", metadata, status: { a: 1 } };
-        declared(object, { hasAutoscaler: false }, ({ field }) => fields.push(field));
+        declared(object, false, ({ field }) => fields.push(field));
         assert.deepEqual(fields, ["status", "metadata.ownerReferences"]);
     });
 

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import type { ApiObject } from "../../../../maintenance/export/apiObject";
-import { exclusionReason } from "../../../../maintenance/export/exclusions";
+import { exclusionRule } from "../../../../maintenance/export/exclusions";
 
 const managedBy = (...managers: readonly string[]) => ({ managedFields: managers.map((manager) => ({ manager })) });
 
 function reasonFor(kind: string, metadata: object, members: object = {}, apiVersion = "v1"): string | undefined {
-    return exclusionReason({ apiVersion, kind, metadata: { name: "x", ...metadata }, ...members } as ApiObject);
+    return exclusionRule({ apiVersion, kind, metadata: { name: "x", ...metadata }, ...members } as ApiObject)?.key;
 }
 
 describe("an export", () => {
