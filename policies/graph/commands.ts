@@ -2,7 +2,7 @@ import { hasExtraFiles } from "../../steps/controlPlane/componentFiles";
 import { readInput } from "../../steps/remoteCommand";
 import { expandSteps } from "../../steps/shared/sharedScripts";
 import type { GraphResource, Typed } from "./resource";
-import { UNKNOWN, type Value, at, isAbsent, isRecord, text } from "./value";
+import { UNKNOWN, type Value, at, text } from "./value";
 
 const REMOTE_COMMAND = "command:remote:Command";
 const LOCAL_COMMAND = "command:local:Command";
@@ -82,32 +82,9 @@ export function sendsUnknownText(resource: GraphResource): boolean {
     return sentValues(resource).includes(UNKNOWN);
 }
 
-/** A hop of an SSH connection without a pinned host key. */
-export interface UnpinnedHop {
-    readonly hop: "connection" | "connection.proxy";
-    /** Name or address, if known. */
-    readonly host: string | undefined;
-}
-
-/** The hops without a host key. An unknown value is assumed to have one. */
-export function unpinnedHops(resource: GraphResource): readonly UnpinnedHop[] {
-    const connection = at(resource.properties, "connection");
-    const hops: readonly { readonly hop: UnpinnedHop["hop"]; readonly value: Value }[] = [
-        { hop: "connection", value: connection },
-        { hop: "connection.proxy", value: at(connection, "proxy") },
-    ];
-    return hops
-        .filter(({ value }) => isRecord(value) && lacks(at(value, "hostKey")))
-        .map(({ hop, value }) => ({ hop, host: text(at(value, "host")) }));
-}
-
 /**
  * Identifies the host that a resource runs on: by its address, or by the resource itself if that is unknown or local.
  */
 export function hostOf(resource: GraphResource): string {
     return text(at(resource.properties, "connection", "host")) ?? resource.urn;
-}
-
-function lacks(value: Value): boolean {
-    return value !== UNKNOWN && (isAbsent(value) || value === "");
 }

@@ -67,12 +67,6 @@ export function equals(key: string, value: Value): Requirement {
     return { key, operator: "In", values: [value] };
 }
 
-/** The three-valued AND of two matches. */
-export function both(one: Match, other: Match): Match {
-    if (one === "no" || other === "no") return "no";
-    return one === "yes" && other === "yes" ? "yes" : "maybe";
-}
-
 /** Matches every selector against every target. A target may be listed several times, with different labels. */
 export function relate<S, T>(
     selectors: readonly (readonly [S, readonly Requirement[]])[],
@@ -96,7 +90,9 @@ export function relate<S, T>(
 
 /** Whether a target meets all requirements. */
 export function matches(requirements: readonly Requirement[], target: Target): Match {
-    return requirements.reduce<Match>((all, each) => (all === "no" ? all : both(all, meets(each, target))), "yes");
+    const all = requirements.map((each) => meets(each, target));
+    if (all.includes("no")) return "no";
+    return all.includes("maybe") ? "maybe" : "yes";
 }
 
 interface Alike<Member, Shape, Other> {

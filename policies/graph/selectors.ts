@@ -83,12 +83,6 @@ export function partialSelectionsOf(
     );
 }
 
-/** Whether two values are the same, as far as they are known. */
-export function isEqual(one: Value, other: Value): Match {
-    if (one === UNKNOWN || other === UNKNOWN) return "maybe";
-    return one === other ? "yes" : "no";
-}
-
 /** Whether a label selector, such as that of a spread constraint, selects pods with these labels. */
 export function selectsLabels(selector: Value, labels: Value): Match {
     return isAbsent(selector) ? "no" : matches(labelRequirements(selector), { labels, fixed: {} });

@@ -1,7 +1,7 @@
 import { sendsText, sentValues } from "../graph/commands";
 import { type HaproxyBackend, pathOnly } from "../graph/haproxy";
-import { nameOf } from "../graph/resource";
 import { apiBackends } from "./apiBackends";
+import { finding } from "./finding";
 import { resourceRule } from "./rule";
 
 /** Background: trap 18 in docs/development/traps.md. */
@@ -21,7 +21,7 @@ export const apiReadiness = resourceRule({
         apiBackends([resource]).flatMap((backend) => {
             const problem = problemOf(backend);
             if (problem === undefined) return [];
-            return [{ resource, message: `${nameOf(resource)}: HAProxy backend ${backend.name} ${problem}` }];
+            return finding(resource, `HAProxy backend ${backend.name} ${problem}`);
         }),
 });
 

@@ -1,7 +1,6 @@
 import { isAutoscaler, referencesOf } from "../graph/replicas";
 import { type GraphResource, nameOf, type Typed } from "../graph/resource";
-import { isEqual } from "../graph/selectors";
-import { at, hasUnknown, isAbsent, items, text, UNKNOWN, type Value } from "../graph/value";
+import { at, hasUnknown, isAbsent, items, mayBe, text, UNKNOWN, type Value } from "../graph/value";
 import { isReplicated, namespaceOf, type PodSource, workloadsOf } from "../graph/workloads";
 import { type Finding, UNKNOWN_VALUES, skipIf, violation } from "./finding";
 import { stackRule } from "./rule";
@@ -57,7 +56,7 @@ function isVertical({ type }: Typed): boolean {
 }
 
 function isActive({ properties }: GraphResource): boolean {
-    return isEqual(at(properties, "spec", "updatePolicy", "updateMode"), "Off") === "no";
+    return !mayBe(at(properties, "spec", "updatePolicy", "updateMode"), "Off");
 }
 
 /** Undefined while unknown. */
@@ -98,7 +97,7 @@ function controlled(policies: readonly Value[], container: Value): readonly Valu
     if (container === UNKNOWN) return [];
     const policyFor = (name: Value) => policies.find((policy) => at(policy, "containerName") === name);
     const policy = policyFor(container) ?? policyFor("*");
-    if (isEqual(at(policy, "mode"), "Off") !== "no") return [];
+    if (mayBe(at(policy, "mode"), "Off")) return [];
     const resources = at(policy, "controlledResources");
     return isAbsent(resources) ? RESOURCES : items(resources);
 }

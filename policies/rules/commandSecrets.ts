@@ -1,6 +1,7 @@
 import { type HostText, sendsText, publicTexts, sentValues } from "../graph/commands";
-import { type GraphResource, nameOf } from "../graph/resource";
+import type { GraphResource } from "../graph/resource";
 import { at, fields, text } from "../graph/value";
+import { finding } from "./finding";
 import { resourceRule } from "./rule";
 
 /** Patterns of literal secrets. A shell variable or a placeholder in their place is fine. */
@@ -27,6 +28,8 @@ const SECRET_NAME =
 /** Settings about secrets, such as ALLOW_EMPTY_PASSWORD=yes, and paths to files with them. */
 const HARMLESS_VALUE = /^$|^\/|^(?:true|false|yes|no|on|off)$/i;
 
+const FIX = "send it as stdin: pulumi.secret(...) and read it in the script";
+
 /** Command text appears in previews and in the state, whereas standard input can be secret (TRAPS 59). */
 export const commandSecrets = resourceRule({
     name: "no-secret-in-command-text",
@@ -43,19 +46,13 @@ export const commandSecrets = resourceRule({
     reads: (resource) => [sentValues(resource), at(resource.properties, "delete")],
     check: (resource) => [
         ...publicTexts(resource).flatMap((given) =>
-            foundIn(given).map(({ what, line }) => ({
-                resource,
-                message:
-                    `${nameOf(resource)}: ${given.place}, line ${line}, contains what looks like ${what}; send ` +
-                    "it as stdin: pulumi.secret(...) and read it in the script",
-            })),
+            foundIn(given).map(({ what, line }) =>
+                finding(resource, `${given.place}, line ${line}, contains what looks like ${what}; ${FIX}`),
+            ),
         ),
-        ...secretVariables(resource).map((variable) => ({
-            resource,
-            message:
-                `${nameOf(resource)}: environment.${variable} appears to contain a secret, judging by its name; ` +
-                "send it as stdin: pulumi.secret(...) and read it in the script",
-        })),
+        ...secretVariables(resource).map((variable) =>
+            finding(resource, `environment.${variable} appears to contain a secret, judging by its name; ${FIX}`),
+        ),
     ],
 });
 

@@ -1,6 +1,6 @@
 import { isCommand } from "../graph/commands";
-import { nameOf } from "../graph/resource";
-import { at, isAbsent, items, text } from "../graph/value";
+import { at, isAbsent, items } from "../graph/value";
+import { finding } from "./finding";
 import { resourceRule } from "./rule";
 
 /** A changed trigger replaces the resource, which runs the old `delete` (TRAPS 57). */
@@ -25,13 +25,9 @@ export const deleteWithTriggers = resourceRule({
     check: (resource) => {
         const { properties, deleteBeforeReplace } = resource;
         const triggers = items(at(properties, "triggers")).length;
-        const deletes = !isAbsent(at(properties, "delete")) && text(at(properties, "delete")) !== "";
+        const deletes = !isAbsent(at(properties, "delete")) && at(properties, "delete") !== "";
         if (triggers === 0 || !deletes || deleteBeforeReplace) return [];
-        return [
-            {
-                resource,
-                message: `${nameOf(resource)}: has delete and ${triggers} trigger${triggers === 1 ? "" : "s"}; a changed trigger runs create and then this delete. Drop triggers, or set deleteBeforeReplace: true`,
-            },
-        ];
+        const text = `has delete and ${triggers} trigger${triggers === 1 ? "" : "s"}; a changed trigger runs create and then this delete. Drop triggers, or set deleteBeforeReplace: true`;
+        return [finding(resource, text)];
     },
 });

@@ -1,6 +1,6 @@
 import { sendsText, hostTexts, isCommand, sentValues } from "../graph/commands";
-import { nameOf } from "../graph/resource";
 import { at, text } from "../graph/value";
+import { finding } from "./finding";
 import { resourceRule } from "./rule";
 
 /**
@@ -38,14 +38,11 @@ export const etcdProtected = resourceRule({
     check: (resource) => {
         if (resource.protect || !isCommand(resource)) return [];
         const made = hostTexts(resource).filter(({ place }) => place !== "delete");
-        const makes = CREATING_COMMANDS.filter(({ pattern }) => made.some((given) => pattern.test(given.text)));
+        const makes = CREATING_COMMANDS.find(({ pattern }) => made.some((given) => pattern.test(given.text)));
         const end = text(at(resource.properties, "delete")) ?? "";
-        const ends = DESTROYING_COMMANDS.filter(({ pattern }) => pattern.test(end));
-        return [...makes, ...ends.map(({ what }) => ({ what: `${what} when it is deleted` }))]
-            .slice(0, 1)
-            .map(({ what }) => ({
-                resource,
-                message: `${nameOf(resource)}: ${what}, but is not protected; set protect: true (quorate:cluster protect: true for quorate's own)`,
-            }));
+        const ends = DESTROYING_COMMANDS.find(({ pattern }) => pattern.test(end));
+        const what = makes?.what ?? (ends && `${ends.what} when it is deleted`);
+        const fix = "set protect: true (quorate:cluster protect: true for quorate's own)";
+        return what === undefined ? [] : [finding(resource, `${what}, but is not protected; ${fix}`)];
     },
 });

@@ -60,6 +60,11 @@ type Extras = Pick<Finding, "consequence" | "handled" | "pods" | "volume" | "exp
     readonly container?: Container;
 };
 
+/** A finding of a cluster rule. @param text what is wrong, and the fix */
+export function finding(resource: GraphResource, text: string): Finding {
+    return { resource, message: `${nameOf(resource)}: ${text}` };
+}
+
 /** A finding of a workload rule. */
 export function violation(resource: GraphResource, detail: string, fix: string, extras: Extras = {}): Finding {
     const { container, ...rest } = extras;

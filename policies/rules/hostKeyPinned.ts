@@ -1,7 +1,9 @@
-import { isRemote, unpinnedHops } from "../graph/commands";
-import { nameOf } from "../graph/resource";
-import { at } from "../graph/value";
+import { isRemote } from "../graph/commands";
+import { at, isRecord, text } from "../graph/value";
+import { finding } from "./finding";
 import { resourceRule } from "./rule";
+
+const HOPS = [["connection"], ["connection", "proxy"]];
 
 /** TRAPS 60: the plugin accepts any host key unless one is given. */
 export const hostKeyPinned = resourceRule({
@@ -16,15 +18,14 @@ export const hostKeyPinned = resourceRule({
     level: "mandatory",
     severity: "critical",
     concerns: isRemote,
-    reads: ({ properties }) => [
-        at(properties, "connection", "hostKey"),
-        at(properties, "connection", "proxy", "hostKey"),
-    ],
+    reads: ({ properties }) => HOPS.map((path) => at(properties, ...path, "hostKey")),
     check: (resource) =>
-        unpinnedHops(resource).map(({ hop, host }) => ({
-            resource,
-            message:
-                `${nameOf(resource)}: ${hop}${host === undefined ? "" : ` to ${host}`} has no hostKey, so any ` +
-                `server is trusted; write ${hop}.hostKey: "ssh-ed25519 AAAA..."`,
-        })),
+        HOPS.flatMap((path) => {
+            const connection = at(resource.properties, ...path);
+            // An unknown value is assumed to have a host key.
+            if (!isRecord(connection) || (at(connection, "hostKey") ?? "") !== "") return [];
+            const [hop, host] = [path.join("."), text(at(connection, "host"))];
+            const problem = `${hop}${host === undefined ? "" : ` to ${host}`} has no hostKey, so any server is trusted`;
+            return finding(resource, `${problem}; write ${hop}.hostKey: "ssh-ed25519 AAAA..."`);
+        }),
 });

@@ -22,10 +22,8 @@ export const livenessPatience = resourceRule({
     consequence: { effect: "risk", heading: "Restarts when it should only leave its Service" },
     concerns: isServiceKind,
     reads: (resource) => containerFields(resource, "livenessProbe", "readinessProbe"),
-    check: (resource) => {
-        const workload = workloadOf(resource);
-        if (workload === undefined) return [];
-        return containersOf(workload.podSpec).flatMap((container) => {
+    check: (resource) =>
+        containersOf(workloadOf(resource)?.podSpec).flatMap((container) => {
             const liveness = at(container.value, "livenessProbe");
             const readiness = at(container.value, "readinessProbe");
             if (isAbsent(liveness) || isAbsent(readiness) || !haveSameCheck(liveness, readiness)) return [];
@@ -35,8 +33,7 @@ export const livenessPatience = resourceRule({
                 `livenessProbe restarts the container after ${restarts} s, and readinessProbe takes it out of ` +
                 `service after ${leaves} s with the same check`;
             return violation(resource, detail, "increase failureThreshold or periodSeconds", { container });
-        });
-    },
+        }),
 });
 
 function haveSameCheck(one: Value, other: Value): boolean {

@@ -1,6 +1,6 @@
 import { sendsText, sendsUnknownText, hostTexts, sentValues } from "../graph/commands";
 import { connectionTimeout, nodeGracePeriod } from "../graph/controlPlane";
-import { nameOf } from "../graph/resource";
+import { finding } from "./finding";
 import { stackRule } from "./rule";
 
 /** Compares the controller manager's grace period with the time that kubelets need to reconnect (TRAPS 22). */
@@ -25,9 +25,9 @@ export const nodePatience = stackRule({
                 .find((grace) => grace !== undefined && !grace.isLongerThan(held));
             if (short === undefined) return [];
             const message =
-                `${nameOf(resource)}: node-monitor-grace-period is ${short}; kubelets keep a dead connection for ` +
+                `node-monitor-grace-period is ${short}; kubelets keep a dead connection for ` +
                 `${held}. Write more than ${held}, or shorten that timeout`;
-            return [{ resource, message }];
+            return finding(resource, message);
         });
     },
 });

@@ -1,6 +1,6 @@
 import { sendsText, hostTexts, sentValues } from "../graph/commands";
 import { initialMembers } from "../graph/controlPlane";
-import { nameOf } from "../graph/resource";
+import { finding } from "./finding";
 import { stackRule } from "./rule";
 
 /** One finding for each cluster: every member's command names the same list. */
@@ -38,14 +38,8 @@ export const oddEtcd = stackRule({
                     ? `an even number, which tolerates no more failures than ${size - 1}; write ` +
                       `${accepted.join(" or ")}`
                     : `expected an odd number from ${minimum} to ${maximum}`;
-            return [
-                {
-                    resource,
-                    message:
-                        `${nameOf(resource)}: bootstraps etcd with ${size} member${size === 1 ? "" : "s"} ` +
-                        `(${members.join(", ")}), ${problem}`,
-                },
-            ];
+            const found = `${size} member${size === 1 ? "" : "s"} (${members.join(", ")})`;
+            return finding(resource, `bootstraps etcd with ${found}, ${problem}`);
         });
     },
 });

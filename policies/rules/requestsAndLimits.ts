@@ -28,12 +28,11 @@ export const requestsAndLimits = resourceRule({
     concerns: isServiceKind,
     reads: (resource) => [containerFields(resource, "resources"), at(workloadOf(resource)?.podSpec, "resources")],
     check: (resource) => {
-        const workload = workloadOf(resource);
-        if (workload === undefined) return [];
-        return containersOf(workload.podSpec).flatMap((container) => {
+        const podSpec = workloadOf(resource)?.podSpec;
+        return containersOf(podSpec).flatMap((container) => {
             // A missing request defaults to the limit, and the pod may set both for all its containers.
             const missing = WANTED.filter(([kind, name]) =>
-                [container.value, workload.podSpec].every((whose) =>
+                [container.value, podSpec].every((whose) =>
                     [kind, "limits"].every((place) => isAbsent(at(whose, "resources", place, name))),
                 ),
             ).map((place) => `resources.${place.join(".")}`);

@@ -3,8 +3,6 @@ import { type Value, hasUnknown } from "../graph/value";
 import { exemptionTest } from "./exemptions";
 import { type Consequence, type Finding, type Skip, UNKNOWN_VALUES, type Verdict } from "./finding";
 
-export type { Finding } from "./finding";
-
 /** A threshold that users may set in the policy configuration; all are whole numbers. */
 export interface Setting {
     readonly default: number;

@@ -2,8 +2,8 @@ import { Duration } from "../../model/duration";
 import { sendsText, hostTexts, sentValues } from "../graph/commands";
 import { shutdownDelay } from "../graph/controlPlane";
 import { type HaproxyBackend, detectionTime } from "../graph/haproxy";
-import { nameOf } from "../graph/resource";
 import { apiBackends } from "./apiBackends";
+import { finding } from "./finding";
 import { stackRule } from "./rule";
 
 /** Compares the API servers' shutdown delay with the detection time of the slowest load balancer (TRAPS 18). */
@@ -31,15 +31,10 @@ export const shutdownOutlastsChecks = stackRule({
                 .filter((delay) => delay !== undefined);
             const short = delays.find((delay) => !delay.isLongerThan(needed));
             if (short === undefined) return [];
-            return [
-                {
-                    resource,
-                    message:
-                        `${nameOf(resource)}: shutdown-delay-duration is ${short}; HAProxy backend ` +
-                        `${slowest.backend.name} needs ${slowest.noticed} to detect the shutdown (fall x (inter ` +
-                        `+ timeout check)). Write more than ${needed}`,
-                },
-            ];
+            const message =
+                `shutdown-delay-duration is ${short}; HAProxy backend ${slowest.backend.name} needs ` +
+                `${slowest.noticed} to detect the shutdown (fall x (inter + timeout check)). Write more than ${needed}`;
+            return finding(resource, message);
         });
     },
 });

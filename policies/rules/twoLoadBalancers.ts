@@ -1,6 +1,6 @@
 import { sendsText, sendsUnknownText, hostOf, sentValues } from "../graph/commands";
-import { nameOf } from "../graph/resource";
 import { apiBackends } from "./apiBackends";
+import { finding } from "./finding";
 import { stackRule } from "./rule";
 
 /**
@@ -29,14 +29,9 @@ export const twoLoadBalancers = stackRule({
         const [first] = sources;
         const possible = new Set([...hosts, ...resources.filter(sendsUnknownText).map(hostOf)]);
         if (first === undefined || possible.size >= minimum) return [];
-        return [
-            {
-                resource: first,
-                message:
-                    `${nameOf(first)}: puts the API servers behind HAProxy on ${hosts.size} ` +
-                    `host${hosts.size === 1 ? "" : "s"}; expected ${minimum} or more. Add a second host with the ` +
-                    "same configuration",
-            },
-        ];
+        const message =
+            `puts the API servers behind HAProxy on ${hosts.size} host${hosts.size === 1 ? "" : "s"}; ` +
+            `expected ${minimum} or more. Add a second host with the same configuration`;
+        return [finding(first, message)];
     },
 });

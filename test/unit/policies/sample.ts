@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import type { GraphResource } from "../../../policies/graph/resource";
 import type { Fields, Value } from "../../../policies/graph/value";
-import { type Check, type Finding, type Rule, type RuleOptions, evaluate } from "../../../policies/rules/rule";
+import type { Finding } from "../../../policies/rules/finding";
+import { type Check, type Rule, type RuleOptions, evaluate } from "../../../policies/rules/rule";
 
 const HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIExampleExampleExampleExampleExampleExampleX";
 
