@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import {
     type ClusterConfig,
     type HostConfig,
@@ -70,10 +70,7 @@ export function servingSteps(config: ClusterConfig, first: HostConfig, kubeconfi
             kubeletExtraArgs,
         ])
         .filter((setting) => setting !== undefined);
-    return createHash("sha256")
-        .update(JSON.stringify([steps, pools, runtimes, nodes]))
-        .digest("hex")
-        .slice(0, 16);
+    return hash("sha256", JSON.stringify([steps, pools, runtimes, nodes])).slice(0, 16);
 }
 
 function etcdSteps(config: ClusterConfig): readonly HostScript[] {

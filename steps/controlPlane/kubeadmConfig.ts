@@ -155,7 +155,8 @@ interface InitExtras {
     readonly bootstrapTokens?: readonly object[];
 }
 
-function initDocuments(config: ClusterConfig, host: HostConfig, extras: InitExtras = {}): string {
+/** The configuration for rendering manifests after the bootstrap. Joins and upgrades read its uploaded form. */
+export function renderClusterConfig(config: ClusterConfig, host: HostConfig, extras: InitExtras = {}): string {
     const { etcdArgs: moreEtcdArgs = [], ...init } = extras;
     return yamlDocuments([
         { ...initConfiguration(config, host), ...init },
@@ -172,12 +173,7 @@ export function renderBootstrapConfig(config: ClusterConfig, host: HostConfig): 
         { name: "initial-cluster-state", value: "new" },
         { name: "initial-cluster-token", value: ETCD_TOKEN },
     ];
-    return initDocuments(config, host, { etcdArgs: founding });
-}
-
-/** The configuration for rendering manifests after the bootstrap. Joins and upgrades read its uploaded form. */
-export function renderClusterConfig(config: ClusterConfig, host: HostConfig): string {
-    return initDocuments(config, host);
+    return renderClusterConfig(config, host, { etcdArgs: founding });
 }
 
 /**
@@ -186,7 +182,7 @@ export function renderClusterConfig(config: ClusterConfig, host: HostConfig): st
  */
 export function renderInitialiseConfig(config: ClusterConfig, host: HostConfig): string {
     const token = { token: BOOTSTRAP_TOKEN, ttl: "1m0s", description: "founding of the cluster" };
-    return initDocuments(config, host, { bootstrapTokens: [token] });
+    return renderClusterConfig(config, host, { bootstrapTokens: [token] });
 }
 
 /**

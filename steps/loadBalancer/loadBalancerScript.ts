@@ -34,11 +34,7 @@ Restart=always
 /** The step that writes and validates the configurations, and activates them with a reload. */
 export function renderLoadBalancer(host: HostConfig, config: ClusterConfig): HostScript {
     const loadBalancers = balancerHosts(config);
-    const keepalived = renderKeepalivedConfig({
-        self: host,
-        loadBalancers,
-        endpoint: config.endpoint,
-    });
+    const keepalived = renderKeepalivedConfig({ self: host, loadBalancers, endpoint: config.endpoint });
     const hasPound = config.endpoint.kind === "pound";
     const rules = isNode(host) ? balancingNodeRules(config) : balancerRules(host, config);
     return {
@@ -57,7 +53,8 @@ export function renderLoadBalancer(host: HostConfig, config: ClusterConfig): Hos
             ...(hasPound && { oldest_pound: OLDEST_POUND, preference_file: PREFERENCE_FILE }),
         },
         files: [
-            ...restartDropIns(config.endpoint),
+            restartDropIn("haproxy.service", ADMIN_FOLDER),
+            restartDropIn("keepalived.service", keepalivedLines(config.endpoint)),
             endSessionsFile(END_SESSIONS),
             { path: "/etc/haproxy/quorate/haproxy.cfg", mode: "0644", content: renderHaproxyConfig(config) },
             { path: "/etc/haproxy/quorate/keepalived.conf", mode: "0640", content: keepalived },
@@ -82,22 +79,12 @@ function poundFiles(config: ClusterConfig): readonly HostFile[] {
     ];
 }
 
-type Endpoint = Pick<ClusterConfig["endpoint"], "address" | "advertInterval">;
-
-/**
- * Drop-ins that make systemd always restart HAProxy and keepalived, which Debian's keepalived unit and Red Hat's
- * HAProxy unit do not. They take effect without a restart.
- */
-function restartDropIns(endpoint: Endpoint): readonly HostFile[] {
-    return [dropIn("haproxy.service", ADMIN_FOLDER), dropIn("keepalived.service", keepalivedLines(endpoint))];
-}
-
 /**
  * A killed keepalived leaves the VIP on its host. These lines remove it once another load balancer has taken over,
  * within four advertisements. keepalived does so at startup only since 2.3.2 (acassen/keepalived, vrrp_init_state in
  * vrrp_scheduler.c). The host-scoped copy that a VIP move keeps on `lo` stays.
  */
-function keepalivedLines({ address, advertInterval }: Endpoint): readonly string[] {
+function keepalivedLines({ address, advertInterval }: ClusterConfig["endpoint"]): readonly string[] {
     return [
         `RestartSec=${advertInterval.times(4).plus(Duration.seconds(1))}`,
         `ExecStartPre=-ip -4 address flush scope global to ${address}/32`,
@@ -107,7 +94,11 @@ function keepalivedLines({ address, advertInterval }: Endpoint): readonly string
 /** Debian's package creates the directory of HAProxy's admin socket at each boot, but Red Hat's does not. */
 const ADMIN_FOLDER = [`ExecStartPre=/usr/bin/mkdir -p ${dirname(ADMIN_SOCKET)}`];
 
-function dropIn(unit: string, lines: readonly string[] = []): HostFile {
+/**
+ * A drop-in that makes systemd always restart a unit, which Debian's keepalived unit and Red Hat's HAProxy unit do not.
+ * It takes effect without a restart.
+ */
+function restartDropIn(unit: string, lines: readonly string[]): HostFile {
     const content = ["[Unit]", "StartLimitIntervalSec=0", "[Service]", "Restart=always", ...lines, ""].join("\n");
     return { path: `/etc/systemd/system/${unit}.d/quorate.conf`, mode: "0644", content };
 }

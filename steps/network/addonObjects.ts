@@ -43,6 +43,20 @@ export function binding(account: AddonMetadata, name: string, kind: "Role" | "Cl
     };
 }
 
+/** A pod on every node. A rollout replaces a tenth of them at a time. */
+export function daemonSet(metadata: AddonMetadata, labels: Labels, pod: object): object {
+    return {
+        apiVersion: "apps/v1",
+        kind: "DaemonSet",
+        metadata,
+        spec: {
+            selector: { matchLabels: labels },
+            updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: "10%" } },
+            template: { metadata: { labels }, spec: pod },
+        },
+    };
+}
+
 /**
  * Replicas spread over nodes, and a PDB that lets one be evicted at a time (TRAPS 41). Where workers are few, control planes take
  * replicas, too: every worker can be drained, even the only one. The pod template does not depend on the number of replicas.

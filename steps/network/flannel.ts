@@ -1,6 +1,6 @@
 import type { ClusterConfig } from "../../model/clusterConfig";
 import { localServer, podKubeconfig } from "../localBalancer/podKubeconfig";
-import { accessObjects } from "./addonObjects";
+import { accessObjects, daemonSet } from "./addonObjects";
 
 const labels = { "app.kubernetes.io/name": "flannel" };
 
@@ -34,16 +34,7 @@ export function flannelObjects(config: ClusterConfig): readonly object[] {
                 ...(endpoint.localBalancer && { [KUBECONFIG]: podKubeconfig(localServer(config)) }),
             },
         },
-        {
-            apiVersion: "apps/v1",
-            kind: "DaemonSet",
-            metadata,
-            spec: {
-                selector: { matchLabels: labels },
-                updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: "10%" } },
-                template: { metadata: { labels }, spec: podSpec(endpoint, versions.flannel.toString()) },
-            },
-        },
+        daemonSet(metadata, labels, podSpec(endpoint, versions.flannel.toString())),
     ];
 }
 

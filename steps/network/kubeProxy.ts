@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { hasKubeProxy, hasKubeProxyFields } from "../../model/cluster/kubeProxy";
 import type { ClusterConfig } from "../../model/clusterConfig";
 import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
@@ -26,18 +26,14 @@ function configurationFile({ kubeProxy, network }: ClusterConfig): string {
 
 /** The SHA-256 of kube-proxy's configuration file. */
 export function kubeProxyDigest(config: ClusterConfig): string {
-    return sha256(configurationFile(config));
-}
-
-function sha256(text: string): string {
-    return createHash("sha256").update(text).digest("hex");
+    return hash("sha256", configurationFile(config));
 }
 
 /** What kubeProxy.sh reads. */
 export function kubeProxySettings(config: ClusterConfig): ShellSettings {
     const metadata = { name: "kube-proxy", namespace: "kube-system" };
     const file = configurationFile(config);
-    const digest = sha256(file);
+    const digest = hash("sha256", file);
     const template = { metadata: { annotations: { "quorate.dev/config": digest } } };
     return {
         has_kube_proxy: hasKubeProxy(config),

@@ -1,4 +1,4 @@
-import { accessObjects, ADDON_LABEL } from "./addonObjects";
+import { accessObjects, ADDON_LABEL, daemonSet } from "./addonObjects";
 
 const NAME = "kube-network-policies";
 const NRI_SOCKETS = "/var/run/nri";
@@ -38,15 +38,6 @@ export function networkPolicyObjects(image: string): readonly object[] {
             { apiGroups: [""], resources: ["namespaces", "pods"], verbs: ["list", "watch"] },
             { apiGroups: ["networking.k8s.io"], resources: ["networkpolicies"], verbs: ["list", "watch"] },
         ]),
-        {
-            apiVersion: "apps/v1",
-            kind: "DaemonSet",
-            metadata,
-            spec: {
-                selector: { matchLabels: selector },
-                updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: "10%" } },
-                template: { metadata: { labels: selector }, spec },
-            },
-        },
+        daemonSet(metadata, selector, spec),
     ];
 }

@@ -20,16 +20,12 @@ export function unpackedKubelet(version: string): string {
  * `resolve` and `download` print lines of `source FILE`, `package NAME INSTALLED TARGET` and `warning TEXT`. If they refuse, they print
  * `refused REASON` and `advice TEXT`, and exit with 0.
  */
-export function kubernetesPackagesScript(verb: PackagesVerb, version: string): string {
-    return script(verb, version);
+export function kubernetesPackagesScript(verb: PackagesVerb | `clean-${string}`, version: string): string {
+    const settings = { verb, version: version.replace(/^v/, ""), cache: CACHE, unpacked: unpackedKubeadm(version) };
+    return maintenanceScript("kubernetes-packages", settings, loadScript(__dirname, "kubernetes.sh"));
 }
 
 /** Deletes the cache; with `resolved`, only if it holds no downloads. */
 export function cleanPackagesScript(scope: "resolved" | "all"): string {
-    return script(`clean-${scope}`, "");
-}
-
-function script(verb: string, version: string): string {
-    const settings = { verb, version: version.replace(/^v/, ""), cache: CACHE, unpacked: unpackedKubeadm(version) };
-    return maintenanceScript("kubernetes-packages", settings, loadScript(__dirname, "kubernetes.sh"));
+    return kubernetesPackagesScript(`clean-${scope}`, "");
 }

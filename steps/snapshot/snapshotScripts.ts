@@ -23,22 +23,20 @@ export const SNAPSHOT_STATE = `${STATE_DIRECTORY}/state`;
 /** The interval of a host's checks, and the delay before the next host takes over a missed snapshot. */
 const CHECK_SECONDS = 300;
 /** How long to wait for a member to come up, as after a boot. */
-const MEMBER_WAIT_SECONDS = 120;
+export const MEMBER_WAIT_SECONDS = 120;
 
 /** The script's parts, for stacked or external etcd. */
 const partsOf = (hasMember: boolean) => [
-    ...[
-        "common",
-        "hostKeys",
-        "stores",
-        "uploadMarker",
-        "retention",
-        hasMember ? "ownMember" : "otherMembers",
-        "take",
-        "report",
-        "inspect",
-        "restore",
-    ],
+    "common",
+    "hostKeys",
+    "stores",
+    "uploadMarker",
+    "retention",
+    hasMember ? "ownMember" : "otherMembers",
+    "take",
+    "report",
+    "inspect",
+    "restore",
     ...[hasMember ? "prepareOwn" : "prepareOthers", "encryptionKeys", "restoreKeys", "main"],
 ];
 

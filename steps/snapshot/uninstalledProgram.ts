@@ -7,7 +7,7 @@ import { loadScript } from "../hostScript";
 import { maintenanceScript, OWN_SERVERS } from "../maintenanceScript";
 import { ETCD_BINARY, hasDataFunction, MEMBER_PROBLEMS, memberProcess } from "../members/memberProcess";
 import { shellQuote } from "../shellQuote";
-import { retentionSettings, UPLOAD_STORE } from "./snapshotScripts";
+import { MEMBER_WAIT_SECONDS, retentionSettings, UPLOAD_STORE } from "./snapshotScripts";
 
 /** The snapshot script for another installer's hosts. Nothing is installed there, so it is sent with each call. */
 
@@ -24,9 +24,6 @@ export const MANUAL_RESTORE = `restore by hand: download the snapshot with \`quo
 
 /** Prints the Kubernetes version of a control plane. */
 export const SHOW_API_VERSION = maintenanceScript("api-version", {}, load("apiVersion"), "api_version");
-
-/** The timeout in seconds for a member to come up, as after a boot. */
-const MEMBER_WAIT_SECONDS = 120;
 
 /** The snapshot script for one subcommand. @param words the subcommand and its arguments */
 export function uninstalledProgram(words: readonly string[], inventory: ClusterInventory, host: InventoryHost): string {
@@ -74,15 +71,13 @@ export function uninstalledProgram(words: readonly string[], inventory: ClusterI
         "snapshot",
         settings,
         loadScript(`${__dirname}/../controlPlane`, "identityFiles.sh"),
-        ...[
-            OWN_SERVERS,
-            ...etcdProcess.functions,
-            MEMBER_PROBLEMS,
-            hasDataFunction({ layout }),
-            ETCD_BINARY,
-            FIND_ETCD_TOOL,
-            API_FLAG,
-        ],
+        OWN_SERVERS,
+        ...etcdProcess.functions,
+        MEMBER_PROBLEMS,
+        hasDataFunction({ layout }),
+        ETCD_BINARY,
+        FIND_ETCD_TOOL,
+        API_FLAG,
         ...parts.map(load),
         'moment() { date -u -d "@$1" +%Y%m%dT%H%M%SZ; }',
         load("uninstalled"),
