@@ -4,6 +4,7 @@ renew_all() {
     local authorities=${ca_directory:-/etc/kubernetes/pki} status=0
     timeout 120 kubeadm certs renew all --config "$configuration" || status=$?
     append_chain "$authorities/apiserver.crt" "$authorities" || return
+    append_chain "$authorities/etcd/server.crt" "$authorities/etcd" || return
     [ ! -e "$authorities/signer.pem" ] || embed_authorities "$authorities" || return
     sync && return $status
 }

@@ -1,4 +1,4 @@
-# append_chain CERTIFICATE PKI: makes the API server's certificate carry the CA, signed by its predecessors. Pods that have read an
+# append_chain CERTIFICATE PKI: makes a server's certificate carry the CA, signed by its predecessors. Clients that have read an
 # earlier CA, and never read it again, can then still verify the server. No trust file has these certificates, so they admit nobody.
 append_chain() {
     [[ -e $2/cross.pem && -e $1 ]] || return 0

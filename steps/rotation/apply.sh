@@ -20,12 +20,13 @@ if [ -e "$from/pki/signer.pem" ]; then
     install_file "$from/pki/signer.pem" "$pki/signer.pem"
     override_signer signer.pem
 fi
-for file in sa.pub sa.key cross.pem {etcd/,front-proxy-,}ca.{crt,key}; do
+for file in sa.pub sa.key {etcd/,}cross.pem {etcd/,front-proxy-,}ca.{crt,key}; do
     [ ! -e "$from/pki/$file" ] || install_file "$from/pki/$file" "$pki/$file"
 done
 if [[ $stage == retire && -e $pki/signer.pem ]]; then
     override_signer ca.crt
     rm "$pki/signer.pem"
 fi
+[ "$stage" != retire ] || rm -f "$pki/etcd/cross.pem"
 embed_authorities "$pki"
 sync -f "$pki"

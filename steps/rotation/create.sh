@@ -58,6 +58,8 @@ if [ "$scope" = all ]; then
     mkdir -p {trust,switch,retire}/pki/etcd
     generation=$(($(generation_of "$pki/ca.crt") + 1))
     new_authority etcd/ca etcd-ca
+    # For etcd's other clients, such as Prometheus, which have a copy of the old CA.
+    certify 36500 -CA "$pki/etcd/ca.crt" -CAkey "$pki/etcd/ca.key" >switch/pki/etcd/cross.pem
     new_authority front-proxy-ca front-proxy-ca
     new_authority ca kubernetes
     # It outlasts both CAs, so that it is never the first certificate of apiserver.crt to expire.

@@ -73,16 +73,14 @@ describe("the stages of a key rotation, with a real etcd, API server and control
                 return status === 201 ? [name] : [];
             }),
         );
-        const etcd = { ...old.etcd, ca: read(`${PKI}/etcd/ca.crt`), port: servers.etcd, path: "/version" };
-        return [
-            ...results.flat(),
-            ...(await call(etcd).then(
-                () => ["etcd"],
+        const etcd = (name, ca) =>
+            call({ ...old.etcd, ca, port: servers.etcd, path: "/version" }).then(
+                () => [name],
                 () => [],
-            )),
-        ];
+            );
+        return [...results, await etcd("etcd", read(`${PKI}/etcd/ca.crt`)), await etcd("scraper", old.etcd.ca)].flat();
     }
-    const ALL = ["admin", "front proxy", "token", "token Secret", "etcd"];
+    const ALL = ["admin", "front proxy", "token", "token Secret", "etcd", "scraper"];
 
     async function restartAt(stage): Promise<void> {
         await servers.stop();
@@ -156,7 +154,7 @@ describe("the stages of a key rotation, with a real etcd, API server and control
             users,
             secret,
             token: status.token,
-            etcd: pair("apiserver-etcd-client"),
+            etcd: { ...pair("apiserver-etcd-client"), ca: read(`${PKI}/etcd/ca.crt`) },
             encryption: read(ENCRYPTION),
         };
         etcdctl("snapshot save /var/lib/before.db");

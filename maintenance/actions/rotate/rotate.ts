@@ -21,6 +21,7 @@ import {
     snapshotProblems,
     startProblems,
     strayProblems,
+    tokenHolderLines,
     undeclaredProblems,
 } from "./problems";
 import { intermediateText, issuerText, passSteps, passText, rotationWords } from "./rotationText";
@@ -154,6 +155,8 @@ export function rotateJob(
         const { pass, due, problems, intermediates, issuers = [] } = choice;
         planned(pass, issuers);
         const notes = [...intermediates.map(intermediateText), ...issuers.flatMap((each) => issuerText(each, pass))];
+        if (pass?.scope === "all" && (pass.stage === "trust" || pass.stage === "retire"))
+            notes.push(...(await tokenHolderLines(context.ports)));
         const renewal = await planner(due)(context, runId, report);
         const skipped = renewal.plan.skipped.filter(({ host }) => due.includes(host));
         const hosts = due.length === 0 ? [] : renewal.plan.steps;

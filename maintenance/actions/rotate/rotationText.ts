@@ -41,7 +41,7 @@ const STAGE_TEXT: Readonly<Record<Pass["stage"], string>> = {
 };
 
 const REJECTED =
-    "Every kubeconfig, client certificate and service account token from before the rotation is then rejected. Token Secrets get new tokens.";
+    "Every kubeconfig, client certificate and service account token from before the rotation is then rejected, also by etcd. Token Secrets get new tokens.";
 
 /** Added after the kubeconfig has changed, the identifier no longer helps. */
 const PROVIDERS =
@@ -98,7 +98,7 @@ export function switchedText(progress: RotationProgress, inventory: ClusterInven
         "every host uses the new keys, and the old ones still work. Next:",
         `  - ${remediesFor(inventory).fetchRotatedKeys(progress.generation)}`,
         `  - ${REPLACE_KUBECONFIGS}`,
-        "  - give etcd's other clients the new etcd/ca.crt now, and a new certificate before you finish",
+        "  - give etcd's other clients, such as Prometheus or a backup job, the new etcd/ca.crt and a new certificate",
         "  - restart scrapers that verify kubelets, such as Prometheus",
         "  - retire the old keys with `quorate rotate --finish`",
     ].join("\n");

@@ -38,6 +38,13 @@ describe("the rotation of an intermediate CA", function () {
         assert.match(problems().join(), /ca.key is missing/);
     });
 
+    it("names the issuers outside the cluster", () => {
+        const issuers = ["https://oidc.example.org/prod", "https://kubernetes.default.svc.cluster.local"];
+        const flags = issuers.map((url) => `    - --service-account-issuer=${url}\n`).join("");
+        host().write("/etc/kubernetes/manifests/kube-apiserver.yaml", flags);
+        assert.deepEqual(inspect().externalIssuers, [issuers[0]]);
+    });
+
     it("finds what the old CA has signed, and keeps serving a client that trusts only that CA", () => {
         run(`cp ${PKI}/ca.crt /etc/old.crt`);
         run(createScript(HOST, "first", "all"), "\n\n\n");

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { NAME_ANNOTATION } from "../../../../../maintenance/adapters/users/userObjects";
+import { addObjects } from "../../../../fakes/memoryReads";
 import { limitOf } from "../../../../../model/installers";
 import { NEXT_MINOR, OLD_RELEASE } from "../../../../fakes/sampleReleases";
 import { assertNothingBroken } from "../../engine/simulation/invariants";
@@ -40,6 +42,18 @@ describe("quorate rotate", () => {
         assert.deepEqual(stages(), ["trust"]);
         assert.match(await succeeds("rotate --yes"), /New tokens are rejected until https:..oidc.example.org has/);
         assert.deepEqual(stages(), ["switch"]);
+    });
+
+    it("names every token Secret and user before it asks", async () => {
+        open();
+        const type = "kubernetes.io/service-account-token";
+        const secrets = [...Array(12).keys()].map((n) => ({ metadata: { namespace: "ci", name: `robot${n}` }, type }));
+        const annotations = { [NAME_ANNOTATION]: "ann@example.org" };
+        operator.inject(({ reads }) => {
+            addObjects(reads, "v1/secrets", [...secrets, { metadata: { namespace: "ci", name: "other" } }]);
+            addObjects(reads, "v1/serviceaccounts", [{ metadata: { namespace: "quorate-users", annotations } }]);
+        });
+        assert.match(await succeeds("rotate --dry-run"), /: ci\/robot0, .*ci\/robot11\nUsers .*: ann@example.org\n/);
     });
 
     it("switches to new keys, says what to do next, and retires the old ones only when nothing needs them", async () => {
