@@ -45,7 +45,7 @@ describeProfile("kubeadm", 20 * 60_000, () => {
             log_format path "${name} $request_uri";
             access_log syslog:server=${labNetwork.gateway}:${accessLog.address().port} path;
             limit_req_zone $server_port zone=all:1m rate=1r/m; limit_req_status 429;
-            server { listen 8080; location = /healthz { return 200; } location / { ${rules} default_type text/plain; root /config; try_files /nginx.conf =500; } }
+            server { listen [::]:8080 ipv6only=off; location = /healthz { return 200; } location / { ${rules} default_type text/plain; root /config; try_files /nginx.conf =500; } }
         }`;
         objects.push(withFile(objects[1], "nginx.conf", config));
         change(objects);
