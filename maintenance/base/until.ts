@@ -13,9 +13,12 @@ export interface Wait<T> {
     satisfied(value: T): boolean;
     /** Describes an observation, for progress lines and for the timeout error. */
     describe(value: T): string;
-    /** Called with each description that differs from the one before. */
+    /** Called with each description that differs from the one before, and with one that lasts every {@link REPEAT}. */
     readonly report?: (line: string) => void;
 }
+
+/** A display shows a host's last line, which may be of another wait that has ended since. */
+const REPEAT = Duration.seconds(20);
 
 /** A wait has timed out. The message ends with the last observation. */
 export class DeadlineError extends Error {
@@ -56,14 +59,16 @@ async function poll<T>(wait: Omit<Wait<T>, "what">, atDeadline: (value: T, descr
     const interval = wait.interval ?? Duration.seconds(1);
     const deadline = wait.clock.monotonic() + wait.deadline.milliseconds;
     let end = deadline;
-    let last = "";
+    let last = { description: "", at: Infinity };
     for (;;) {
         const value = await wait.observe();
         if (wait.satisfied(value)) return value;
         const description = wait.describe(value);
-        if (description !== last) wait.report?.(description);
-        last = description;
         const now = wait.clock.monotonic();
+        if (description !== last.description || now - last.at >= REPEAT.milliseconds) {
+            wait.report?.(description);
+            last = { description, at: now };
+        }
         if (now > deadline && end === deadline) end = now + AFTER_SLEEP.milliseconds;
         if (now + interval.milliseconds > end) return atDeadline(value, description);
         await wait.clock.pause(interval.milliseconds);

@@ -23,6 +23,15 @@ describe("waiting", () => {
         assert.deepEqual(lines, ["seen 1", "seen 2"]);
     });
 
+    it("reports an observation again while it lasts", async () => {
+        const lines: string[] = [];
+        const endless = { observe: async () => "same", satisfied: () => false, describe: String, clock: fakeClock() };
+        await assert.rejects(
+            until({ ...endless, what: "", deadline: Duration.seconds(50), report: lines.push.bind(lines) }),
+        );
+        assert.deepEqual(lines, ["same", "same", "same"]);
+    });
+
     it("fails at the deadline with the last observation", async () => {
         await assert.rejects(wait([1, 2]), (error: Error) => {
             assert.ok(error instanceof DeadlineError);
