@@ -69,10 +69,11 @@ function failureLines({ failures, start, targets }: ProbeReport, paint: Paint): 
     const counted = failures.filter((failure) => failure.counted);
     if (counted.length === 0) return [];
     const labels = new Map(targets.map((target) => [target.name, labelOf(target)]));
-    const lines = counted.slice(0, SHOWN).map(({ planned, target, error, detail, phases: [phase] }) => {
+    const lines = counted.slice(0, SHOWN).map(({ planned, target, error, status, detail, phases: [phase] }) => {
+        const how = `${error === "status" ? `HTTP ${status}` : error} ${detail}`.trim();
         const cause = phase === undefined ? "" : `, ${phase.relation} ${phase.phase} on ${phase.host}`;
         return printable(
-            `  ${((planned - start) / 1000).toFixed(1)} s  ${labels.get(target) ?? target}: ${error} ${detail}${cause}`,
+            `  ${((planned - start) / 1000).toFixed(1)} s  ${labels.get(target) ?? target}: ${how}${cause}`,
         );
     });
     const more = counted.length > SHOWN ? [`  and ${counted.length - SHOWN} more`] : [];
@@ -80,18 +81,12 @@ function failureLines({ failures, start, targets }: ProbeReport, paint: Paint): 
 }
 
 function notes(report: ProbeReport): string[] {
-    const { closedLoop, sendLag, cost, watch, start, end } = report;
+    const { sendLag, cost, watch, start, end } = report;
     const seconds = (end - start) / 1000;
-    const closed = closedLoop
-        .slice(0, 1)
-        .map(
-            ({ target, requests, failed }) =>
-                `At ${target}, a loop of one request a second would have seen ${failed} of ${requests} fail.`,
-        );
     const gaps = watch === null || watch.gaps.length === 0 ? [] : [gapLine(watch.gaps)];
     const share = seconds > 0 ? Math.round((cost.cpuSeconds / seconds) * 100) : 0;
     const own = `The prober: at most ${Math.round(sendLag.max)} ms behind its plan, ${share} % of a CPU, ${cost.peakMemoryMiB} MiB.`;
-    return [[...closed, ...gaps, own, ...stallLines(report)].join("\n")];
+    return [[...gaps, own, ...stallLines(report)].join("\n")];
 }
 
 /** Lines about stalls of the prober itself. */

@@ -72,9 +72,11 @@ function routeLines({ targets, failures, unmeasured = [] }: ProbeReport): string
     const lines = routes.map(({ name, workload, url, ok, failed, accepted = 0, longestOutage, answers }) => {
         const isLimited = answers.some(({ answer }) => answer === `${TOO_MANY_REQUESTS}`);
         const count = `${workload} at ${url}: ${failed} of ${ok + failed} failed${isLimited ? " until its rate limit (HTTP 429)" : ""}`;
-        const last = failures.findLast(({ target }) => target === name);
-        if (last === undefined) return count;
-        const cause = last.error === "status" ? `HTTP ${last.status}` : last.error;
+        const own = failures.filter(({ target }) => target === name);
+        if (own.length === 0) return count;
+        const cause = [
+            ...new Set(own.map(({ error, status }) => (error === "status" ? `HTTP ${status}` : error))),
+        ].join(", ");
         const excused = accepted === 0 ? "" : `; ${accepted === failed ? "all" : accepted} expected`;
         return `${count} (${cause}${excused}), down for ${formatLength(longestOutage)}`;
     });

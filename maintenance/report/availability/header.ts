@@ -37,7 +37,6 @@ function tiles(report: ProbeReport): Tile[] {
     const outage = counted.toSorted((left, right) => right.longestOutage - left.longestOutage)[0];
     const slow = counted.toSorted((left, right) => right.latency.p99 - left.latency.p99)[0];
     const rate = counted.reduce((sum, { achievedRate }) => sum + achievedRate, 0);
-    const [loop] = report.closedLoop;
     const stalled = Math.max(0, ...report.stalls.map(({ milliseconds }) => milliseconds));
     return [
         {
@@ -50,12 +49,7 @@ function tiles(report: ProbeReport): Tile[] {
             value: slow === undefined ? "-" : formatLength(slow.latency.p99),
             note: slow === undefined ? "" : `slowest target: ${labelOf(slow)}`,
         },
-        { term: "Requests a second", value: formatCount(Math.round(rate)), note: "open loop, at planned times" },
-        {
-            term: "A closed loop would report",
-            value: loop === undefined ? "-" : `${formatCount(loop.failed)} of ${formatCount(loop.requests)}`,
-            note: "one request a second, one at a time",
-        },
+        { term: "Requests a second", value: formatCount(Math.round(rate)), note: "sent at planned times" },
         {
             term: "Prober behind its plan",
             value: formatLength(report.sendLag.max),

@@ -118,7 +118,7 @@ describe("the summary on the terminal", () => {
     it("has the targets, the failures with their phases, and the verdict last", () => {
         const text = availabilityTable(reportOf(failing, { events: reboot }), noColours);
         assert.match(text, / {2}ingress\/new +HTTP\/1\.1 +100 +100 +3 +300 +2\.0 /);
-        assert.match(text, / {2}4\.0 s {2}ingress\/new: status no server, during reboot on cp2\n/);
+        assert.match(text, / {2}4\.0 s {2}ingress\/new: HTTP 502 no server, during reboot on cp2\n/);
         assert.match(
             text,
             /cluster sample: 3 of 100 requests failed in 10 s: over budget\n {2}3 failed requests; the error budget is 0$/,
