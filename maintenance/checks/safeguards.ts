@@ -51,8 +51,8 @@ function firewall(view: Observation): Finding[] {
 
 /** What `pulumi up` warns of. */
 function defects(view: Observation): Finding[] {
-    const { release, installer } = view.inventory;
-    if (release === undefined || installer !== undefined) return [];
+    const { release } = view.inventory;
+    if (release === undefined) return [];
     const of = (component: keyof typeof release): Version => Version.parse(release[component]);
     const versions = { kubernetes: of("kubernetes"), etcd: of("etcd"), containerd: of("containerd"), runc: of("runc") };
     const fix = nftFixFor(versions.kubernetes);

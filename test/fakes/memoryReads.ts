@@ -26,6 +26,7 @@ export function changeObjects(
     const before = { ...reads };
     const changed = async (where = {}) => select(await change(await before.list(resource, where), where), where);
     reads.list = (asked, where) => (asked === resource ? changed(where) : before.list(asked, where));
+    reads.listMetadata = (asked, where) => (asked === resource ? changed(where) : before.listMetadata(asked, where));
     reads.read = async (asked, name, namespace) =>
         asked === resource ? (await changed({ name, namespace }))[0] : before.read(asked, name, namespace);
 }

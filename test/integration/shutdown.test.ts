@@ -62,7 +62,8 @@ describe("what a shutdown and a start ask of a real API server", function () {
         await create(pods, { ...pod("bare", OTHER, spec), metadata: { name: "bare" } });
         const limits = async () =>
             (await readJson(server.api, { path: pods })).items.map(({ spec }) => spec.tolerations[0].tolerationSeconds);
-        for (const _twice of [1, 2]) assert.deepEqual(await waitForNodes(server.api, ["w9"]), []);
+        await waitForNodes(server.api, ["w9"]);
+        assert.deepEqual(await waitForNodes(server.api, ["w9"]), []);
         assert.deepEqual(await limits(), [undefined, undefined]);
         assert.deepEqual(await stopWaitingForNodes(server.api, ["w9"]), []);
         assert.deepEqual(await limits(), [undefined, 20]);

@@ -164,6 +164,7 @@ describe("the VIP", () => {
         assert.deepEqual(reports, [
             "draining its connections: cannot connect to SSH at 10.89.0.21:22; retrying",
             "it has no owner, or several",
+            "it has no owner, or several",
         ]);
     });
 

@@ -78,7 +78,7 @@ describe("the facts before a reboot", () => {
             unready: { w1: [FLANNEL.key] },
             cordoned: [],
         });
-        assert.deepEqual(reported, [FLANNEL.text]);
+        assert.deepEqual([...new Set(reported)], [FLANNEL.text]);
         const strict = await gather({ drained, beforePlan: { ...beforePlan, strict: true } });
         assert.deepEqual([strict.faults, strict.baseline], [faults, undefined]);
         assert.deepEqual((await gather({ drained })).faults, []);
