@@ -153,6 +153,7 @@ export class ClusterWithMetallb extends ClusterWithService {
             metadata: { namespace: "shop", name: "edge-1", labels: { "kubernetes.io/service-name": "edge" } },
             endpoints: this.endpoints().map(({ node: nodeName, uid, name }) => ({
                 nodeName,
+                addresses: ["192.0.2.1"],
                 targetRef: { uid, name },
             })),
         };

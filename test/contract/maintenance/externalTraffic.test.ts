@@ -114,8 +114,9 @@ describe("external traffic during a drain", function () {
             const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "certificates" } }];
             cluster.deploy(["w1", "w1"], { spec: { volumes } });
             cluster.firewalled = ["w2", "w3"];
-            const { text } = await cluster.reboot({ host: ["w1"], policy: "force" });
-            assert.equal(text.match(/no other node serves/g)?.length, 1, text);
+            const { text } = await cluster.reboot({ host: ["w1"], policy: "force", verbose: true });
+            const phases = text.split(/^w1: (?!waiting)/m);
+            assert.equal(phases.filter((lines) => lines.includes("no other node serves")).length, 1, text);
         });
 
         it("rolls back a host whose pod has already moved", async () => {

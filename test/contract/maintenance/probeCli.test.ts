@@ -70,7 +70,7 @@ describe("quorate probe", function () {
         writeFileSync(events, JSON.stringify(started));
         const { code, stdout } = await probe(...ingress(), "--no-api", "--duration", "1s", "--events", events);
         assert.equal(code, 1);
-        assert.match(stdout, /ingress\/(new|reused): status no server, during drain on w1\n/);
+        assert.match(stdout, /ingress\/(new|reused): HTTP 502 no server, during drain on w1\n/);
         assert.match(stdout, /: over budget\n {2}40 failed requests; the error budget is 0\n$/);
     });
 
@@ -139,7 +139,7 @@ describe("quorate probe", function () {
         api.state.failing = 500;
         const { code, stdout } = await running;
         assert.equal(code, 1);
-        assert.match(stdout, /api-(read|write)\/(new|reused): status etcdserver: leader changed/);
+        assert.match(stdout, /api-(read|write)\/(new|reused): HTTP 500 etcdserver: leader changed/);
     });
 
     it("is invalid if the API is unreachable from the start", async () => {

@@ -73,7 +73,7 @@ describe("quorate probe is not misled", function () {
         cluster.web.handler = redirect;
         const { code, stdout } = await running;
         assert.equal(code, 1, stdout);
-        assert.match(stdout, /ingress\/new: status redirected to https:\/\/shop\.test\//);
+        assert.match(stdout, /ingress\/new: HTTP 308 redirected to https:\/\/shop\.test\//);
         assert.match(stdout, /308 [\d.]+ %/);
     });
 
