@@ -91,15 +91,15 @@ export function startProber(
             if (!line.includes("probing ")) return;
             resolve({
                 async exceededSoFar() {
-                    const ofServices = exceededByServices(await services?.report(), options.budgetOutage);
-                    return [...ofServices, await queryBudget(child, responses)].filter(Boolean).join("; ");
+                    const [ofRequests, report] = await Promise.all([queryBudget(child, responses), services?.report()]);
+                    return [...exceededByServices(report, options.budgetOutage), ofRequests].filter(Boolean).join("; ");
                 },
                 awaitedServices: async (since) => services?.awaited(since) ?? [],
                 onCounts: (listener) => void responses.on("counts", listener),
                 async stop(run) {
-                    child.stdin.end(JSON.stringify({ run, services: await services?.report() }));
                     const kill = setTimeout(() => child.kill("SIGKILL"), STOP_TIMEOUT.milliseconds);
                     responses.on("counts", () => kill.refresh());
+                    child.stdin.end(JSON.stringify({ run, services: await services?.report() }));
                     const code = await ended;
                     clearTimeout(kill);
                     return {

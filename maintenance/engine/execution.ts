@@ -192,7 +192,7 @@ async function execute<C extends Context>(
 /** Waits until each announced outage is over or overdue, or a signal arrives. */
 async function awaitServices<C extends Context>(run: PlanRun<C>, prober: Prober | undefined): Promise<void> {
     const { ports, stop, reporter } = run;
-    const since = Date.now();
+    const since = ports.clock.now().getTime();
     for (let round = 0; stop.reason === undefined; round++) {
         const awaited = (await prober?.awaitedServices?.(since)) ?? [];
         if (awaited.length === 0) return;

@@ -61,7 +61,7 @@ describe("what a shutdown and a start ask of a real API server", function () {
         await create(pods, pod("owned", OTHER, spec));
         await create(pods, { ...pod("bare", OTHER, spec), metadata: { name: "bare" } });
         const limits = async () =>
-            (await readJson(server.api, { path: pods })).items.map(({ spec }) => spec.tolerations[0].tolerationSeconds);
+            (await readJson(server.api, pods)).items.map(({ spec }) => spec.tolerations[0].tolerationSeconds);
         await waitForNodes(server.api, ["w9"]);
         assert.deepEqual(await waitForNodes(server.api, ["w9"]), []);
         assert.deepEqual(await limits(), [undefined, undefined]);

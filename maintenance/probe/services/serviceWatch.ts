@@ -145,7 +145,7 @@ export class ServiceWatch implements ListWatcher<V1EndpointSlice> {
         if (last === undefined) return;
         const { pod, uid, host, state } = last;
         const cause = this.run.judge.causeOf(service, last) ?? (state === "terminating" ? "removed" : "other");
-        const isCovered = cause === "unannounced" && this.open.values().some((other) => covers(other, service));
+        const isCovered = cause === "unannounced" && this.isCovered(service, host);
         const outage: ServiceOutage = {
             ...{ service, cause: isCovered ? "announced" : cause, pod, uid, host },
             ...(this.run.judge.isLasting?.(last) && { isLasting: true }),
@@ -163,6 +163,14 @@ export class ServiceWatch implements ListWatcher<V1EndpointSlice> {
         if (isOfRun(outage)) own.push(outage);
         else if (outage.milliseconds >= (others.get(outage.service)?.milliseconds ?? 0))
             others.set(outage.service, outage);
+    }
+
+    /** Also if it is the second outage on that host: a replacement that tolerates the cordon goes down with it. */
+    private isCovered(service: string, host: string | undefined): boolean {
+        const isSame = (other: ServiceOutage): boolean =>
+            other.cause === "announced" && other.service === service && other.host === host;
+        const earlier = [...this.run.earlier, ...this.ended.own];
+        return earlier.some(isSame) || this.open.values().some((other) => covers(other, service));
     }
 
     /** Takes the blame off the run where an autoscaler or a user has removed a workload on a host in progress. */

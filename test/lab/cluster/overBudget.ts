@@ -36,7 +36,10 @@ export function overBudgetCases(lab: ClusterLab): void {
 
             assert.equal(await run.ended, 4, run.output);
             assert.match(run.output, /so no further host starts; nothing is left half done; not rebooted: w\d, w\d\n/);
-            assert.match(run.output, /^Application: [1-9]\d* of \d+ requests failed.*\n.*\nMeasured both .*budget/m);
+            assert.match(
+                run.output,
+                /^Application: [1-9]\d* of \d+ requests failed.*\nServices: [^]*\nMeasured the .*budget/m,
+            );
 
             const [, advice] = /to end the run here, run `quorate ([^`]+)`/.exec(run.output)!;
             const aborted = await lab.quorate(...advice.split(" "));

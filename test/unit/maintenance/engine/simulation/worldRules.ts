@@ -33,7 +33,8 @@ export function isMarkedUnready(world: World, host: SimHost): boolean {
  * The invariants that stopping a host's DaemonSet pod would violate: the pod must have left its Service 5 s earlier.
  */
 export function brokenByPodStop(world: World, host: SimHost, how: string): string[] {
-    if (!world.hasDaemonSet || !isNode(host.host)) return [];
+    // No Service routes to the pod of a node that is not ready yet.
+    if (!world.hasDaemonSet || !isNode(host.host) || world.now < host.readyAt) return [];
     const hasLeft = isMarkedUnready(world, host) && world.now >= host.markedAt! + 5000;
     return hasLeft ? [] : [`${host.host.name} ${how} while a Service routes to its DaemonSet pod`];
 }

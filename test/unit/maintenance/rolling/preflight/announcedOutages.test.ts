@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
-import { mock } from "node:test";
+import { ServiceWatch } from "../../../../../maintenance/probe/services/serviceWatch";
 import { changeObjects, patchPods } from "../../../../fakes/memoryReads";
+import { random } from "../../engine/simulation/random";
+import { simPorts } from "../../engine/simulation/simPorts";
 import { Operator } from "./operator";
 import { SimProber } from "./simProber";
 
@@ -8,22 +10,46 @@ const APPLICATION = "--probe-ingress http://shop.example.org/";
 const REBOOT = `reboot --role worker ${APPLICATION}`;
 
 describe("an outage that the plan has announced @slow", () => {
-    let operator, prober, world;
+    let operator, prober, world, look;
 
     beforeEach(() => {
         operator = new Operator(undefined, {}, { probe: true });
         ({ world } = operator);
         prober = new SimProber(world);
         world.pods.set("db", { uid: "db", owner: "db", storage: true, pinnedTo: "w1", node: "w1", readyAt: 0 });
-        // The simulated clock drives no timer.
-        mock.timers.enable({ apis: ["setInterval"] });
-        before("hosts", "reboot", () => mock.timers.tick(1000));
+        watchServices();
     });
     afterEach(() => {
-        mock.timers.reset();
         prober.close();
         operator.close();
     });
+
+    /** The simulation has no watch, so its slices are read before each of the run's requests and pauses. */
+    function watchServices() {
+        const { reads } = simPorts(world, random(1), () => undefined);
+        const slices = () => reads.list("discovery.k8s.io/v1/endpointslices");
+        let watch;
+        look = async () => (await slices()).forEach((slice) => watch?.changed(slice, false));
+        operator.cluster = {
+            chooseRoutes: async () => ({ routes: [], unmeasured: [] }),
+            async watchServices(run) {
+                watch = new ServiceWatch(world.inventory, run, () => world.now);
+                watch.listed(await slices());
+                return watch;
+            },
+        };
+        operator.inject(({ nodes, hosts, clock }) => {
+            for (const [port, name] of [
+                [nodes, "node"],
+                [nodes, "volumesAttached"],
+                [hosts, "reboot"],
+                [clock, "pause"],
+            ]) {
+                const original = port[name].bind(port);
+                port[name] = async (...args) => (await look(), original(...args).finally(look));
+            }
+        });
+    }
 
     function before(port, method, happen) {
         return operator.inject((ports) => {
@@ -50,12 +76,12 @@ describe("an outage that the plan has announced @slow", () => {
         const text = await exits(0, REBOOT);
         assert.deepEqual(rebooted(), ["w1", "w2", "w3"]);
         assert.match(text, /^Application: 30 of 50 requests failed .*30 of them during the announced downtime/);
-        assert.match(text, /\nAnnounced outage: Deployment default\/db was down for [1-9].* s \(evicted from w1\)\n/);
+        assert.match(text, /\n {2}default\/db was down for [1-9].* s \(announced, on w1\)\n/);
         assert.match(text, /: within budget, apart from the announced downtime\n/);
     });
 
     it("is in the verdict although no application is measured", async () => {
-        assert.match(await exits(0, "reboot --role worker"), /\nAnnounced outage: Deployment default\/db was down/);
+        assert.match(await exits(0, "reboot --role worker"), /\n {2}default\/db was down/);
     });
 
     it("covers the reboot if the replacement tolerates the cordon, and is back on the host", async () => {
@@ -70,11 +96,9 @@ describe("an outage that the plan has announced @slow", () => {
             pods.evict = (...args) =>
                 evict(...args).finally(async () => {
                     pod.node = "w1";
-                    mock.timers.tick(1000);
-                    await new Promise(setImmediate);
+                    await look();
                 });
         });
-        before("nodes", "volumesAttached", () => mock.timers.tick(1000));
         before("hosts", "reboot", () => ((world.now += 1000), prober.send(1), (world.now += 6000)));
         failDuring("w1");
         await exits(0, `reboot --host w1 ${APPLICATION}`);
@@ -96,25 +120,20 @@ describe("an outage that the plan has announced @slow", () => {
                 pods.evict = async (pod, options) => {
                     const result = await evict(pod, options);
                     if (options.dryRun || pod.node !== "w1") return result;
-                    mock.timers.tick(1000);
-                    await new Promise(setImmediate);
+                    await look();
                     prober.send(30, { ok: false });
                     return result;
                 };
             });
             const text = await exits(0, REBOOT);
             assert.match(text, /If that fails, the pod is evicted/);
-            assert.match(text, /\nAnnounced outage: Deployment default\/web was down for /);
+            assert.match(text, /\n {2}default\/web was down for .*announced/);
             assert.deepEqual(rebooted(), ["w1", "w2", "w3"]);
         });
 
         it("excuses no failure if the surge succeeds", async () => {
-            before(
-                "pods",
-                "release",
-                (_, { dryRun }) => dryRun || (mock.timers.tick(1000), prober.send(30, { ok: false })),
-            );
-            assert.doesNotMatch(await exits(4, REBOOT), /Announced outage/);
+            before("pods", "release", (_, { dryRun }) => dryRun || prober.send(30, { ok: false }));
+            assert.doesNotMatch(await exits(4, REBOOT), /announced/);
         });
     });
 
@@ -132,7 +151,7 @@ describe("an outage that the plan has announced @slow", () => {
             const text = await exits(4, line);
             assert.match(
                 text,
-                /Deployment default\/db is still down after .*\n.*\n.*over budget \(the outage of Deployment default\/db did not end/,
+                /default\/db is still down after [^]*over budget \(Service default\/db lost its last ready pod on w1, and still/,
             );
             assert.deepEqual(rebooted(), ["w1"]);
         }
@@ -143,10 +162,10 @@ describe("an outage that the plan has announced @slow", () => {
         await exits(130, REBOOT);
         remove();
         failDuring("w1");
-        assert.match(await exits(0, `resume ${APPLICATION}`), /Deployment default\/db was down for/);
+        assert.match(await exits(0, `resume ${APPLICATION}`), /default\/db was down for/);
     });
 
     it("lasts beyond a drain, whose verdict says so", async () => {
-        assert.match(await exits(0, "drain w1 --accept-downtime"), /Deployment default\/db is still down after/);
+        assert.match(await exits(0, "drain w1 --accept-downtime"), /default\/db is still down after/);
     });
 });

@@ -210,7 +210,8 @@ describe("a run that measures @slow", () => {
             it(name, async () => {
                 await prepare?.();
                 const text = await exits(code, line);
-                const verdict = /Application: 0 of 20 .*\n.*Kubernetes API: .*\n.*Measured both .*: within budget\n/;
+                const verdict =
+                    /Application: 0 of 20 .*\n.*Kubernetes API: .*\n.*Measured the application and the API .*: within budget\n/;
                 assert.match(text, verdict);
                 const [, directory] = /the report is (.*)\/availability.*\/report.html/.exec(text)!;
                 assert.match(readFileSync(`${directory}/run.log`, "utf8"), verdict);

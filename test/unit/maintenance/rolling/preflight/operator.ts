@@ -7,7 +7,13 @@ import { exitCodeOf, messageOf } from "../../../../../maintenance/base/exitCodes
 import { fenceHost, repairHost, repairUnattended } from "../../../../../maintenance/cli/commands/runRepair";
 import { continueRun } from "../../../../../maintenance/cli/commands/runResume";
 import { program } from "../../../../../maintenance/cli/main";
-import { rebootCluster, renewCerts, sessionOf, upgradeCluster } from "../../../../../maintenance/cli/session";
+import {
+    rebootCluster,
+    renewCerts,
+    probedSession,
+    sessionOf,
+    upgradeCluster,
+} from "../../../../../maintenance/cli/session";
 import { run } from "../../../../../maintenance/engine/run";
 import { fakeIo } from "../../../../fakes/fakeIo";
 import { OLD_RELEASE } from "../../../../fakes/sampleReleases";
@@ -28,7 +34,8 @@ const COMMANDS = {
         const recovery = etcd.ports({ changes: 0, isDead: false }, {}, () => undefined);
         return rotateKeys({ ...cluster, recovery }, options, io);
     },
-    drain: async (cluster, options, io, host) => run(drainJob(cluster, host, options, io), sessionOf(options, io)),
+    drain: async (cluster, options, io, host) =>
+        run(drainJob(cluster, host, options, io), await probedSession(cluster, options, io)),
     undrain: async (cluster, options, io, host) => run(undrainJob(cluster, host, options, io), sessionOf(options, io)),
     fence: async (cluster, options, io, host) => fenceHost(cluster, host, options, io),
     repair: (cluster, options, io, host) =>
@@ -47,6 +54,9 @@ export class Operator {
 
     /** When the token in the kubeconfig expires, if it has one. */
     tokenExpiry?: Date;
+
+    /** More of the cluster, such as a watch of its Services. */
+    cluster = {};
 
     /** Sends the current command a signal. */
     interrupt = () => undefined;
@@ -86,7 +96,12 @@ export class Operator {
             this.faults.forEach((fault) => fault(opened));
             return opened;
         };
-        const cluster = { ...simCluster(this.world, ports()), ports, tokenExpiry: () => this.tokenExpiry };
+        const cluster = {
+            ...simCluster(this.world, ports()),
+            ports,
+            tokenExpiry: () => this.tokenExpiry,
+            ...this.cluster,
+        };
         const start = this.world.now;
         let error = "";
         const code = await COMMANDS[verb](cluster, command.opts(), io, host, this).catch((thrown: unknown) => {

@@ -11,7 +11,7 @@ import { Duration } from "../../../../../model/duration";
 import { INGRESS, measurement, sample, tallyOf } from "../../probe/probeSamples";
 
 const TARGETS = {
-    ingress: { ...INGRESS, namespaces: ["default"] },
+    ingress: { ...INGRESS, behind: { service: "default/shop" } },
     "api-read": { ...INGRESS, name: "api-read/new", kind: "api-read" },
 };
 
@@ -71,10 +71,12 @@ export class SimProber {
         const child = Object.assign(new EventEmitter(), { stdin, stdout, stderr, stdio, kill });
         const exit = (code) => void ((isAlive = false), stdout.end(), child.emit("close", code));
         mkdirSync(value("--out"));
-        stdin.resume().on("end", () => {
+        let input = "";
+        stdin.on("data", (chunk) => (input += chunk));
+        stdin.on("end", () => {
             if (!isAlive) return;
             const measured = measurement(samples, { targets, events: events(), start, end: this.world.now + 1 });
-            const report = probeReport(measured, budget);
+            const report = probeReport({ ...measured, services: JSON.parse(input).services }, budget);
             writeFileSync(`${value("--out")}/report.json`, JSON.stringify(report));
             stdout.write(JSON.stringify(report));
             exit(["within budget", "over budget", "inconclusive"].indexOf(report.verdict));
