@@ -159,7 +159,7 @@ describe("an outage that the plan has announced @slow", () => {
 
     it("is still announced in a resumed run", async () => {
         const remove = before("nodes", "cordon", () => operator.interrupt());
-        await exits(130, REBOOT);
+        assert.match(await exits(130, REBOOT), /^w1: undo-cordon: roll back "cordon w1"$/m);
         remove();
         failDuring("w1");
         assert.match(await exits(0, `resume ${APPLICATION}`), /default\/db was down for/);
