@@ -3,7 +3,7 @@ import { isServingPort } from "../../model/containers";
 import type { ServingPod } from "../ports/pods";
 import type { ClusterReads } from "../ports/clusterReads";
 import { readEach } from "../base/concurrently";
-import { endpointSlices } from "./objects/endpoints";
+import { endpointSlices, serviceOf } from "./objects/endpoints";
 import { localPodKey } from "./nodeWork";
 import { orEmpty } from "../ports/apiErrors";
 import { belongsToNode, identityOf, podsOnNodes, qualifiedName } from "./objects/podView";
@@ -23,7 +23,7 @@ export async function servingPods(reads: ClusterReads, nodes: readonly string[])
     const services = await readEach([...new Set(slices.map(({ metadata }) => metadata?.namespace))], (namespace) =>
         orEmpty(reads.list("v1/services", { namespace })),
     );
-    const byName = new Map(services.flat().map((each) => [qualifiedName(each), each]));
+    const byName = new Map<string | undefined, V1Service>(services.flat().map((each) => [qualifiedName(each), each]));
     const memberships = [...Map.groupBy(slices, serviceOf)].flatMap(([name, own]) => membersOf(own, byName.get(name)));
     const byPod = Map.groupBy(memberships, ({ uid }) => uid);
     return pods.flatMap((pod) => {
@@ -38,10 +38,6 @@ export async function servingPods(reads: ClusterReads, nodes: readonly string[])
             hasLocalNodePort: own.some(({ hasLocalNodePort }) => hasLocalNodePort),
         };
     });
-}
-
-function serviceOf({ metadata }: V1EndpointSlice): string {
-    return `${metadata?.namespace}/${metadata?.labels?.["kubernetes.io/service-name"]}`;
 }
 
 function membersOf(slices: readonly V1EndpointSlice[], { spec = {} }: V1Service = {}): Membership[] {

@@ -61,7 +61,10 @@ export function pauseText({ by, reason, until }: Pause): string {
     return `paused by ${by} until ${until}: ${verbatim(reason)}`;
 }
 
-/** Whether failed requests or an outage have caused a fault. Such a fault does not stop the renewal of certificates. */
+/**
+ * Whether failed requests or an outage have caused a fault. Such a fault does not stop the renewal of certificates. The
+ * stored record has only the reason.
+ */
 export function isOfBudget({ reason }: Pick<RunFault, "reason">): boolean {
     return reason.includes("; the error budget is ");
 }

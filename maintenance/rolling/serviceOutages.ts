@@ -12,6 +12,7 @@ import { currentOutages } from "../engine/plannedOutages";
 import { hostsLeft } from "../engine/runPlan";
 import { podsIn, SURGED_NOTE } from "../phases/pods/evictedPods";
 import type { RunSettings } from "../phases/runSettings";
+import { orEmpty } from "../ports/apiErrors";
 import type { EvictedPod } from "../ports/pods";
 import { namespaceOf, type ServiceOutage } from "../probe/services/outages";
 import { ReadyPods } from "../probe/services/readyPods";
@@ -27,7 +28,7 @@ import type { PlannedRun } from "./preflight/check";
  */
 export async function announcedServices(run: PlannedRun): Promise<{ announced: string[]; lines: string[] }> {
     const tracked = new ReadyPods(run.inventory);
-    tracked.replace(await run.ports.reads.list("discovery.k8s.io/v1/endpointslices").catch(() => []));
+    tracked.replace(await orEmpty(run.ports.reads.list("discovery.k8s.io/v1/endpointslices")));
     const [down, hosts] = [podsOfDownWorkloads(run), new Set(plannedHosts(run.plan))];
     const uids = new Set(down.map(({ uid }) => uid));
     // Such as the Service of a database's primary, or of one member of a StatefulSet.

@@ -1,10 +1,15 @@
-import type { ClusterReads } from "../../ports/clusterReads";
-
 import type { V1EndpointSlice } from "@kubernetes/client-node";
-
 import { readEach } from "../../base/concurrently";
-
+import type { ClusterReads } from "../../ports/clusterReads";
 import type { EvictedPod } from "../../ports/pods";
+
+const SERVICE_LABEL = "kubernetes.io/service-name";
+
+/** The Service of a slice, as `namespace/name`; undefined if it has none. */
+export function serviceOf({ metadata }: V1EndpointSlice): string | undefined {
+    const name = metadata?.labels?.[SERVICE_LABEL];
+    return name && `${metadata?.namespace}/${name}`;
+}
 
 /** The EndpointSlices of these namespaces. Duplicate names are read once. */
 export async function endpointSlices(
@@ -20,8 +25,7 @@ export type ReadyEndpoints = readonly ReadonlySet<string>[];
 
 /** The ready endpoints of a namespace. With `publishNotReadyAddresses`, a terminating endpoint stays ready. */
 export async function readyEndpoints(reads: ClusterReads, namespace: string): Promise<ReadyEndpoints> {
-    const slices = await endpointSlices(reads, [namespace]);
-    const services = Map.groupBy(slices, ({ metadata }) => metadata?.labels?.["kubernetes.io/service-name"] ?? "");
+    const services = Map.groupBy(await endpointSlices(reads, [namespace]), serviceOf);
     return [...services.values()].map((own) => {
         const ready = own
             .flatMap(({ endpoints }) => endpoints ?? [])
@@ -54,6 +58,6 @@ export function slicesOf(
     namespace: string | undefined,
     service = "",
 ): Promise<readonly V1EndpointSlice[]> {
-    const labels = { matchLabels: { "kubernetes.io/service-name": service } };
+    const labels = { matchLabels: { [SERVICE_LABEL]: service } };
     return reads.list("discovery.k8s.io/v1/endpointslices", { namespace, labels });
 }

@@ -1,5 +1,6 @@
 import type { V1EndpointSlice } from "@kubernetes/client-node";
 import type { ClusterInventory } from "../../../model/inventory";
+import { serviceOf } from "../../drain/objects/endpoints";
 import type { ServiceOutage, ServicesReport } from "./outages";
 
 /** A pod, or any other address, behind a Service. */
@@ -22,8 +23,6 @@ interface Tracked {
     before: number;
     fewest: number;
 }
-
-const SERVICE_LABEL = "kubernetes.io/service-name";
 
 /** The ready pods of every Service, according to its EndpointSlices. Its memory grows only with their number. */
 export class ReadyPods {
@@ -60,13 +59,11 @@ export class ReadyPods {
         return { watched: this.services.size, ...(lowest && { lowest }) };
     }
 
-    private store({ metadata, endpoints }: V1EndpointSlice, isDeleted: boolean): [string, Tracked] | undefined {
-        const { namespace, name = "", labels } = metadata ?? {};
-        if (labels?.[SERVICE_LABEL] === undefined) return undefined;
-        const service = `${namespace}/${labels[SERVICE_LABEL]}`;
-        const tracked = this.services.get(service) ?? { slices: new Map(), ready: [], before: 0, fewest: 0 };
-        this.services.set(service, tracked);
-        const own = (endpoints ?? []).map(({ addresses: [address = ""], conditions, nodeName, targetRef }) => {
+    private store(slice: V1EndpointSlice, isDeleted: boolean): [string, Tracked] | undefined {
+        const [service, name = ""] = [serviceOf(slice), slice.metadata?.name];
+        if (service === undefined) return undefined;
+        const tracked = this.services.getOrInsert(service, { slices: new Map(), ready: [], before: 0, fewest: 0 });
+        const own = (slice.endpoints ?? []).map(({ addresses: [address = ""], conditions, nodeName, targetRef }) => {
             // With `publishNotReadyAddresses`, only `serving` says whether the pod is ready.
             const isReady = (conditions?.serving ?? conditions?.ready) !== false;
             const state = conditions?.terminating ? "terminating" : isReady ? "ready" : "unready";

@@ -145,12 +145,18 @@ export class ServiceWatch implements ListWatcher<V1EndpointSlice> {
         if (last === undefined) return;
         const { pod, uid, host, state } = last;
         const cause = this.run.judge.causeOf(service, last) ?? (state === "terminating" ? "removed" : "other");
-        const isCovered = cause === "unannounced" && this.isCovered(service, host);
         const outage: ServiceOutage = {
-            ...{ service, cause: isCovered ? "announced" : cause, pod, uid, host },
-            ...(this.run.judge.isLasting?.(last) && { isLasting: true }),
-            ...{ start: this.now(), milliseconds: 0, state: "down" },
+            service,
+            cause,
+            pod,
+            uid,
+            host,
+            start: this.now(),
+            milliseconds: 0,
+            state: "down",
         };
+        if (cause === "unannounced" && this.isCovered(service, host)) outage.cause = "announced";
+        if (this.run.judge.isLasting?.(last)) outage.isLasting = true;
         this.open.set(service, outage);
         this.record(outage);
         void this.review(outage);
