@@ -50,11 +50,14 @@ export async function servicesOfRun(
     });
 }
 
-/** Undefined for a run that has stored none. @throws RefusedError */
+/** Without the paths that are not known to be harmless; undefined for a run that has stored none. @throws RefusedError */
 function storedChoice(path: string | undefined): RouteChoice | undefined {
     if (path === undefined || !existsSync(path)) return undefined;
     try {
-        return routeChoiceSchema.parse(JSON.parse(readFileSync(path, "utf8")));
+        const { routes, unmeasured } = routeChoiceSchema.parse(JSON.parse(readFileSync(path, "utf8")));
+        const unsafe = routes.filter((route) => route.namespaces !== undefined && route.path !== "/");
+        const reasons = unsafe.map((route) => `Service ${route.service} (a request for ${route.path} may start work)`);
+        return { routes: routes.filter((route) => !unsafe.includes(route)), unmeasured: [...unmeasured, ...reasons] };
     } catch (error) {
         const next = "check your applications, because a new choice leaves out any that is down; then delete the file";
         throw new RefusedError("resume", [`${path} cannot be read (${errorLine(error)})`], next);

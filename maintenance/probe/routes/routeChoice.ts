@@ -8,6 +8,8 @@ const chosenRoute = z.object({
     workload: z.string(),
     /** As `namespace/name`. */
     service: z.string(),
+    /** Only in the choice of version 0.5.0, which took any path of an Ingress. */
+    namespaces: z.array(z.string()).optional(),
     /** The Service of its ingress controller. */
     controller: z.string().optional(),
     /** It is measured at the nodes, of which only those with a pod respond. */

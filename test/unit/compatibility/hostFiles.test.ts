@@ -1,10 +1,17 @@
 import assert from "node:assert/strict";
 import { parseComparison } from "../../../maintenance/adapters/host/driftControl";
+import { openHostTeardown } from "../../../maintenance/adapters/host/hostTeardown";
 import { parseReleases } from "../../../maintenance/adapters/host/releaseOutput";
 import { parseInventory } from "../../../model/inventory";
 import { COMPARE, reconcileScript } from "../../../steps/drift/driftScripts";
+import { renderFirewall } from "../../../steps/firewall/firewallScript";
 import { activateScript, inspectScript, rollBackScript } from "../../../steps/release/releaseScripts";
+import { remoteTo } from "../../contract/maintenance/remoteTo";
+import { sampleInventory } from "../../fakes/sampleCluster";
+import { configWith } from "../model/sampleConfig";
 import { bashHost } from "../steps/bashHost";
+import { assertRefused, FOUNDING, makeAcceptable } from "../steps/host/acceptableHost";
+import { PROGRAMS, script as resetScript, resettable } from "../steps/host/resettableHost";
 import { ACTIVE, filesOf, STAGED } from "../steps/release/releaseHost";
 import { releasedStack } from "./released";
 import { loadHostFiles } from "./releasedHost";
@@ -59,6 +66,66 @@ describe("the files that the released version left on a host @slow", () => {
         host().fake("kubeadm", `cp ${host().at("/etc/kubernetes/manifests")}/* "\${KUBEADM_INIT_DRYRUN_DIR:?}"`);
         run(reconcileScript(steps, []));
         assert.deepEqual(contents(), before);
+    });
+
+    /** Resets the host, and returns those of these paths that are left. */
+    function leftByReset(paths: readonly string[]): string[] {
+        resettable(host());
+        const { code, stderr } = host().runWith(PROGRAMS, `set -- sample ${FOUNDING}\n${resetScript}`);
+        assert.equal(code, 0, stderr);
+        return [...paths, "/var/lib/quorate"].filter((path) => host().exists(path));
+    }
+
+    describe("with the firewall", () => {
+        const RULES = "/usr/local/lib/quorate/ports.nft";
+        const DROP_INS = "/etc/systemd/system/nftables.service.d";
+        const FILES = [RULES, "/etc/systemd/system/quorate-ports.service", `${DROP_INS}/quorate-ports.conf`];
+        beforeEach(() => {
+            // A comparison needs the baseline of the other steps, too.
+            load("load-balancer");
+            loadHostFiles(host(), "0.5.0-firewall");
+            for (const name of ["nft", "ss"]) host().fake(name);
+            assert.ok(FILES.every((file) => host().exists(file)));
+        });
+
+        function runStep(security): void {
+            const config = configWith((input) => (input.security = security));
+            const w1 = config.hosts.find(({ name }) => name === "w1")!;
+            const { code, stderr } = host().step(renderFirewall(w1, config));
+            assert.deepEqual([code, stderr, host().exists("/var/lib/quorate/edits")], [0, "", false]);
+        }
+
+        it("match their baseline until they are edited", () => {
+            assert.deepEqual(editedFiles(), []);
+            for (const file of FILES) host().write(file, "edited\n");
+            assert.deepEqual(editedFiles().sort(), FILES.toSorted());
+        });
+
+        it("get other rules, and are not taken for an edit by hand", () => {
+            runStep({ allowFrom: ["198.51.100.0/24"] });
+            assert.deepEqual(
+                host()
+                    .read(RULES)
+                    .match(/192\.0\.2\.0|198\.51\.100\.0/g),
+                ["198.51.100.0"],
+            );
+            assert.deepEqual(editedFiles(), []);
+        });
+
+        it("are removed when it is turned off", () => {
+            runStep({ firewall: false });
+            assert.deepEqual([[...FILES, DROP_INS].filter((path) => host().exists(path)), editedFiles()], [[], []]);
+        });
+
+        it("are removed by a reset", () => assert.deepEqual(leftByReset([...FILES, DROP_INS]), []));
+    });
+
+    it("keep a host whose removal has passed its point of no return from being set up, until it is reset", async () => {
+        loadHostFiles(makeAcceptable(host()), "0.5.0-removing");
+        const w1 = sampleInventory().hosts.find(({ name }) => name === "w1")!;
+        assert.equal((await openHostTeardown(remoteTo("w1", host())).storedState(w1)).isBeingRemoved, true);
+        assertRefused(host(), [/its removal from the cluster was interrupted/]);
+        assert.deepEqual(leftByReset([]), []);
     });
 
     describe("in a stopped upgrade", () => {

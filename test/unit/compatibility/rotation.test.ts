@@ -9,7 +9,7 @@ import { sampleInventory } from "../../fakes/sampleCluster";
 import { keysOf } from "../maintenance/engine/simulation/simRotation";
 import type { World } from "../maintenance/engine/simulation/world";
 import { bashHost } from "../steps/bashHost";
-import { releasedJson } from "./released";
+import { lostFields, releasedJson } from "./released";
 import { loadHostFiles } from "./releasedHost";
 import { afterEachKill, assertNothingRenamed, linesOf, storedRuns, worldAt } from "./releasedRuns";
 
@@ -56,6 +56,23 @@ describe("a key rotation that version 0.5.0 started", () => {
             assert.equal((await control.progress("cp1"))?.generation, 2);
             assert.ok(host().read(`${ROTATION}/switch/pki/cross.pem`).endsWith(cross));
         });
+
+        it("is finished on a control plane, if only the encryption key is rotated", async () => {
+            loadHostFiles(host(), "0.5.0-rotation-encryption");
+            const keys = () =>
+                host()
+                    .read("/etc/kubernetes/quorate/encryption.yaml")
+                    .match(/name: \S+\s+secret: \S+/g)!;
+            const [newKey] = keys();
+            const control = openRotationControl(new DetachedHost(remoteTo("cp1", host())), sampleInventory(), {});
+            const { progress, problems } = await control.inspect("cp1", "encryption");
+            const stored = { id: ID, scope: "encryption", applied: "switch", done: "trust" };
+            assert.deepEqual([lostFields(stored, progress), problems], [[], []]);
+            for (const stage of ["switch", "retire"] as const) await control.apply("cp1", ID, stage);
+            await control.forget("cp1", ID);
+            assert.ok(newKey.includes(`quorate-${ID}`));
+            assert.deepEqual([keys(), host().exists(ROTATION), host().exists(PKI)], [[newKey], false, false]);
+        });
     });
 
     describe("as a journal", function () {
@@ -66,7 +83,7 @@ describe("a key rotation that version 0.5.0 started", () => {
         const stages = (world: World) =>
             [...keysOf(world).hosts].map(([name, { files, progress }]) => [name, files, progress?.done]);
 
-        for (const stage of ["trust", "switch", "retire", "clean"]) {
+        for (const stage of ["trust", "switch", "retire", "clean"].flatMap((each) => [each, `encryption-${each}`])) {
             const name = `rotate-${stage}-0.5.0`;
             const lines = linesOf(name);
             const cluster = releasedJson(`journals/${name}/cluster.json.br`);
