@@ -7,7 +7,7 @@ const hostKeys = new pulumi.Config().requireObject<Record<"cp1" | "cp2" | "cp3",
 const api = { address: "192.0.2.20", port: 8443 };
 
 const cluster = new HaCluster("prod", {
-    versions: { kubernetes: "v1.36.5", etcd: "v3.6.13", containerd: "v2.3.5", runc: "v1.5.2" },
+    versions: { kubernetes: "v1.36.5", etcd: "v3.6.13", containerd: "v2.3.9", runc: "v1.5.2" },
     hosts: [
         { name: "cp1", role: "control-plane", address: "192.0.2.21", hostKey: hostKeys.cp1 },
         { name: "cp2", role: "control-plane", address: "192.0.2.22", hostKey: hostKeys.cp2 },

@@ -102,7 +102,7 @@ function createHost({ name, role, node, address }: (typeof machines)[number]) {
 }
 
 const cluster = new HaCluster("prod", {
-    versions: { kubernetes: "v1.36.5", etcd: "v3.6.13", containerd: "v2.3.5", runc: "v1.5.2" },
+    versions: { kubernetes: "v1.36.5", etcd: "v3.6.13", containerd: "v2.3.9", runc: "v1.5.2" },
     hosts: machines.map(createHost),
     ssh: { user },
     // The load balancers run on the control planes. See Pulumi.compact.yaml for an ingress frontend.
