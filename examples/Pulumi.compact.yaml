@@ -12,7 +12,7 @@ config:
     versions:
       kubernetes: v1.36.5
       etcd: v3.6.13
-      containerd: v2.3.5
+      containerd: v2.3.9
       runc: v1.5.2
 
     hosts:
@@ -55,6 +55,9 @@ config:
     snapshots:
       # Hourly etcd snapshots. Create a key with `age-keygen -o ~/snapshots.key`, keep it safe, and write its public key here.
       recipients: [age1example0replace0xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx]
+      # Add a store as in docs/guide/snapshots.md, or the snapshots are lost with the control planes. Until then,
+      # `quorate status` reports a problem.
+      stores: []
 
     artifacts:
       # Every node downloads from the projects' own sites, and every file is checked by sha256.

@@ -14,7 +14,7 @@ config:
       # Only kubernetes is required. `quorate versions --stack STACK --pin` sets the newest patch releases.
       kubernetes: v1.36.5
       etcd: v3.6.13
-      containerd: v2.3.5
+      containerd: v2.3.9
       runc: v1.5.2
 
     hosts:
@@ -76,6 +76,9 @@ config:
     snapshots:
       # Hourly etcd snapshots. Create a key with `age-keygen -o ~/snapshots.key`, keep it safe, and write its public key here.
       recipients: [age1example0replace0xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx]
+      # Add a store as in docs/guide/snapshots.md, or the snapshots are lost with the control planes. Until then,
+      # `quorate status` reports a problem.
+      stores: []
 
     artifacts:
       # Every node downloads from the projects' own sites, and every file is checked by sha256.

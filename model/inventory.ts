@@ -207,8 +207,8 @@ const schema = z.object({
      */
     nodeGracePeriodMs: z.number().positive().optional(),
     /**
-     * For another installer's cluster, which has no policy: the age public keys of its on-demand snapshots. For any
-     * cluster, an empty list means that the operator has declined snapshots.
+     * The age public keys of new snapshots; missing for a stack that 0.5.0 or earlier has applied. An empty list means
+     * that the operator has declined snapshots.
      */
     snapshotRecipients: z.array(storedText("an age public key", (text) => /^age1[a-z0-9]+$/.test(text))).optional(),
     /** Only for another installer's cluster: its retention, unless that is the default. */
@@ -221,6 +221,8 @@ const schema = z.object({
             alarmAgeMs: z.number().positive(),
             /** Names of the stores. If empty, each member's host keeps its own snapshots. */
             stores: z.array(storedName),
+            /** The operator has declined a store. */
+            allowLocalOnly: z.boolean().optional(),
         })
         .nullable(),
 });

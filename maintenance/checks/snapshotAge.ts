@@ -9,7 +9,7 @@ type Policy = NonNullable<ClusterInventory["snapshotPolicy"]>;
 
 const NEXT = "read `journalctl -u quorate-snapshot` on the host, then run `quorate snapshot create`";
 
-/** Scheduled etcd snapshots are taken, complete and not overdue (TRAPS 14). Passes if they are declined. */
+/** Scheduled etcd snapshots are taken, stored off the hosts, complete and not overdue (TRAPS 14). Passes if they are declined. */
 export const snapshots: Check<Observation> = {
     name: "snapshots",
     title: "every store has a fresh snapshot of etcd",
@@ -21,6 +21,7 @@ export const snapshots: Check<Observation> = {
         return [
             ...hosts.flatMap(({ name }) => timerFindings(observation, name, policy)),
             ...overdue(observation, policy),
+            ...onlyOnHosts(observation.inventory, policy),
         ];
     },
 };
@@ -41,6 +42,19 @@ function unconfigured(inventory: ClusterInventory): Finding[] {
     return [
         (areInstalled ? problem : warning)({ subject: `cluster ${inventory.clusterName}`, found, expected: "", next }),
     ];
+}
+
+/** Only a warning until a `pulumi up` that can record `allowLocalOnly` has run. That one also records the recipients. */
+function onlyOnHosts(inventory: ClusterInventory, { stores, allowLocalOnly }: Policy): Finding[] {
+    if (stores.length > 0 || allowLocalOnly) return [];
+    const subject = `cluster ${inventory.clusterName}`;
+    const found = "its snapshots are only on the control planes, and would be lost with them";
+    const next = [
+        "add an S3 or SFTP store under `snapshots` in the stack file, as below, and run `pulumi up`; `allowLocalOnly: true` there declines a store",
+        "stores:",
+        "  - { kind: s3, name: offsite, endpoint: https://s3.example.org, bucket: snapshots, accessKeyId: ID }",
+    ].join("\n");
+    return [(inventory.snapshotRecipients ? problem : warning)({ subject, found, expected: "", next })];
 }
 
 function timerFindings({ facts }: Observation, host: string, { alarmAgeMs }: Policy): Finding[] {

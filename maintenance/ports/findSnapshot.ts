@@ -3,6 +3,7 @@ import type { ClusterInventory } from "../../model/inventory";
 import { StoredFormatError } from "../../model/storedFormat";
 import { systemClock } from "../base/clock";
 import {
+    isForFormerKey,
     snapshotTime,
     type OpenedSnapshot,
     type PlaceContents,
@@ -26,19 +27,20 @@ export interface FoundSnapshot {
 const CLOCK_MILLISECONDS = 5 * 60_000;
 
 /**
- * Finds the named snapshot, or else the newest one with this cluster's ID. A snapshot dated in the future never counts
- * as the newest, because a wrong clock has dated it.
+ * Finds the named snapshot, or else the newest one with this cluster's ID and a configured key. A snapshot dated in the
+ * future never counts as the newest, because a wrong clock has dated it.
  * @throws ConfigError if there is none, or its manifest is newer or damaged
  * @throws Error if there is none, and a location could not be listed
  */
 export function findSnapshot(
     contents: readonly PlaceContents[],
-    { clusterName, foundingId = "" }: ClusterInventory,
+    inventory: ClusterInventory,
     name: string | undefined,
 ): FoundSnapshot {
+    const { clusterName, foundingId = "" } = inventory;
     const latest = systemClock.now().getTime() + CLOCK_MILLISECONDS;
-    const isCandidate = ({ founding, takenAt }: SnapshotManifest) =>
-        founding === foundingId && Date.parse(takenAt) <= latest;
+    const isCandidate = (each: SnapshotManifest) =>
+        each.founding === foundingId && Date.parse(each.takenAt) <= latest && !isForFormerKey(each, inventory);
     const [snapshot] = contents
         .flatMap(({ snapshots }) => snapshots)
         .filter((candidate) => (name === undefined ? isCandidate(candidate) : candidate.name === name))
@@ -53,7 +55,7 @@ export function findSnapshot(
         throw new Error(`no snapshot was found, and some locations could not be listed: ${unlisted.join("; ")}`);
     const message =
         name === undefined
-            ? `${clusterName} has no snapshot, or only ones dated in the future; run \`quorate snapshot create\``
+            ? `${clusterName} has no snapshot for a configured key, or only ones dated in the future; run \`quorate snapshot create\``
             : "no snapshot has this name; run `quorate snapshot list`";
     throw new ConfigError("command line", [{ path: name ?? "snapshot", message }]);
 }

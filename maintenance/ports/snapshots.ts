@@ -1,4 +1,5 @@
 import { z } from "zod";
+import type { ClusterInventory } from "../../model/inventory";
 import { versionProblem } from "../../model/storedFormat";
 import { parseJson } from "../base/attempt";
 import type { Report } from "./report";
@@ -37,6 +38,14 @@ export function bundleOf({ name }: Pick<SnapshotManifest, "name">): string {
 /** Whether `snapshot create` took it, so that it has the retention of on-demand snapshots. */
 export function isOnDemand(name: string): boolean {
     return name.endsWith(".on-demand");
+}
+
+/** Whether keys are configured, and none of them decrypts the snapshot. The key that does may have been lost. */
+export function isForFormerKey(
+    { recipients }: SnapshotManifest,
+    { snapshotRecipients = [] }: ClusterInventory,
+): boolean {
+    return snapshotRecipients.length > 0 && !snapshotRecipients.some((key) => recipients.includes(key));
 }
 
 /** The time in a snapshot's name; null if the text is not a snapshot's name. */

@@ -1,6 +1,6 @@
 import type { ClusterInventory } from "../../model/inventory";
 import { printable } from "../base/printable";
-import { unreadIn, type PlaceContents, type SnapshotManifest } from "../ports/snapshots";
+import { isForFormerKey, unreadIn, type PlaceContents, type SnapshotManifest } from "../ports/snapshots";
 import type { Paint } from "./paint";
 import { plainTable } from "./plainTable";
 
@@ -9,6 +9,8 @@ export interface ListedSnapshot extends SnapshotManifest {
     readonly places: readonly string[];
     /** False if it is from an earlier cluster with the same name. */
     readonly own: boolean;
+    /** True if none of the configured keys decrypts it. */
+    readonly formerKey: boolean;
 }
 
 export interface SnapshotList {
@@ -19,10 +21,8 @@ export interface SnapshotList {
 }
 
 /** Every snapshot of clusters with this name. Pure. */
-export function snapshotList(
-    { clusterName, foundingId = "" }: ClusterInventory,
-    contents: readonly PlaceContents[],
-): SnapshotList {
+export function snapshotList(inventory: ClusterInventory, contents: readonly PlaceContents[]): SnapshotList {
+    const { clusterName, foundingId = "" } = inventory;
     const byName = new Map(contents.flatMap(({ snapshots }) => snapshots).map((each) => [each.name, each]));
     return {
         cluster: clusterName,
@@ -34,6 +34,7 @@ export function snapshotList(
                     .filter(({ snapshots }) => snapshots.some(({ name }) => name === snapshot.name))
                     .map(({ place }) => place.name),
                 own: snapshot.founding === foundingId,
+                formerKey: isForFormerKey(snapshot, inventory),
             })),
         unread: contents.flatMap((found) => unreadIn(found).map((why) => ({ place: found.place.name, why }))),
     };
@@ -45,13 +46,15 @@ const NUMBERS = ["revision", "keys", "MiB"];
 /** The list as a table, without a final newline. */
 export function snapshotTable({ cluster, snapshots, unread }: SnapshotList, paint: Paint): string {
     const hasLabels = snapshots.some(({ label }) => label !== undefined);
-    const rows = snapshots.map(({ name, takenAt, database, bytes, places, own, label = "" }) => [
+    const rows = snapshots.map(({ name, takenAt, database, bytes, places, own, formerKey, label = "" }) => [
         name,
         takenAt.slice(0, 16).replace("T", " "),
         database.revision,
         database.totalKey,
         (bytes / 2 ** 20).toFixed(1),
-        `${places.join(", ")}${own ? "" : paint.warn(" (an earlier cluster)")}`,
+        places.join(", ") +
+            (own ? "" : paint.warn(" (an earlier cluster)")) +
+            (formerKey ? paint.warn(" (key no longer configured)") : ""),
         ...(hasLabels ? [printable(label).replaceAll("\n", " ")] : []),
     ]);
     const columns = hasLabels ? [...COLUMNS, "label"] : COLUMNS;

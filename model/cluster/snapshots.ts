@@ -70,7 +70,8 @@ export const s3StoreSchema = z.strictObject({
     }),
 });
 
-const storeSchema = z.discriminatedUnion("kind", [
+/** A store of any kind, without its secret. */
+export const storeSchema = z.discriminatedUnion("kind", [
     s3StoreSchema,
     z.strictObject({
         kind: z
@@ -139,6 +140,11 @@ const fields = z.strictObject({
                 "control planes.",
             later: "yes",
         }),
+    allowLocalOnly: z.boolean().optional().meta({
+        description:
+            "Accepts that snapshots are only on the control planes. Otherwise `quorate status` reports a problem.",
+        later: "yes",
+    }),
     keep: keepSchema.prefault({}),
     alarmAge: durationSchema.optional().meta({
         description:

@@ -21,7 +21,7 @@ import { powerOf } from "../../model/cluster/power";
 
 /** The inventory that the `quorate` CLI reads, from the cluster's configuration. Pure; contains no secret. */
 export function clusterInventory(config: ClusterConfig, caHash: string, foundingId?: string): StackInventory {
-    const { endpoint, network, ssh, versions } = config;
+    const { endpoint, network, snapshots, ssh, versions } = config;
     const times = nodeTimes(config);
     const outOfService = config.hosts.filter((host) => host.outOfService).map(({ name }) => name);
     return {
@@ -89,7 +89,7 @@ export function clusterInventory(config: ClusterConfig, caHash: string, founding
         caHash,
         ...(foundingId && { foundingId }),
         ...(times && { nodeGracePeriodMs: times.nodeGracePeriod.milliseconds }),
-        ...(config.snapshots.areDeclined && { snapshotRecipients: [] }),
+        ...((snapshots.areDeclined || takesSnapshots(config)) && { snapshotRecipients: snapshots.recipients }),
         snapshotPolicy: snapshotPolicy(config),
     };
 }
@@ -117,10 +117,11 @@ function backends(config: ClusterConfig): InventoryLoadBalancer["backends"] {
 
 function snapshotPolicy(config: ClusterConfig): StackInventory["snapshotPolicy"] {
     if (!takesSnapshots(config)) return null;
-    const { interval, stores } = config.snapshots;
+    const { allowLocalOnly, interval, stores } = config.snapshots;
     return {
         intervalMs: interval.milliseconds,
         alarmAgeMs: alarmAge(config.snapshots).milliseconds,
         stores: stores.map(({ name }) => name),
+        ...(allowLocalOnly && { allowLocalOnly }),
     };
 }

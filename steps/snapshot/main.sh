@@ -12,6 +12,12 @@ moment() { date -u -d "@$1" +%Y%m%dT%H%M%SZ; }
 # latest: the greatest name that there can be by now. What is greater was named by a clock that was wrong.
 latest() { printf '%s-%s\n' "$series" "$(moment $((EPOCHSECONDS + 300)))"; }
 
+# is_for_former_key STORE NAME: its manifest names recipients, and none of them is configured.
+is_for_former_key() {
+    local manifest
+    manifest=$(content "$1" "$2.json") && [[ $manifest == *'"recipients"'* ]] && ! grep -qF "${recipients[@]/#/--regexp=}" <<<"$manifest"
+}
+
 # is_due STORE: nobody has brought a scheduled one since the last full interval began. The first control plane begins with it, each other one some
 # minutes after the one before, if there is still none and no other is uploading one.
 is_due() {
@@ -20,6 +26,11 @@ is_due() {
     files=$(files_in "$1") || { fail "$1 cannot be listed: $(why)"; return 1; }
     whole=$(whole_among "$files")
     newest[$1]=$(awk -v latest="$(latest)" '$1 <= latest { name = $1 } END { print name }' <<<"$whole")
+    # The former key may have been replaced because it is lost.
+    if [ -n "${newest[$1]}" ] && is_for_former_key "$1" "${newest[$1]}"; then
+        newest[$1]=''
+        whole=''
+    fi
     scheduled=$(awk -v latest="$(latest)" -v on_demand="$on_demand" '$1 <= latest && !index($1, on_demand) { name = $1 } END { print name }' <<<"$whole")
     [[ $scheduled < $series-$(moment $begun) ]] && [ $((now - begun)) -ge $((place * stagger)) ] &&
         [ -z "$(markers <<<"$files" | grep '^live ' | grep -v "Z-$host\.uploading\$")" ]

@@ -41,8 +41,19 @@ export class SnapshotStore {
         writeFileSync(this.keyFile, identity, { mode: 0o600 });
         const store = { ...STORE, endpoint: `http://${ADDRESS}` };
         this.lab.configure((cluster) => ({ ...cluster, snapshots: { recipients: [recipient], stores: [store] } }));
+        await this.setSecret();
+    }
+
+    /** The store as `quorate init` takes it. */
+    get url(): string {
+        return `http://${STORE.accessKeyId}@${ADDRESS}/${STORE.bucket}`;
+    }
+
+    /** Gives the stack the secret access key. */
+    async setSecret(): Promise<void> {
         const secret = ["--secret", "--path", `quorate:snapshotSecrets.stores.${STORE.name}`, SECRET_KEY];
-        assert.equal((await this.lab.pulumi("config", "set", ...secret)).status, 0);
+        const { status, stderr } = await this.lab.pulumi("config", "set", ...secret);
+        assert.equal(status, 0, `storing the store's secret: ${stderr}`);
     }
 
     /** Includes the secret key that decrypts the snapshots. */

@@ -134,5 +134,7 @@ async function updateQuorate(lab: ClusterLab): Promise<void> {
         rmSync(lab.stackFile(stack));
     }
     lab.checkout = projectDirectory;
+    // The changelog's upgrade step for a cluster without a store.
+    lab.configure((cluster) => ({ ...cluster, snapshots: { ...cluster.snapshots, allowLocalOnly: true } }));
     await lab.readEnvironment();
 }

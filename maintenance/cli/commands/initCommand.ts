@@ -9,12 +9,12 @@ export function initCommand(io: Io): Command {
     const command = new Command("init")
         .summary("create the stack file for a new cluster")
         .description(
-            "Prompts for hosts and their roles, fetches the SSH host keys, shows their fingerprints, and " +
+            "Prompts for hosts, their roles and a store for snapshots, fetches the SSH host keys, shows their fingerprints, and " +
                 "writes the stack file that `pulumi up` reads, usually Pulumi.<stack>.yaml. The rest of that " +
                 "file is preserved. It also creates the key that decrypts the cluster's snapshots, in " +
                 "~/.local/share/quorate/keys.\n" +
-                "It does not log in to any host. Values given as options are not prompted for. All errors are " +
-                "reported at once, and nothing is written if there are any (exit status 2).",
+                "It does not log in to any host. Values given as options are not prompted for. Each answer is " +
+                "checked at once, and nothing is written while one is wrong (exit status 2).",
         );
     inGroup("The cluster:", [
         new Option("--stack <name>", "name of the stack and of its file (default: prod)").env("QUORATE_STACK"),
@@ -37,6 +37,11 @@ export function initCommand(io: Io): Command {
         ),
         new Option("--ssh-user <name>", "root, or a user with passwordless sudo (default: root)"),
         new Option("--ssh-port <port>", "SSH port of all hosts (default: 22)"),
+        new Option(
+            "--snapshot-store <url>",
+            "where etcd snapshots survive the hosts: `https://ACCESS_KEY_ID@HOST/BUCKET[?region=REGION]` for S3, " +
+                "`sftp://USER@HOST[:PORT]/DIRECTORY`, or `none` to keep them only on the control planes",
+        ),
     ]).forEach((option) => command.addOption(option));
     inGroup("The file:", [
         cwdOption(),

@@ -10,13 +10,14 @@ import { InterruptedError, RefusedError } from "../../base/errors";
 import { type Io, isYes } from "../../base/io";
 import { replaceFile } from "../../base/replaceFile";
 import { decodeText, encodeLike, readBytes, readTextFile } from "../../base/textFile";
-import { type Answers, clusterOf, hostsOf } from "../../setup/init/answers";
+import { type Answers, clusterOf, hostsOf, NONE } from "../../setup/init/answers";
 import { HostKeysRefusedError, type KeyedHost, type KeySources, keysText, withKeys } from "../../setup/init/hostKeys";
-import { nextSteps, ownBalancerNotice, snapshotKeyNotice } from "../../setup/init/nextSteps";
+import { nextSteps, ownBalancerNotice, snapshotNotice } from "../../setup/init/nextSteps";
 import { HOST_LISTS, problemsOf } from "../../setup/init/problems";
 import { missingProject, readProject } from "../../setup/init/project";
-import { answersTo, NONE, type Round } from "../../setup/init/questions";
+import { QUESTIONS, withDefaults } from "../../setup/init/questions";
 import { StackFile } from "../../setup/init/stackFile";
+import { storeOf, storeServers } from "../../setup/init/store";
 import { packageDirectory } from "../installation";
 import { newSnapshotKey, saveSnapshotKey, storedSnapshotKeys } from "../snapshotKeys";
 
@@ -79,11 +80,17 @@ export async function runInit(
     // A replaced cluster keeps its key, which decrypts the snapshots that it may already have.
     const keptKey = (await storedSnapshotKeys(io)).find(({ recipient }) => file.recipients.includes(recipient));
     const key = keptKey ?? (await newSnapshotKey(answers.name, io.environment));
+    const store = storeOf(answers.snapshotStore, hosts.find(({ role }) => role === "store")?.hostKey);
     const cluster = {
         ...clusterOf(answers, ({ name }) => hosts.find((host) => host.name === name)?.hostKey ?? ""),
-        snapshots: { recipients: [key.recipient] },
+        snapshots: {
+            recipients: [key.recipient],
+            ...(store && { stores: [store] }),
+            ...(answers.snapshotStore === NONE && { allowLocalOnly: true }),
+        },
     };
-    const { endpoint } = parseClusterConfig(cluster, fileName);
+    const config = parseClusterConfig(cluster, fileName);
+    const { endpoint } = config;
     const schema = relative(dirname(path), join(packageDirectory(cwd), "docs/reference/stack.schema.json"));
     const files = { ...projectFiles, [fileName]: encodeLike(saved, file.withCluster(cluster, schema, answers.stack)) };
     // First, so that no stack file names a key that was never saved.
@@ -91,13 +98,13 @@ export async function runInit(
     mkdirSync(dirname(path), { recursive: true });
     for (const [name, text] of Object.entries(files)) replaceFile(join(cwd, name), text);
     if (endpoint.kind === "external") io.stdout.write(`${ownBalancerNotice(answers.endpoint, endpoint.port)}\n\n`);
-    io.stdout.write(nextSteps(answers.stack, Object.keys(files), Boolean(io.environment["SSH_AUTH_SOCK"])));
-    io.stdout.write(`\n${snapshotKeyNotice(key.file)}\n`);
+    io.stdout.write(nextSteps(answers.stack, config, Object.keys(files), Boolean(io.environment["SSH_AUTH_SOCK"])));
+    io.stdout.write(`\n${snapshotNotice(key.file, config)}\n`);
 }
 
 /**
  * Prompts until the answers are valid, or the same answers fail twice. One retry allows for a host that was just
- * started.
+ * started. A problem is reported as soon as every answer that it concerns is there.
  */
 async function validAnswers(
     given: Partial<Answers>,
@@ -105,36 +112,44 @@ async function validAnswers(
     ask: Io["ask"],
     sources: KeySources,
 ): Promise<{ answers: Answers; hosts: readonly KeyedHost[] }> {
-    let earlier: Round | undefined;
+    const typed = { ...given };
+    const unanswered = new Set(ask && QUESTIONS.map(({ key }) => key).filter((key) => given[key] === undefined));
+    let refused: Answers | undefined;
     for (;;) {
-        const answers = await answersTo(earlier === undefined ? given : {}, ask, earlier);
-        const problems = problemsOf(answers);
+        const answers = withDefaults(typed);
+        const isOption = (key: keyof Answers) => typed[key] === given[key] && (key in given || answers[key] === "");
+        const problems = problemsOf(answers, isOption).filter(({ keys }) => !keys.some((key) => unanswered.has(key)));
+        const question = QUESTIONS.find(({ key }) => unanswered.has(key));
         try {
             if (problems.length > 0) throw new ConfigError("the new cluster", problems);
-            const named = hostsOf(answers);
-            if (named.filter(({ role }) => role === "control-plane").length === 1)
-                io.stderr.write(
-                    "quorate: warning: with one control plane, the API is down whenever that host is; use three\n",
-                );
-            io.stderr.write(
-                `quorate: fetching the SSH host keys of ${named.length} ${named.length === 1 ? "host" : "hosts"}\n`,
-            );
-            return { answers, hosts: await withKeys(named, Number(answers.sshPort), sources) };
+            if (question === undefined) return { answers, hosts: await keyedHosts(answers, io, sources) };
+            const { key, text } = question;
+            const answer = await ask?.(`${text(answers)}${answers[key] && ` [${answers[key]}]`}: `);
+            typed[key] = answer?.trim() || (typed[key] ?? "");
+            unanswered.delete(key);
         } catch (error) {
             if (!(error instanceof ConfigError || error instanceof HostKeysRefusedError)) throw error;
-            if (ask === undefined || isDeepStrictEqual(answers, earlier?.answers)) throw error;
+            if (ask === undefined || isDeepStrictEqual(answers, refused)) throw error;
             io.stdout.write(
                 `\n${error.message}\n\nCorrect it below. Enter keeps the value in brackets, and \`${NONE}\` clears it.\n`,
             );
-            earlier = {
-                answers,
-                wrong: error instanceof ConfigError ? problems.flatMap(({ keys }) => keys) : answersBehind(error),
-            };
+            refused = answers;
+            const wrong = error instanceof ConfigError ? problems.flatMap(({ keys }) => keys) : answersBehind(error);
+            for (const key of wrong) unanswered.add(key);
         }
     }
 }
 
-function answersBehind({ hosts, noneReachable }: HostKeysRefusedError): Round["wrong"] {
+function keyedHosts(answers: Answers, io: Io, sources: KeySources): Promise<readonly KeyedHost[]> {
+    const servers = [...hostsOf(answers), ...storeServers(answers)];
+    if (servers.filter(({ role }) => role === "control-plane").length === 1)
+        io.stderr.write("quorate: warning: with one control plane, the API is down whenever that host is; use three\n");
+    const count = `${servers.length} ${servers.length === 1 ? "host" : "hosts"}`;
+    io.stderr.write(`quorate: fetching the SSH host keys of ${count}\n`);
+    return withKeys(servers, Number(answers.sshPort), sources);
+}
+
+function answersBehind({ hosts, noneReachable }: HostKeysRefusedError): (keyof Answers)[] {
     return [...hosts.map(({ role }) => HOST_LISTS[role]), ...(noneReachable ? (["sshPort"] as const) : [])];
 }
 

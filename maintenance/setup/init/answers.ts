@@ -7,6 +7,9 @@ import { networksFor } from "./networks";
 /** The answer, in place of a list of hosts, that puts the load balancers on the control planes. */
 export const ON_CONTROL_PLANES = "control-planes";
 
+/** The answer that clears a list of hosts, or declines a store. */
+export const NONE = "none";
+
 /** The user's answers about a new cluster, as typed; "" where there is none. */
 export interface Answers {
     readonly stack: string;
@@ -22,6 +25,8 @@ export interface Answers {
     readonly network: string;
     readonly sshUser: string;
     readonly sshPort: string;
+    /** A URL, or {@link NONE}. */
+    readonly snapshotStore: string;
 }
 
 export interface NamedHost {
@@ -85,11 +90,16 @@ export function clusterOf(answers: Answers, hostKeyOf: (host: NamedHost) => stri
 }
 
 function balancersOf({ loadBalancers }: Answers, haveHosts: boolean): Omit<ClusterConfigInput["endpoint"], "address"> {
-    if (haveHosts) return { ingress: [SKIPPER] };
+    if (haveHosts) return { ingress: [HTTP, HTTPS] };
     if (loadBalancers !== ON_CONTROL_PLANES) return { kind: "external" };
-    // The API server and the ingress controller already use the usual ports on these hosts.
-    return { placement: "control-planes", port: 8443, ingress: [{ ...SKIPPER, targetPort: 8080 }] };
+    // The API server and the load balancers already use the usual ports on these hosts.
+    const ingress = [
+        { ...HTTP, targetPort: 8080 },
+        { ...HTTPS, targetPort: 8444 },
+    ];
+    return { placement: "control-planes", port: 8443, ingress };
 }
 
 /** The ingress settings for Skipper, which quorate's workloads stack installs. */
-const SKIPPER = { name: "ingress-http", port: 80, protocol: "http", checkPath: "/kube-system/healthz" } as const;
+const HTTP = { name: "ingress-http", port: 80, protocol: "http", checkPath: "/kube-system/healthz" } as const;
+const HTTPS = { name: "ingress-https", port: 443, protocol: "tcp" } as const;

@@ -23,8 +23,15 @@ export interface KeySources {
     readonly knownHosts: string;
 }
 
+/** A host, or the SFTP server for snapshots. */
+export interface SshServer extends Omit<NamedHost, "role"> {
+    readonly role: NamedHost["role"] | "store";
+    /** By default that of all hosts. */
+    readonly port?: number | undefined;
+}
+
 /** A host with the key that it presented. */
-export interface KeyedHost extends NamedHost {
+export interface KeyedHost extends SshServer {
     readonly hostKey: string;
     /** Whether the operator's SSH client has accepted this key before. */
     readonly known: boolean;
@@ -42,14 +49,14 @@ const IF_REVOKED = "replace the revoked key on the host, and find out why it is 
 const MAX_LISTED = 30;
 
 interface Finding {
-    readonly hosts: readonly NamedHost[];
+    readonly hosts: readonly SshServer[];
     readonly seen: string;
     readonly next: string;
 }
 
 /** The keys of some hosts cannot be accepted. */
 export class HostKeysRefusedError extends RefusedError {
-    readonly hosts: readonly NamedHost[];
+    readonly hosts: readonly SshServer[];
     /** True if no host presented a key, which suggests a wrong SSH port. */
     readonly noneReachable: boolean;
 
@@ -62,7 +69,7 @@ export class HostKeysRefusedError extends RefusedError {
             [...new Set(findings.map(({ next }) => next))].join("; "),
         );
         this.hosts = findings.flatMap(({ hosts }) => hosts);
-        this.noneReachable = findings.filter(({ next }) => next === IF_UNREACHABLE).length === hostCount;
+        this.noneReachable = findings.filter(({ next }) => next === IF_UNREACHABLE).length >= hostCount;
     }
 }
 
@@ -71,15 +78,15 @@ export class HostKeysRefusedError extends RefusedError {
  * @throws HostKeysRefusedError if a key is missing, revoked, differs from known_hosts, or is shared with another host
  */
 export async function withKeys(
-    hosts: readonly NamedHost[],
-    port: number,
+    hosts: readonly SshServer[],
+    sshPort: number,
     { scan, knownHosts }: KeySources,
 ): Promise<readonly KeyedHost[]> {
     const findings: Finding[] = [];
     const inTurn = handshakeLimit();
     const keyed = await Promise.all(
         hosts.map(async (host) => {
-            const { name } = host;
+            const { name, port = sshPort } = host;
             const address = sshAddressOf(host);
             const found = (shows: string, next: string) =>
                 findings.push({ hosts: [host], seen: `${name} (${address}) shows ${shows}`, next });
@@ -98,7 +105,7 @@ export async function withKeys(
     );
     findings.push(...sharedKeys(keyed));
     if (findings.length === 0) return keyed;
-    throw new HostKeysRefusedError(findings, hosts.length);
+    throw new HostKeysRefusedError(findings, hosts.filter(({ role }) => role !== "store").length);
 }
 
 /** Hosts that share a key are the same machine or clones, and each could impersonate the others. */

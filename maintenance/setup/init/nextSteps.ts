@@ -1,18 +1,18 @@
+import type { ClusterConfig } from "../../../model/clusterConfig";
+import { SNAPSHOT_SECRETS } from "../../../model/snapshotSecrets";
 import { folderBackend } from "../../../model/stateBackend";
 import { CATALOGUE_DATE } from "../../../steps/artifacts/catalogue";
 
 const STATE = "$HOME/pulumi-state";
 const KEY = "~/.ssh/id_ed25519";
 const PASSPHRASE = "~/.quorate-passphrase";
-const INGRESS =
-    "Then install an ingress controller (docs/guide/workloads.md in the package), or set `endpoint.ingress: []`: `quorate " +
-    "reboot` refuses while a frontend has no ingress controller behind it.";
 
 /**
  * The files that were written, and the commands that create the cluster from them.
  * @param hasAgent whether an SSH agent is available; otherwise a private key must be stored
  */
-export function nextSteps(stack: string, files: readonly string[], hasAgent: boolean): string {
+export function nextSteps(stack: string, config: ClusterConfig, files: readonly string[], hasAgent: boolean): string {
+    const login = `--stack ${stack}${hasAgent ? "" : ` --identity ${KEY}`}`;
     const steps = [
         [
             `quorate versions --stack ${stack} --pin`,
@@ -36,20 +36,37 @@ export function nextSteps(stack: string, files: readonly string[], hasAgent: boo
                       "no SSH agent is running; this encrypts and stores a key that has no passphrase",
                   ],
               ]),
+        ...config.snapshots.stores.map(({ kind, name }) => {
+            const command = `pulumi config set --secret --path ${SNAPSHOT_SECRETS}.stores.${name} --stack ${stack}`;
+            return kind === "s3"
+                ? [command, "asks for the bucket's secret access key"]
+                : [`${command} < ~/.ssh/snapshots`, "a key without a passphrase that logs in only to the SFTP server"];
+        }),
         [`pulumi preview --stack ${stack}`, "shows what would be created; contacts no host"],
         [`pulumi up --stack ${stack}`, "creates the cluster"],
-        [`quorate status --stack ${stack}${hasAgent ? "" : ` --identity ${KEY}`}`, "checks the cluster's health"],
+        [`quorate status ${login}`, "checks the cluster's health"],
+        [`quorate snapshot verify ${login} --deep`, "shows that the snapshot key decrypts the first snapshot"],
     ];
     const lines = steps.map(([command, purpose]) => `  # ${purpose}\n  ${command}`);
-    return `Wrote ${files.join(", ")}\n\nNext steps:\n${lines.join("\n")}\n\n${INGRESS}\n`;
+    const [http, https] = config.endpoint.ingress.map(({ port, targetPort = port }) => targetPort);
+    const ingress =
+        "Then install an ingress controller (docs/guide/workloads.md in the package), or set `endpoint.ingress: []`. It " +
+        `must listen on port ${http} for HTTP and ${https} for HTTPS: \`quorate reboot\` refuses while either is unused.`;
+    return `Wrote ${files.join(", ")}\n\nNext steps:\n${lines.join("\n")}\n\n${ingress}\n`;
 }
 
-/** Says where the secret key of the snapshots is, and to keep it safe. */
-export function snapshotKeyNotice(file: string): string {
+const NO_STORE =
+    "The snapshots would be lost with the control planes. `quorate status` reports a problem until you add " +
+    "`snapshots.stores`, or run init again with --replace and --snapshot-store.";
+
+/** Says where the secret key of the snapshots is, to keep it safe, and whether a store is missing. */
+export function snapshotNotice(keyFile: string, { snapshots }: ClusterConfig): string {
     return [
         "The control planes will take an etcd snapshot every hour. Only this key decrypts them:",
-        `  ${file}`,
+        `  ${keyFile}`,
         "Keep a copy of it in a safe place, outside the cluster and git. Without it, no snapshot can be restored.",
+        "To test that copy, pass it to the last step with --key.",
+        ...(snapshots.stores.length > 0 || snapshots.allowLocalOnly ? [] : ["", NO_STORE]),
     ].join("\n");
 }
 

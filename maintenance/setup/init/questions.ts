@@ -1,17 +1,15 @@
-import { commonNetwork, hostsOf, ON_CONTROL_PLANES, type Answers } from "./answers";
-
-type Ask = (question: string) => Promise<string>;
-type SoFar = Pick<Answers, "stack" | "loadBalancers" | "controlPlanes" | "workers">;
+import { commonNetwork, hostsOf, NONE, ON_CONTROL_PLANES, type Answers } from "./answers";
+import { STORE_FORMS } from "./store";
 
 interface Question {
     readonly key: keyof Answers;
-    readonly text: (soFar: SoFar) => string;
-    /** The default answer. */
-    readonly otherwise?: (soFar: SoFar) => string;
+    readonly text: (answers: Answers) => string;
+    /** The default answer, which may depend on the answers to earlier questions. Without one, {@link NONE} clears the answer. */
+    readonly otherwise?: (answers: Answers) => string;
 }
 
 /** The questions, in the order in which they are asked. */
-const QUESTIONS: readonly Question[] = [
+export const QUESTIONS: readonly Question[] = [
     { key: "stack", text: () => "Pulumi stack name (also names the stack file)", otherwise: () => "prod" },
     { key: "name", text: () => "Cluster name", otherwise: ({ stack }) => stack },
     {
@@ -41,7 +39,7 @@ const QUESTIONS: readonly Question[] = [
     {
         key: "network",
         text: () => "Network that contains all hosts",
-        otherwise: (soFar) => commonNetwork(hostsOf(soFar).map(({ address }) => address)),
+        otherwise: (answers) => commonNetwork(hostsOf(answers).map(({ address }) => address)),
     },
     {
         key: "sshUser",
@@ -49,38 +47,20 @@ const QUESTIONS: readonly Question[] = [
         otherwise: () => "root",
     },
     { key: "sshPort", text: () => "SSH port of all hosts", otherwise: () => "22" },
+    {
+        key: "snapshotStore",
+        text: () =>
+            `\nWhere to store etcd snapshots, so that they survive the loss of the hosts.\nEnter ${STORE_FORMS}`,
+        otherwise: () => "",
+    },
 ];
 
-/** Clears an earlier answer. Accepted only for optional questions. */
-export const NONE = "none";
-
-/** Answers, and which of them to ask for again. */
-export interface Round {
-    readonly answers: Answers;
-    readonly wrong: readonly (keyof Answers)[];
-}
-
-/**
- * Completes the given answers by prompting, or with defaults if there is no prompt.
- * @param earlier a round that failed validation: only its wrong answers are asked again, and defaults follow the new
- * answers
- */
-export async function answersTo(given: Partial<Answers>, ask?: Ask, earlier?: Round): Promise<Answers> {
-    const answers = { stack: "", name: "", loadBalancers: "", controlPlanes: "", workers: "", endpoint: "" };
-    const all: Answers = { ...answers, network: "", sshUser: "", sshPort: "" };
-    const soFar: { -readonly [key in keyof Answers]: string } = { ...all };
-    for (const question of QUESTIONS) {
-        const { key, text, otherwise } = question;
-        const usual = defaultAnswer(question, soFar, earlier?.answers);
-        const asks = earlier === undefined || earlier.wrong.includes(key) ? ask : undefined;
-        const answer = (given[key] ?? (await asks?.(`${text(soFar)}${usual && ` [${usual}]`}: `)))?.trim();
-        soFar[key] = answer === NONE && otherwise === undefined ? "" : answer || usual;
+/** What was typed, with a default for each answer that is missing or empty. */
+export function withDefaults(typed: Partial<Answers>): Answers {
+    const answers = {} as Record<keyof Answers, string>;
+    for (const { key, otherwise } of QUESTIONS) {
+        const answer = typed[key]?.trim() ?? "";
+        answers[key] = answer === NONE && otherwise === undefined ? "" : answer || (otherwise?.(answers) ?? "");
     }
-    return soFar;
-}
-
-/** The previous answer, or else the default that follows from the current answers. */
-function defaultAnswer({ key, otherwise }: Question, soFar: SoFar, before: Answers | undefined): string {
-    const wasEntered = before !== undefined && before[key] !== otherwise?.(before);
-    return wasEntered ? before[key] : (otherwise?.(soFar) ?? "");
+    return answers;
 }

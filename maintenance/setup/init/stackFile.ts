@@ -33,10 +33,7 @@ const commentsFor = (stack: string): readonly (readonly [path: readonly string[]
     [["network", "pods"], OVERLAP_COMMENT],
     [["network", "services"], OVERLAP_COMMENT],
     [["schedulePodsOnControlPlanes"], "There are no workers. Remove this when you add some."],
-    [
-        ["snapshots"],
-        "Hourly etcd snapshots, on the control planes' disks. Add `stores` to survive the loss of all of them.",
-    ],
+    [["snapshots"], "Hourly etcd snapshots. Without `stores`, they are lost with the control planes."],
     [["snapshots", "recipients"], "Public keys. `quorate init` saved the secret key outside this project."],
 ];
 

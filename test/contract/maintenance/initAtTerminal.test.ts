@@ -34,7 +34,7 @@ describe("quorate init at a terminal", function () {
         });
         const code = await new Promise((resolve) => terminal.once("close", resolve));
         assert.equal(code, 2, output);
-        assert.equal(prompts, 14, "all nine, then the hosts, the endpoint and the network again");
+        assert.equal(prompts, 5, "the first four, then the control planes again");
         assert.doesNotMatch(output, /Warning/);
     });
 });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
+import { projectDirectory } from "../../../lab/cluster/pulumi";
 import { ensurePrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
 import { ageKeys } from "../../contract/steps/snapshotHost";
@@ -29,7 +30,9 @@ export async function enableSnapshots(lab: ClusterLab): Promise<void> {
     await ensurePrograms(["age"], new Progress());
     const { identity, recipient } = ageKeys();
     writeFileSync(snapshotKey(lab), identity, { mode: 0o600 });
-    lab.configure((cluster) => ({ ...cluster, snapshots: { recipients: [recipient] } }));
+    // Released versions do not know that key.
+    const declined = lab.checkout === projectDirectory && { allowLocalOnly: true };
+    lab.configure((cluster) => ({ ...cluster, snapshots: { recipients: [recipient], ...declined } }));
     await applied(lab);
 }
 

@@ -60,7 +60,7 @@ export function snapshotCases(lab: ClusterLab): void {
 
     it("stops when the policy is removed, and keeps its snapshots", async () => {
         const { length } = await listSnapshots();
-        lab.configure((cluster) => ({ ...cluster, snapshots: {} }));
+        lab.configure((cluster) => ({ ...cluster, snapshots: { recipients: [] } }));
         await applied(lab);
         await healthy(lab);
         const left = "ls -d /usr/local/lib/quorate/snapshot /var/lib/quorate/snapshots 2>/dev/null; true";

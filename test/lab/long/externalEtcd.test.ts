@@ -58,7 +58,7 @@ describe("a cluster with external etcd", function () {
             await ensurePrograms(["age"], new Progress());
             const { identity, recipient } = ageKeys();
             writeFileSync(keyFile, identity, { mode: 0o600 });
-            lab.configure((cluster) => ({ ...cluster, snapshots: { recipients: [recipient] } }));
+            lab.configure((cluster) => ({ ...cluster, snapshots: { recipients: [recipient], allowLocalOnly: true } }));
             await applied(lab);
             const created = await lab.quorate("snapshot", "create");
             assert.equal(created.status, 0, created.stderr);

@@ -9,6 +9,10 @@ import { run } from "../../../../maintenance/cli/main";
 import { InterruptedError, RefusedError } from "../../../../maintenance/base/errors";
 import { hostsWithRole, parseClusterConfig } from "../../../../model/clusterConfig";
 import { ConfigError } from "../../../../model/configError";
+import { parseWorkloadsConfig } from "../../../../model/workloadsConfig";
+import { proxyWarnings, terminatesTls } from "../../../../stacks/onCluster";
+import { versionWarnings } from "../../../../steps/artifacts/versionWarnings";
+import { clusterInventory } from "../../../../steps/cluster/inventory";
 import { fakeIo as plainIo } from "../../../fakes/fakeIo";
 import { hostKeyOf, OTHER_HOST_KEY } from "../../model/sampleConfig";
 
@@ -69,6 +73,51 @@ describe("quorate init", () => {
             assert.match(printed().out, /quorate status --stack prod --identity /, "the stack's key is not for it");
         });
 
+        it("writes no version that it warns about", async () => {
+            await runInit(options({ ...FIVE, yes: true }), fakeIo().io, keys);
+            assert.deepEqual(versionWarnings(cluster()), []);
+        });
+
+        it("forwards HTTPS too, to a Skipper with the ports that it prints", async () => {
+            for (const loadBalancers of [FIVE.loadBalancers, "control-planes"]) {
+                const { io, printed } = fakeIo();
+                await runInit(options({ ...FIVE, loadBalancers, yes: true, replace: true }), io, keys);
+                const [, http, https] =
+                    /must listen on port (\d+) for HTTP and (\d+) for HTTPS/.exec(printed().out) ?? [];
+                const ingress = { controller: "skipper", image: "skipper:v1", port: http, tlsPort: https };
+                assert.deepEqual(
+                    cluster().endpoint.ingress.map(({ port }) => port),
+                    [80, 443],
+                );
+                const workloads = parseWorkloadsConfig({ cluster: "prod", ingress });
+                const inventory = { ...clusterInventory(cluster(), ""), securityPreset: "hardened" };
+                assert.deepEqual(proxyWarnings(workloads, inventory), []);
+                assert.ok(terminatesTls(workloads.ingress, inventory));
+            }
+        });
+
+        it("names no option that was not typed, unless it is missing", async () => {
+            for (const [wrong, paths] of [
+                [{ stack: "my stack" }, ["--stack"]],
+                [{ stack: "Shop" }, ["name"]],
+                [{ workers: "192.168.0.31" }, ["--network"]],
+                [{ loadBalancers: "none", controlPlanes: "cp1.example.org" }, ["--control-planes cp1"]],
+            ]) {
+                const { problems } = await runInit(options({ ...FIVE, ...wrong, yes: true }), fakeIo().io, keys).catch(
+                    (error) => error,
+                );
+                assert.deepEqual(
+                    problems.map(({ path }) => path),
+                    paths,
+                );
+            }
+        });
+
+        it("suggests the network that the hosts are in", async () => {
+            const run = runInit(options({ ...FIVE, network: "10.0.0.0", yes: true }), fakeIo().io, keys);
+            await assert.rejects(run, /--network: .*write for example 10\.0\.0\.0\/24$/);
+        });
+
         it("explains why it does not prompt, unless --yes is the reason", async () => {
             for (const yes of [false, true]) {
                 const { io, printed } = fakeIo();
@@ -81,7 +130,7 @@ describe("quorate init", () => {
             await assert.rejects(runInit(options({ yes: true }), fakeIo().io, keys), ({ message }) => {
                 assert.match(message, /--control-planes: no hosts/);
                 assert.match(message, /--endpoint: is required/);
-                assert.match(message, /--network: cannot be derived from the hosts' addresses/);
+                assert.doesNotMatch(message, /--network/, "it follows from the hosts");
                 return true;
             });
         });
@@ -173,7 +222,7 @@ describe("quorate init", () => {
             await assert.rejects(run, (error: Error) => {
                 assert.ok(error instanceof ConfigError);
                 const paths = error.problems.map(({ path }) => path);
-                assert.deepEqual(paths.sort(), ["--control-planes", "--control-planes cp2", "--endpoint", "--name"]);
+                assert.deepEqual(paths.sort(), ["--control-planes", "--control-planes cp2", "--endpoint", "name"]);
                 return true;
             });
         });
@@ -284,16 +333,67 @@ describe("quorate init", () => {
         });
     });
 
+    describe("with a store for the snapshots", () => {
+        const init = async (snapshotStore, sources = keys) => {
+            const { io, printed } = fakeIo();
+            await runInit(options({ ...FIVE, snapshotStore, yes: true, replace: true }), io, sources);
+            return printed().out;
+        };
+
+        it("writes a bucket, and prints the command that stores its secret before the first preview", async () => {
+            const out = await init("https://AKIA7@s3.example.org:9000/shop-snapshots?region=eu-central-1");
+            const endpoint = "https://s3.example.org:9000";
+            const bucket = { endpoint, bucket: "shop-snapshots", accessKeyId: "AKIA7", region: "eu-central-1" };
+            assert.deepEqual(cluster().snapshots.stores, [{ kind: "s3", name: "offsite", ...bucket }]);
+            assert.match(out, /config set --secret --path quorate:snapshotSecrets\.stores\.offsite[^]*pulumi preview/);
+            assert.match(out, /pulumi up[^]*quorate snapshot verify --stack prod .*--deep/);
+        });
+
+        it("pins the key of an SFTP server, and shows its fingerprint with those of the hosts", async () => {
+            const atPort = (address, port) => (port === 2222 ? Promise.resolve(OTHER_HOST_KEY) : scan(address));
+            const out = await init("sftp://ann@backup.example.org:2222/srv/etcd/", { ...keys, scan: atPort });
+            const server = { host: "backup.example.org", port: 2222, hostKey: OTHER_HOST_KEY };
+            assert.deepEqual(cluster().snapshots.stores, [
+                { kind: "sftp", name: "offsite", user: "ann", directory: "/srv/etcd", ...server },
+            ]);
+            assert.match(out, /offsite .* backup\.example\.org +new .*SHA256:/);
+        });
+
+        it("refuses one that would be lost with the cluster", async () => {
+            for (const url of ["sftp://ann@10.0.0.21/srv", "http://id@10.0.0.10:9000/etcd"])
+                await assert.rejects(init(url), /--snapshot-store: .* belongs to the cluster/);
+            const alias = { ...keys, scan: (address) => scan(address.replace("backup", "10.0.0.21")) };
+            await assert.rejects(init("sftp://ann@backup/srv", alias), /cp1 .*offsite .* show the same SSH key/);
+        });
+
+        it("refuses a wrong URL, and never repeats a password in it", async () => {
+            for (const url of ["s3://etcd", "https://id:hunter2@s3.example.org/etcd", "https://id:1/hunter2@s3/etcd"]) {
+                const message = await init(url).catch(String);
+                assert.match(message, /1 problem\n +--snapshot-store: .*ACCESS_KEY_ID@/);
+                assert.doesNotMatch(message, /hunter2/);
+            }
+            await assert.rejects(init("https://id@s3.example.org/etcd/prod"), /--snapshot-store: bucket: /);
+        });
+
+        it("declines one only for `none`, and otherwise says what is missing", async () => {
+            assert.match(await init(undefined), /`quorate status` reports a problem until/);
+            assert.equal(cluster().snapshots.allowLocalOnly, undefined);
+            assert.doesNotMatch(await init("none"), /reports a problem/);
+            assert.equal(cluster().snapshots.allowLocalOnly, true);
+        });
+    });
+
     describe("at a terminal", () => {
         it("asks for everything, explains the roles, and accepts the defaults in brackets", async () => {
             const { io, prompts } = scriptedUser(
                 ...["", "", "10.0.0.11 10.0.0.12", "10.0.0.21 10.0.0.22 10.0.0.23", "box=10.0.0.31", "10.0.0.10"],
-                ...["", "admin", "", "yes"],
+                ...["", "admin", "", "https://id@s3.example.org/etcd", "yes"],
             );
             await runInit(options({}), io, keys);
             const config = cluster();
             assert.equal(config.name, "prod");
             assert.equal(config.ssh.user, "admin");
+            assert.equal(config.snapshots.stores[0]?.bucket, "etcd");
             assert.deepEqual(
                 hostsWithRole(config, "worker").map(({ name }) => name),
                 ["box"],
@@ -316,7 +416,7 @@ describe("quorate init", () => {
                 workers: "",
             };
             await runInit(
-                options({ ...initOptions, network: "10.0.0.0/24", sshUser: "root", sshPort: "22" }),
+                options({ ...initOptions, network: "10.0.0.0/24", sshUser: "root", sshPort: "22", snapshotStore: "" }),
                 io,
                 keys,
             );
@@ -327,8 +427,8 @@ describe("quorate init", () => {
 
         it("reports the error and prompts again, keeping the other answers", async () => {
             const { io, printed } = scriptedUser(
-                ...["prod", "shop", "10.0.0.11", "10.0.0.21", "", "10.0.0.10", "", "", ""],
-                ...["10.0.0.11 10.0.0.12", "yes"],
+                ...["prod", "shop", "10.0.0.11", "10.0.0.11 10.0.0.12"],
+                ...["10.0.0.21", "", "10.0.0.10", "", "", "", "", "yes"],
             );
             await runInit(options({}), io, keys);
             assert.match(printed().out, /one load balancer is a single point of failure/);
@@ -346,18 +446,19 @@ describe("quorate init", () => {
             [6, "10.0.0.0"],
             [7, "ro ot"],
             [8, "2w"],
+            [9, "s3://etcd"],
         ] as const) {
-            it(`asks only one question again after the typo "${typo}"`, async () => {
+            it(`asks the same question again at once after the typo "${typo}"`, async () => {
                 const validAnswers = ["prod", "", FIVE.loadBalancers, FIVE.controlPlanes, "10.0.0.31", FIVE.endpoint];
-                validAnswers.push("10.0.0.0/24", "root", "22");
-                const { io, prompts } = scriptedUser(
-                    ...validAnswers.with(index, typo),
-                    validAnswers[index] || "prod",
+                validAnswers.push("10.0.0.0/24", "root", "22", "none");
+                const { io, prompts, printed } = scriptedUser(
+                    ...validAnswers.toSpliced(index, 1, typo, validAnswers[index] || "prod"),
                     "yes",
                 );
                 await runInit(options({}), io, keys);
-                assert.equal(prompts.length, 11);
-                assert.equal(prompts[9]?.slice(0, 13), prompts[index]?.slice(0, 13));
+                assert.equal(prompts.length, 12);
+                assert.equal(prompts[index + 1]?.slice(0, 13), prompts[index]?.slice(0, 13));
+                assert.match(printed().out, /: 1 problem\n +[a-z]/, "no option was typed");
                 assert.equal(cluster().name, "prod");
             });
         }
@@ -365,18 +466,8 @@ describe("quorate init", () => {
         it("recomputes defaults when other answers change", async () => {
             const { io } = scriptedUser(
                 // The last control plane has a wrong address, in another network.
-                ...[
-                    "",
-                    "",
-                    "10.0.0.11 10.0.0.12",
-                    "10.0.0.21 10.0.0.22 10.9.0.11",
-                    "10.9.0.11",
-                    "10.0.0.10",
-                    "",
-                    "",
-                    "",
-                ],
-                ...["10.0.0.21 10.0.0.22 10.0.0.23", "10.0.0.31", "yes"],
+                ...["", "", "10.0.0.11 10.0.0.12", "10.0.0.21 10.0.0.22 10.9.0.11", "10.9.0.11"],
+                ...["10.0.0.21 10.0.0.22 10.0.0.23", "10.0.0.31", "10.0.0.10", "", "", "", "", "yes"],
             );
             await runInit(options({}), io, keys);
             assert.equal(cluster().network.hosts.toString(), "10.0.0.0/24");
@@ -385,17 +476,17 @@ describe("quorate init", () => {
         it("names hosts that were given two roles, and lets the user remove them", async () => {
             const three = "10.0.0.21 10.0.0.22 10.0.0.23";
             const { io, printed } = scriptedUser(
-                ...["", "", "control-planes", three, three, "10.0.0.10", "", "", ""],
-                ...["", "none", "yes"],
+                ...["", "", "control-planes", three, three],
+                ...["", "none", "10.0.0.10", "", "", "", "", "yes"],
             );
             await runInit(options({}), io, keys);
-            assert.match(printed().out, /--workers w2: 10\.0\.0\.22 is already cp2; /);
+            assert.match(printed().out, / workers w2: 10\.0\.0\.22 is already cp2; /);
             assert.match(printed().out, /`none` clears it/);
             assert.equal(cluster().hosts.length, 3);
         });
 
         describe("when a host presents no key", () => {
-            const first = ["", "shop", "", "10.0.0.99", "", "10.0.0.10", "", "", ""];
+            const first = ["", "shop", "", "10.0.0.99", "", "10.0.0.10", "", "", "", ""];
             const unreachable = () => Promise.reject(new Error("no answer within 10s"));
 
             it("reports that and prompts again, keeping the other answers", async () => {
@@ -421,19 +512,12 @@ describe("quorate init", () => {
         });
 
         it("mentions `control-planes` in the prompt, and when hosts are named for both roles", async () => {
-            const { io, prompts } = scriptedUser(
-                "",
-                "",
-                "10.0.0.21 10.0.0.22",
-                FIVE.controlPlanes,
-                "10.0.0.23",
-                "10.0.0.10",
+            const { io, prompts, printed } = scriptedUser(
+                ...["", "", "10.0.0.21 10.0.0.22", FIVE.controlPlanes],
+                ...["control-planes", "", "10.0.0.23"],
             );
-            await assert.rejects(runInit(options({}), io, keys), (error: Error) => {
-                assert.match(error.message, /is already lb1; .*enter `control-planes`/);
-                assert.match(error.message, /is already cp3; each host needs its own$/m);
-                return true;
-            });
+            await assert.rejects(runInit(options({}), io, keys), /is already cp3; each host needs its own$/m);
+            assert.match(printed().out, /is already lb1; .*enter `control-planes`/);
             assert.match(prompts[2] ?? "", /If you have few hosts, enter `control-planes`/);
         });
 
@@ -442,7 +526,7 @@ describe("quorate init", () => {
         });
 
         it("writes nothing if the user rejects the keys", async () => {
-            const initOptions = { stack: "prod", name: "shop", workers: "", network: "10.0.0.0/24" };
+            const initOptions = { stack: "prod", name: "shop", workers: "", network: "10.0.0.0/24", snapshotStore: "" };
             const { io } = scriptedUser("no");
             const run = runInit(options({ ...FIVE, ...initOptions, sshUser: "root", sshPort: "22" }), io, keys);
             await assert.rejects(run, InterruptedError);

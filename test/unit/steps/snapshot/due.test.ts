@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { RECIPIENTS } from "../../../fakes/ageKeys";
 import { bashHost } from "../bashHost";
 import { SERIES, snapshotFunctions } from "./program";
 
@@ -47,6 +48,20 @@ describe("the time at which a snapshot is due", () => {
 
     it("is the same for all control planes without a shared store", () =>
         assert.ok(isDue("10:00:20", [], { place: 2 })));
+
+    it("is now if the newest one is for a key that is no longer configured, which status does not count", () => {
+        const name = `/var/backups/quorate/${snapshotAt("100001")}`;
+        const encryptedFor = (recipients) => host().write(`${name}.json`, JSON.stringify({ recipients }));
+        const newest = () =>
+            host()
+                .run(snapshotFunctions('latest() { echo z; }; is_due "${places[0]}"; echo "${newest[@]}"'))
+                .stdout.trim();
+        host().write(`${name}.tar.zst.age`, "");
+        encryptedFor(RECIPIENTS.toReversed());
+        assert.deepEqual([isDue("10:30:00", []), newest()], [false, snapshotAt("100001")]);
+        encryptedFor([RECIPIENTS[1]]);
+        assert.deepEqual([isDue("10:30:00", []), newest()], [true, ""]);
+    });
 
     it("ignores a snapshot without a manifest, of an earlier cluster, or from the future", () => {
         host().write(`/var/backups/quorate/${snapshotAt("100001")}.tar.zst.age`, "");

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { renderFinalize } from "../../../../steps/controlPlane/controlPlaneScripts";
 import { renderSnapshotCredentials, SNAPSHOT_PROGRAM } from "../../../../steps/snapshot/snapshotScripts";
+import { RECIPIENTS } from "../../../fakes/ageKeys";
 import { configWith } from "../../model/sampleConfig";
 import { bashHost } from "../bashHost";
 import { fakeSystemd } from "../fakeServices";
@@ -20,7 +21,7 @@ describe("the installation of snapshots", () => {
         assert.deepEqual(host().changes(snapshotStep()), []);
     });
 
-    it("waits for the first snapshot, and for no later one", () => {
+    it("waits for the first snapshot, also the first for a new key, and for no later one", () => {
         const starts = () =>
             host()
                 .calls()
@@ -30,6 +31,8 @@ describe("the installation of snapshots", () => {
         host().write(`${STATE}/state`, "looked 1\n");
         host().changes(snapshotStep());
         assert.equal(starts().length, 1);
+        host().changes(snapshotStep({ recipients: [RECIPIENTS[1]] }));
+        assert.equal(starts().length, 2);
     });
 
     it("says why the first snapshot has failed, and leaves the next attempt to the timer", () => {

@@ -44,7 +44,10 @@ describe("the default pod and Service networks of a new cluster", () => {
                 workers: "",
             };
             const others = { stack: "prod", name: "prod", sshUser: "root", sshPort: "22" };
-            assert.deepEqual(problemsOf({ ...hosts, ...others, endpoint, network }), []);
+            assert.deepEqual(
+                problemsOf({ ...hosts, ...others, endpoint, network, snapshotStore: "" }, () => true),
+                [],
+            );
         });
     }
 });
