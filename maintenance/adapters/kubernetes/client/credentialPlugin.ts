@@ -6,6 +6,7 @@ import { Duration } from "../../../../model/duration";
 import { parseJson } from "../../../base/attempt";
 import { errorLine, InterruptedError } from "../../../base/errors";
 import type { ExecConfig } from "./kubeconfigContext";
+import { pluginPath, refuseDeniedPlugin } from "./kuberc";
 
 /** A user's secrets: the Authorization header, and a client certificate with its key in PEM. */
 export interface Secrets {
@@ -31,9 +32,13 @@ const plugins = new Map<string, CredentialPlugin>();
 /**
  * Returns the process-wide instance of a credential plugin, so that it prompts only once.
  * @param cluster the data that `provideClusterInfo` passes to it
+ * @throws ConfigError if kuberc denies it
  */
 export function credentialPlugin(exec: ExecConfig, cluster: object): CredentialPlugin {
-    return plugins.getOrInsertComputed(JSON.stringify([exec, cluster]), () => new CredentialPlugin(exec, cluster));
+    return plugins.getOrInsertComputed(JSON.stringify([exec, cluster]), () => {
+        refuseDeniedPlugin(exec.command);
+        return new CredentialPlugin(exec, cluster);
+    });
 }
 
 /** Runs a credential plugin as kubectl does, with KUBERNETES_EXEC_INFO and the terminal. */
@@ -69,6 +74,8 @@ export class CredentialPlugin {
         const interactive = interactiveMode !== "Never" && isatty(0);
         if (interactiveMode === "Always" && !interactive)
             throw new Error("it needs a terminal (interactiveMode: Always); set IfAvailable if it caches its token");
+        const path = pluginPath(command);
+        if (path === undefined) throw Object.assign(new Error("it is not in PATH"), { code: "ENOENT" });
         const spec = { interactive, ...(provideClusterInfo && { cluster: this.cluster }) };
         const variables = {
             ...process.env,
@@ -76,7 +83,7 @@ export class CredentialPlugin {
             KUBERNETES_EXEC_INFO: JSON.stringify({ kind: "ExecCredential", apiVersion, spec }),
         };
         const stdin = interactive ? "inherit" : "ignore";
-        return this.accept(await outputOf(spawn(command, args, { env: variables, stdio: [stdin, "pipe", "inherit"] })));
+        return this.accept(await outputOf(spawn(path, args, { env: variables, stdio: [stdin, "pipe", "inherit"] })));
     }
 
     private accept(output: string): Secrets {

@@ -16,9 +16,8 @@ import {
 
 const optional = <T extends z.ZodType>(schema: T) =>
     z.preprocess((value) => (value === null || value === "" ? undefined : value), schema.optional());
-const string = z.union([z.string(), z.number().transform(String)]);
-const text = optional(string);
-const texts = optional(z.array(string));
+const text = optional(z.string());
+const texts = optional(z.array(z.string()));
 /** kubectl reads YAML 1.1, in which `yes` and `on` are true. */
 const flag = optional(z.union([z.boolean(), z.stringbool()]));
 
@@ -35,10 +34,10 @@ const clusterSchema = z.object({
 });
 
 const execSchema = z.object({
-    command: string,
+    command: z.string(),
     apiVersion: text,
     args: texts,
-    env: optional(z.array(z.object({ name: string, value: text }))),
+    env: optional(z.array(z.object({ name: z.string(), value: text }))),
     installHint: text,
     interactiveMode: text,
     provideClusterInfo: flag,
@@ -119,7 +118,7 @@ function entry<T>(
     const parsed = schema.safeParse(withAbsolutePaths(found.settings, directory));
     if (parsed.success) return parsed.data;
     const path = [list, name, ...(parsed.error.issues[0]?.path ?? [])].join(".");
-    throw invalid(subject, path, "is missing or has the wrong type; fix it");
+    throw invalid(subject, path, "is missing or has the wrong type; fix it, and quote text that looks like a number");
 }
 
 /** The PEM text of a setting that is either a file or embedded data. @throws ConfigError */

@@ -25,7 +25,7 @@ export const KUBECONFIG_MAX_MIB = 16;
 export const LISTS = { clusters: "cluster", users: "user", contexts: "context" } as const;
 
 /** Parser options: kubectl reads only the first document, and the last of two equal keys. */
-const AS_KUBECTL = { merge: true, uniqueKeys: false, logLevel: "silent" } as const;
+export const AS_KUBECTL = { merge: true, uniqueKeys: false, logLevel: "silent" } as const;
 
 /** The top level of a kubeconfig. */
 export type KubeconfigData = Readonly<Record<string, unknown>>;

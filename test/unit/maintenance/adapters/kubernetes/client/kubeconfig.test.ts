@@ -9,6 +9,7 @@ import { openApiCaller } from "../../../../../../maintenance/adapters/kubernetes
 import { readBody } from "../../../../../../maintenance/adapters/kubernetes/client/apiRead";
 import { readKubeconfig } from "../../../../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { Duration } from "../../../../../../model/duration";
+import { kubeconfigOf } from "../../../../../fakes/apiServer";
 import { testCa } from "../../../../../fakes/testCertificates";
 
 const base64 = (text: string) => Buffer.from(text).toString("base64");
@@ -72,6 +73,19 @@ describe("the credentials of a kubeconfig", () => {
     it("may come from a credential plugin", async () => {
         const exec = { command: "echo", args: [JSON.stringify({ status: { token: "fresh" } })] };
         assert.deepEqual(await seenByServer({ exec }), { authorization: "Bearer fresh" });
+    });
+
+    it("are refused, as by kubectl, if YAML reads them as a number", () => {
+        const read = (token) => {
+            const text = kubeconfigOf("https://127.0.0.1:1", ca).replace('"t"', token);
+            return readKubeconfig({ subject: "test", text });
+        };
+        for (const token of ["0123456789", "123456789e3", "0x123456789"])
+            assert.throws(
+                () => read(token),
+                ({ message }) => /users\.u\.token.*quote/.test(message) && !message.includes("123456789"),
+            );
+        assert.doesNotThrow(() => read('"0123456789"'));
     });
 
     it("may impersonate a user", async () => {
