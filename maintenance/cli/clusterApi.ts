@@ -19,6 +19,8 @@ export interface OpenedClusterApi extends ClusterApi {
     readonly access: ClusterAccess;
     /** Missing with only a kubeconfig. */
     readonly inventory?: ClusterInventory;
+    /** A caller of the same servers with other credentials. */
+    withAccess(access: ClusterAccess): ApiCaller;
 }
 
 /**
@@ -55,5 +57,6 @@ export async function withClusterApi<T>(
 
 function open(access: ClusterAccess, servers: readonly string[], { timeout }: ClusterOptions): OpenedClusterApi {
     const defaultNamespace = access.namespace;
-    return { ...openApiCaller(access, servers, timeout), access, ...(defaultNamespace && { defaultNamespace }) };
+    const withAccess = (used: ClusterAccess) => openApiCaller(used, servers, timeout);
+    return { ...withAccess(access), access, withAccess, ...(defaultNamespace && { defaultNamespace }) };
 }

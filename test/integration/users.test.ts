@@ -272,7 +272,8 @@ describe("personal kubeconfigs, on a real API server with quorate's audit policy
 
     it("leaves no more access than before when it is killed after any write, and finishes when repeated", async () => {
         const request = { user: "kim", lifetime: Duration.days(1) };
-        const small = (api) => addUser(api, { ...request, role: "view", namespace: "shop" });
+        const accepted = async () => undefined;
+        const small = (api) => addUser(api, { ...request, role: "view", namespace: "shop" }, accepted);
         const bindings = async () =>
             (await listBindings(server.api)).filter(({ metadata }) => metadata.name.endsWith(":kim")).map(roleOf);
         for (const [change, left] of [
@@ -280,7 +281,7 @@ describe("personal kubeconfigs, on a real API server with quorate's audit policy
             [(api) => revokeUser(api, "kim"), []],
         ]) {
             for (let writes = 1, isKilled = true; isKilled; writes++) {
-                const old = await addUser(server.api, { ...request, role: "cluster-admin" });
+                const old = await addUser(server.api, { ...request, role: "cluster-admin" }, accepted);
                 let count = 0;
                 const call = async (sent, options) => {
                     if (count === writes) throw new Error("killed");

@@ -1,8 +1,8 @@
-import type { Duration } from "../../../model/duration";
+import { Duration } from "../../../model/duration";
 import { attempt } from "../../base/attempt";
-import { RefusedError } from "../../base/errors";
+import { errorLine, RefusedError } from "../../base/errors";
 import { accountName } from "../../base/userName";
-import { ApiError, CONFLICT, orUndefined } from "../../ports/apiErrors";
+import { ApiError, CONFLICT, NoAnswerError, orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
 import { createBody, patchBody, readJson, writeJson } from "../kubernetes/client/apiRead";
 import { signingKeyOf } from "../kubernetes/client/serviceAccountToken";
@@ -33,6 +33,12 @@ export interface UserRequest extends UserRole {
     readonly lifetime: Duration;
 }
 
+/** Sends a request with this token as its only credential. @throws if that fails */
+type TokenTrial = (token: string) => Promise<unknown>;
+
+/** The shortest lifetime that the API grants. */
+const TRIAL_LIFETIME = Duration.seconds(600);
+
 /** A new token, and the bindings that named its user before. */
 export interface IssuedToken extends UserBindings {
     readonly token: string;
@@ -46,9 +52,10 @@ export interface IssuedToken extends UserBindings {
  * Creates a user with exactly this role, and returns its only valid token. An existing user is deleted first, so an
  * earlier token never gets the new role, nor the new token an earlier role. The role is bound last: an interrupted call
  * leaves no more access than there was, and can be repeated.
- * @throws RefusedError before any change
+ * @param tryToken sends one request as the user will
+ * @throws RefusedError before any user has changed
  */
-export async function addUser(api: ApiCaller, request: UserRequest): Promise<IssuedToken> {
+export async function addUser(api: ApiCaller, request: UserRequest, tryToken: TokenTrial): Promise<IssuedToken> {
     const { user, namespace, lifetime } = request;
     const account = accountName(user);
     const hasNamespace = await checkUsersNamespace(api);
@@ -61,6 +68,8 @@ export async function addUser(api: ApiCaller, request: UserRequest): Promise<Iss
     // Find out now if these credentials may not bind the role or list bindings, while an existing user still has access.
     await createBody(api, { ...binding, query: { dryRun: "All" } }).catch(unlessExisting);
     await listBindings(api);
+    // An existing user keeps the earlier kubeconfig unless a new one would work.
+    if (isReplacement) await tryToken((await requestToken(api, account, TRIAL_LIFETIME)).token).catch(refuseToken);
 
     if (!hasNamespace) await createBody(api, { path: "/api/v1/namespaces", object: NAMESPACE_OBJECT });
     await patchBody(api, "apply", {
@@ -71,10 +80,24 @@ export async function addUser(api: ApiCaller, request: UserRequest): Promise<Iss
     const earlier = await deleteUser(api, account);
     await createBody(api, { path: ACCOUNTS_PATH, object: accountObject(account, user) });
     const { token, expires } = await requestToken(api, account, lifetime);
+    if (!isReplacement)
+        await tryToken(token).catch(async (error: unknown) => {
+            await deleteUser(api, account);
+            refuseToken(error);
+        });
     const annotations = { [EXPIRY_ANNOTATION]: expires.toISOString(), [KEY_ANNOTATION]: signingKeyOf(token) };
     await patchBody(api, "merge", { path: `${ACCOUNTS_PATH}/${account}`, object: { metadata: { annotations } } });
     await createBody(api, binding);
     return { ...earlier, token, expires, isReplacement };
+}
+
+/** Does not quote a response, in which a proxy may repeat the token. */
+function refuseToken(error: unknown): never {
+    const last = error instanceof NoAnswerError ? error.cause : error;
+    const result = last instanceof ApiError ? `got status ${last.code}` : `failed: ${errorLine(last)}`;
+    const next =
+        "a management proxy, such as Rancher's, accepts only its own tokens, so pass --kubeconfig with the cluster's own admin.conf";
+    throw new RefusedError("users add", [`a request with a new token ${result}`], `no user was changed; ${next}`);
 }
 
 function unlessExisting(error: unknown): void {

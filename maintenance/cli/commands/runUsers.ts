@@ -1,4 +1,6 @@
 import { Duration } from "../../../model/duration";
+import { readBody } from "../../adapters/kubernetes/client/apiRead";
+import { readKubeconfig } from "../../adapters/kubernetes/client/kubeconfig";
 import { addUser } from "../../adapters/users/addUser";
 import { listUsers, roleOf, type User, type UserRole } from "../../adapters/users/listUsers";
 import { clusterEntry, personalKubeconfig } from "../../adapters/users/personalKubeconfig";
@@ -45,9 +47,15 @@ export function runAddUser(user: string, options: AddUserOptions, io: Io): Promi
         const cluster = clusterEntry(api.access, api.inventory);
         makeOutputPrivate(io, "users add");
         const wanted = Date.now() + lifetime.milliseconds;
-        const issued = await addUser(api, { ...grant, lifetime });
+        const kubeconfig = (token: string) =>
+            personalKubeconfig(cluster, { ...grant, token }, dataFormat(options) === "json");
+        const issued = await addUser(api, { ...grant, lifetime }, (token) => {
+            const own = readKubeconfig({ subject: "the new kubeconfig", text: kubeconfig(token) }, io.environment);
+            const { server, serverName, dial } = api.access;
+            return readBody(api.withAccess({ ...own, server, serverName, dial }), { path: "/api" });
+        });
         const { token, expires } = issued;
-        io.stdout.write(personalKubeconfig(cluster, { ...grant, token }, dataFormat(options) === "json"));
+        io.stdout.write(kubeconfig(token));
         io.stderr.write(`quorate: ${user} has the role ${roleText(grant)} until ${timeText(expires.toISOString())}\n`);
         if (issued.isReplacement) {
             const roles = issued.managed.map((binding) => ` (${roleText(roleOf(binding))})`).join("");
