@@ -120,6 +120,11 @@ export const clusterFields = z.strictObject({
         description: "Deletion protection: `pulumi destroy` refuses until you set this to `false` and run `pulumi up`.",
         later: "yes",
     }),
+    acceptDowntime: z.boolean().optional().meta({
+        description:
+            "Accepts for every run the downtime that this cluster has no spare host to avoid, as with one control plane.",
+        later: "yes",
+    }),
     allowDrills: z.boolean().optional().meta({
         description: "Lets `quorate drill` inject faults into this cluster's hosts. Off by default.",
         later: "yes",

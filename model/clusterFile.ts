@@ -157,6 +157,7 @@ export const clusterFileSchema = z.strictObject({
     power: powerSchema.optional().describe("The fence agent of the hosts that have `hosts[].power`."),
     healthChecks: healthChecksSchema.optional().describe("Conditions that must hold before a node is drained."),
     disposable: z.array(disposableEntry).optional().describe(DISPOSABLE_DESCRIPTION),
+    acceptDowntime: z.boolean().optional().describe("Accepts downtime that no other host can prevent."),
     allowDrills: z.boolean().optional().describe("Lets `quorate drill` inject faults into this cluster's hosts."),
 });
 
@@ -206,6 +207,7 @@ export function clusterFileInventory(file: ClusterFile, subject: string): Cluste
         versions: { ...file.versions, containerd: "0.0.0" },
         healthChecks: file.healthChecks?.map(storedCheck),
         ...(file.disposable && { disposable: file.disposable }),
+        ...(file.acceptDowntime === true && { acceptDowntime: true }),
         ...(file.allowDrills === true && { allowDrills: true }),
         endpoint: { ...file.endpoint, ...endpoint },
         hosts: file.hosts.map((each) => ({

@@ -140,6 +140,8 @@ const schema = z.object({
     securityPreset: z.enum(SECURITY_PRESETS).optional(),
     /** The issuer of new service account tokens, then the other accepted ones; missing if there is only the default. */
     serviceAccountIssuers: z.array(storedText("an issuer", (text) => /^[!-~]+$/.test(text))).optional(),
+    /** Whether every run may cause the outages that the declared hosts make unavoidable. */
+    acceptDowntime: z.boolean().optional(),
     /** Whether `quorate drill` may inject faults. */
     allowDrills: z.boolean().optional(),
     /** As declared: what a drain or a host's removal may destroy, each as `namespace/name` with `*`. */

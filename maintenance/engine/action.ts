@@ -151,8 +151,8 @@ export type RunOutcome =
 export interface Downtime<C extends Context = RollingContext> {
     /** What a step makes unavailable on one of its hosts. */
     outages(context: C, step: Step, host: string): readonly Outage[];
-    /** Whether the operator has passed `--accept-downtime`. */
-    isAccepted(context: C): boolean;
+    /** Whether the operator has accepted this outage. */
+    isAccepted(context: C, outage: Outage): boolean;
     /** Checks over SSH that no API server is ready. */
     isApiDown(context: C): Promise<boolean>;
 }

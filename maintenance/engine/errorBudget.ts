@@ -48,9 +48,8 @@ export async function whyOverBudget(
  * outage was announced, but not accepted. The prober counts that outage.
  */
 function expectsFailures<C extends Context>(run: PlanRun<C>): boolean {
-    const { downtime } = run.action;
     if (new Set(plannedHosts(run.plan)).size === 1) return true;
-    return downtime?.isAccepted(run) === false && plannedOutages(run).some(stopsApi);
+    return plannedOutages(run).some((outage) => stopsApi(outage) && !run.action.downtime?.isAccepted(run, outage));
 }
 
 /** Whether {@link stopForBudget} has ended the last attempt of a run. */

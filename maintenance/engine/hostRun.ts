@@ -235,8 +235,9 @@ export class HostRun<C extends Context> {
 
     /** Whose requests may fail during a phase, with the operator's consent. The only ingress server may already stop with the drain. */
     private acceptedDowntime(isDisruptive: boolean): string[] {
-        if (!this.context.action.downtime?.isAccepted(this.context)) return [];
-        const outages = this.scope.outages?.filter(({ part }) => isDisruptive || part === "ingress");
+        const outages = this.scope.outages
+            ?.filter((outage) => this.context.action.downtime?.isAccepted(this.context, outage))
+            .filter(({ part }) => isDisruptive || part === "ingress");
         return [...new Set(outages?.flatMap(({ affects }) => affects))];
     }
 

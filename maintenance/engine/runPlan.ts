@@ -5,6 +5,7 @@ import { type Context, newBatchScope } from "../phases/hostScope";
 import { type PlanRun, type RunOutcome, sequenceFor, type Stopped } from "./action";
 import { lockstepKey, plannedHosts, type Step, subjectOf } from "./plan";
 import { isInApiOutage } from "./plannedOutages";
+import { expiringToken } from "./expiringToken";
 import { HostRun, HostRunFailed, type HostRunResult } from "./hostRun";
 import type { Journal } from "./journal/journal";
 import { hostsIn } from "./journal/runState";
@@ -189,10 +190,13 @@ function isBegun({ journal }: { readonly journal: Journal }, batch: readonly str
     return hostsIn(journal.entries, ["away", "back"]).some((key) => batch.includes(key));
 }
 
-/** Why no other host may start: a signal, or a closed window. */
-export function reasonToStop<C extends Context>({ stop, window, ports }: PlanRun<C>): Stopped | undefined {
+/** Why no other host may start: a signal, an expiring token, or a closed window. */
+export function reasonToStop<C extends Context>(run: PlanRun<C>): Stopped | undefined {
+    const { stop, window, ports } = run;
     if (stop.reason !== undefined)
         return { kind: "interrupted", why: stop.reason, cause: new InterruptedError(stop.reason) };
+    const expiring = expiringToken(run);
+    if (expiring !== undefined) return { kind: "refused", why: `${expiring}, so get a new token` };
     if (window === undefined || isOpen(window, ports.clock.now())) return undefined;
     return { kind: "window-closed", why: `the window ${window.text} is closed` };
 }

@@ -78,7 +78,7 @@ export interface MaintenanceCluster extends SshCluster {
     faults(): FaultControl;
     /** The client certificate of the kubeconfig in use. */
     ownCertificates(): readonly CertificateFacts[];
-    /** When the ServiceAccount token of the kubeconfig in use expires; undefined for other credentials. */
+    /** When the token of the kubeconfig in use expires; undefined if that is unknown, or if it is renewed. */
     tokenExpiry?(): Date | undefined;
 }
 

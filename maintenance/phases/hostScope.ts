@@ -43,6 +43,8 @@ export interface DisruptionSettings extends SurgeSettings {
     readonly sigtermDelay?: Duration | undefined;
     /** Whether the API, a load balancer or a workload may be down with its host, if no other host can take over. */
     readonly acceptDowntime?: boolean | undefined;
+    /** The outages that the key `acceptDowntime` covers: those that the cluster has with every host in service. */
+    readonly acceptedOutages?: readonly Pick<Outage, "host" | "part">[] | undefined;
     /** Whether a host is refused if one of its checks would be inconclusive. */
     readonly strict?: boolean | undefined;
     /** `--disposable` */
@@ -96,10 +98,12 @@ export interface Context {
     readonly inventory: Pick<ClusterInventory, "clusterName" | "installer" | "hosts" | "outOfService" | "disposable">;
     readonly settings: unknown;
     readonly ports: { readonly clock: Clock };
+    /** When the operator's token expires, if nothing renews it. No host starts shortly before. */
+    readonly tokenExpiry?: Date | undefined;
 }
 
 /** The context of actions that take hosts out of service. */
-export interface RollingContext {
+export interface RollingContext extends Pick<Context, "tokenExpiry"> {
     readonly inventory: ClusterInventory;
     readonly settings: DisruptionSettings;
     readonly ports: ClusterPorts;

@@ -2,6 +2,7 @@ import { z } from "zod";
 import type { IngressRoute } from "../ports/hosts";
 import type { Duration } from "../../model/duration";
 import { storedDuration } from "../../model/storedValues";
+import { HOST_PARTS } from "../ports/outages";
 import { runBaselineSchema } from "../ports/runBaseline";
 import type { DisruptionSettings } from "./hostScope";
 
@@ -14,6 +15,7 @@ const storedSettings = z.object({
     sigtermDelay: storedDuration.optional(),
     strict: z.boolean().optional(),
     acceptDowntime: z.boolean().optional(),
+    acceptedOutages: z.array(z.object({ host: z.string(), part: z.enum(HOST_PARTS) })).optional(),
     disposable: z.array(z.string()).optional(),
     confirmedLosses: z.array(z.string()).optional(),
     operator: z.string().optional(),

@@ -88,6 +88,11 @@ export function outagesOf(
     return found;
 }
 
+/** The outages that these hosts cause even if all others are in service. */
+export function unavoidableOutages(inventory: ClusterInventory): Pick<Outage, "host" | "part">[] {
+    return inventory.hosts.flatMap(({ name }) => outagesOf(inventory, name)).map(({ host, part }) => ({ host, part }));
+}
+
 /** Whether no API server works meanwhile, so that the Lease cannot be renewed. */
 export function stopsApi({ part }: Outage): boolean {
     return part === "api-server" || part === "etcd";

@@ -4,6 +4,7 @@ import { LockHeldError } from "../base/errors";
 import type { ClusterPorts } from "../ports/clusterPorts";
 import { drainOf, type DrainRecord } from "../ports/drains";
 import { healthWarnings } from "../ports/health";
+import { unavoidableOutages } from "../ports/outages";
 import type { Report } from "../ports/report";
 import { refuseMissingHook } from "../adapters/loadBalancers/hook/refuseMissingHook";
 import { leaseRequest } from "../engine/lock/clusterLock";
@@ -159,13 +160,7 @@ export function leaseJob(
             const hosts = await withoutDownWorkers(serving, wanted, warn);
             const made = await makePlan(hosts.context, runId, report);
             skipWarnings(hosts.context.inventory, hosts.skipped).forEach((warning) => warn(warning));
-            const draft = draftOf(made, hosts, {
-                wanted,
-                runId,
-                report,
-                start,
-                tokenExpiry: fullCluster.tokenExpiry?.(),
-            });
+            const draft = draftOf(made, hosts, { wanted, runId, report, start, cluster: fullCluster });
             const settledRuns = draft.run && (await runsToSettle(draft.run));
             if (draft.run && isAsked) offered ??= await offeredLosses(draft.run);
             const confirmed = offered?.ids.length ? { confirmedLosses: offered.ids } : {};
@@ -176,7 +171,12 @@ export function leaseJob(
             const learned = { ...trial.stored, ...confirmed, ...(settledRuns && { settledRuns }), announced };
             return {
                 ...opened,
-                context: { ...hosts.context, settings: storedSettings(draft, learned, io) },
+                context: {
+                    ...hosts.context,
+                    settings: storedSettings(draft, learned, io),
+                    // Missing for a run that no check may prevent.
+                    tokenExpiry: draft.run?.tokenExpiry,
+                },
                 action,
                 plan: made.plan,
                 text: [made.text, ...(offered?.lines ?? [])].join("\n"),
@@ -199,7 +199,9 @@ interface Draft {
 }
 
 /** One attempt to plan a run. */
-interface Planning extends Pick<PlannedRun, "runId" | "report" | "tokenExpiry"> {
+interface Planning extends Pick<PlannedRun, "runId" | "report"> {
+    /** With the hosts that are out of service. */
+    readonly cluster: MaintenanceCluster;
     readonly wanted: NewRun;
     /** On the monotonic clock. */
     readonly start: number;
@@ -208,7 +210,7 @@ interface Planning extends Pick<PlannedRun, "runId" | "report" | "tokenExpiry"> 
 function draftOf(
     { plan, text, findings, disruption, ...own }: DescribedPlan & Scope,
     { context, declared, needed }: InService,
-    { wanted: { action, request }, runId, report, start, tokenExpiry }: Planning,
+    { wanted: { action, request }, runId, report, start, cluster }: Planning,
 ): Draft {
     const { inventory, ports } = context;
     const settings: RunSettings = {
@@ -218,6 +220,7 @@ function draftOf(
         outOfService: inventory.outOfService?.filter((name) => !drainOf(inventory, name)?.duties.length),
         ignoredGates: request.ignoreGate,
         hostDelay: request.hostDelay,
+        ...(inventory.acceptDowntime && { acceptedOutages: unavoidableOutages(cluster.inventory) }),
     };
     const planned = { ...context, settings, action, plan, runId, findings, report };
     const run: PlannedRun | undefined = disruption && {
@@ -226,7 +229,7 @@ function draftOf(
         declared,
         acceptedFaults: request.acceptFaults ?? [],
         isUnattended: request.unattended === true,
-        tokenExpiry,
+        tokenExpiry: cluster.tokenExpiry?.(),
         remaining: ({ milliseconds }) =>
             Duration.milliseconds(Math.max(0, Math.round(milliseconds - (ports.clock.monotonic() - start)))),
     };

@@ -89,7 +89,7 @@ export function openRolling(fullCluster: MaintenanceCluster, subject: string, se
     const ports = cluster.ports(settings.route, warn);
     refuseMissingHook(subject, inventory);
     const lanes = lanesOf(cluster);
-    const context: RollingContext = { inventory, ports, settings };
+    const context: RollingContext = { inventory, ports, settings, tokenExpiry: cluster.tokenExpiry?.() };
     const window = settings.window === undefined ? undefined : windowOfRun(settings.window, warn);
     return { context, lanes, nodeEvents: cluster.nodeEvents?.(), window, lock: leaseRequest("lease", context), warn };
 }

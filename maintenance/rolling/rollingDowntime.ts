@@ -1,13 +1,14 @@
 import type { ClusterInventory } from "../../model/inventory";
 import { hostLocks, lockableHosts, servingHosts } from "../ports/recoveryPorts";
 import type { Downtime } from "../engine/action";
+import { acceptsOutage } from "../phases/acceptedDowntime";
 import type { RollingContext } from "../phases/hostScope";
 
 /** The {@link Downtime} of a rolling action with these outages. */
 export function rollingDowntime(outages: Downtime["outages"]): Downtime {
     return {
         outages,
-        isAccepted: ({ settings }) => settings.acceptDowntime === true,
+        isAccepted: ({ settings }, outage) => acceptsOutage(settings, outage),
         async isApiDown({ inventory, ports: { hosts } }) {
             const [serving, locks, isConnected] = await Promise.all([
                 servingHosts(inventory, hosts),

@@ -1,4 +1,3 @@
-import { isOpen } from "../base/window";
 import { findingLines } from "../base/check";
 import type { PlanRun, Scheduler, Stopped } from "../engine/action";
 import { hostsIn } from "../engine/journal/runState";
@@ -96,7 +95,7 @@ async function awaitCluster(run: ScheduledRun, next: readonly string[]): Promise
 }
 
 /**
- * Returns what still blocks; nothing once all have passed. A signal and the end of the window also end the wait.
+ * Returns what still blocks; nothing once all have passed. A reason to stop the run also ends the wait.
  * @param timedOut how many findings must time out to end it
  */
 async function awaitPassing(
@@ -105,12 +104,7 @@ async function awaitPassing(
     observe: () => Promise<Deferral[]>,
     timedOut: "some" | "every",
 ): Promise<readonly Deferral[]> {
-    const {
-        ports: { clock },
-        stop,
-        window,
-        reporter,
-    } = run;
+    const { clock } = run.ports;
     const start = clock.monotonic();
     let reported = "";
     for (let found = first; found.length > 0; found = await observe()) {
@@ -118,9 +112,8 @@ async function awaitPassing(
         const isOverdue = found[timedOut](
             (each) => clock.monotonic() - start >= timeoutOf(run, each, found).milliseconds,
         );
-        if (isOverdue || stop.reason !== undefined || (window !== undefined && !isOpen(window, clock.now())))
-            return found;
-        if (line !== reported) for (const text of findingLines(found)) reporter.line(`waiting: ${text}`);
+        if (isOverdue || reasonToStop(run) !== undefined) return found;
+        if (line !== reported) for (const text of findingLines(found)) run.reporter.line(`waiting: ${text}`);
         reported = line;
         await clock.pause(INTERVAL_MILLISECONDS);
     }

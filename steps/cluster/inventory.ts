@@ -39,6 +39,7 @@ export function clusterInventory(config: ClusterConfig, caHash: string, founding
         },
         securityPreset: securityPreset(config),
         ...(issuersOf(config).length > 1 && { serviceAccountIssuers: [...issuersOf(config)] }),
+        ...(config.acceptDowntime === true && { acceptDowntime: true }),
         ...(config.allowDrills === true && { allowDrills: true }),
         ...(config.disposable && { disposable: config.disposable }),
         ...(config.healthChecks && { healthChecks: config.healthChecks.map(storedCheck) }),

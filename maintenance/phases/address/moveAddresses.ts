@@ -5,6 +5,7 @@ import { RefusedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import { DeadlineError } from "../../base/until";
 import { onlyOwner } from "../../ports/address";
+import { acceptsApiDowntime } from "../acceptedDowntime";
 import { awaitNonePending } from "../waits";
 import type { HostScope } from "../hostScope";
 import { withdrawDrained } from "../traffic/withdrawDrained";
@@ -47,10 +48,10 @@ export const moveVip: Phase<HostScope> = {
     shouldRun: (scope) => movesBefore("api-stop", scope),
 };
 
-function movesBefore(point: MovePoint, { host, inventory, settings }: HostScope): boolean {
-    const vip = vipOf(inventory);
-    if (vip === undefined || (vip.candidates.length === 1 && settings.acceptDowntime)) return false;
-    return vip.movesBefore.includes(point) && vip.candidates.includes(host.name);
+function movesBefore(point: MovePoint, scope: HostScope): boolean {
+    const vip = vipOf(scope.inventory);
+    if (vip === undefined || (vip.candidates.length === 1 && acceptsApiDowntime(scope))) return false;
+    return vip.movesBefore.includes(point) && vip.candidates.includes(scope.host.name);
 }
 
 /**

@@ -3,6 +3,7 @@ import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/errors";
 import { EndpointDownError, EndpointUnwatchedError } from "../../ports/hosts";
 import { electsApiAddress } from "../../adapters/loadBalancers/design";
+import { acceptsApiDowntime } from "../acceptedDowntime";
 import { requireOtherApiServer } from "../lastChecks";
 import type { HostScope } from "../hostScope";
 import { leaveServices } from "../pods/leaveServices";
@@ -38,7 +39,7 @@ export function stopApiServer<S extends HostScope = HostScope>({
                     keepsNodeReady,
                     withKubeVip: electsApiAddress(scope.inventory),
                     ...(keepsServing(scope) && { keepsServing: true }),
-                    acceptDowntime: settings.acceptDowntime,
+                    acceptDowntime: acceptsApiDowntime(scope),
                     strict: settings.strict,
                     preparedBy: hasPreparedRelease?.(scope) ? runId : undefined,
                     report: (line) => progress.report(line),

@@ -11,6 +11,7 @@ import { GATE } from "../../checks/checks";
 import { reasons } from "../../checks/evaluate";
 import { renewalGate, unreadyWorkers } from "../../checks/expiredWorkers";
 import { gatherDisruptionFacts } from "../../checks/facts/disruption/gatherDisruptionFacts";
+import { acceptsOutage } from "../acceptedDowntime";
 import { readCertificates } from "../../checks/facts/disruption/readCertificates";
 import { sharedHosts, pulumiActivity } from "../../checks/facts/pulumiActivity";
 import { bootIdMismatch, withReady } from "../../checks/nodesReady";
@@ -139,7 +140,8 @@ async function found(scope: HostScope, options: GateOptions) {
             goingDown: options.staysInPlace ? [] : batch,
             // Check the outages again, because the cluster may have shrunk since the plan. Ingress outages are exempt:
             // only the plan knows whether that server was in use.
-            allowsDowntime: scope.outages?.every(({ part }) => settings.acceptDowntime || part === "ingress") === true,
+            allowsDowntime:
+                scope.outages?.every((each) => acceptsOutage(settings, each) || each.part === "ingress") === true,
         }),
         ...(options.afterDrain ? uncordonedReasons(facts, host.name) : []),
         ...(options.repairsNode ? [] : wrongMachineReasons(facts, host.name)),

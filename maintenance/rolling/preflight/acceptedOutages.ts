@@ -1,5 +1,7 @@
 import { blocker } from "../../base/check";
+import { remediesFor } from "../../ports/distributions/distribution";
 import { ingressBackendsOf, type Outage } from "../../ports/outages";
+import { acceptsOutage } from "../../phases/acceptedDowntime";
 import { plannedHosts } from "../../engine/plan";
 import { plannedOutages } from "../../engine/plannedOutages";
 import type { PlannedRun, PreflightCheck } from "./check";
@@ -10,20 +12,30 @@ export const downtime: PreflightCheck = {
     evaluate(run) {
         const otherwise = plannedHosts(run.plan).length > 1 ? ", or select other hosts with --host" : "";
         return unacceptedOutages(run).map((outage) =>
-            blocker(outage.detail, `${peerAdvice(run, outage)}pass --accept-downtime to accept this${otherwise}`),
+            blocker(
+                outage.detail,
+                `${peerAdvice(run, outage)}pass --accept-downtime to accept this${keyAdvice(run, outage)}${otherwise}`,
+            ),
         );
     },
 };
 
 /** The outages for which a plan is refused. */
 export function unacceptedOutages(run: PlannedRun): Outage[] {
-    if (run.settings.acceptDowntime) return [];
-    return plannedOutages(run).filter((outage) => isServing(run, outage) === true);
+    return plannedOutages(run).filter(
+        (outage) => !acceptsOutage(run.settings, outage) && isServing(run, outage) === true,
+    );
 }
 
 /** The outages that a plan announces: all but those of ingress servers that are known to be down already. */
 export function announcedOutages(run: PlannedRun): Outage[] {
     return plannedOutages(run).filter((outage) => isServing(run, outage) !== false);
+}
+
+/** Empty for an outage that may be due to a host that is down, which the key does not cover. */
+function keyAdvice({ inventory }: PlannedRun, { part }: Outage): string {
+    if (part === "ingress" || inventory.outOfService?.length) return "";
+    return ` (for every run, ${remediesFor(inventory).editKey("set `acceptDowntime: true`")})`;
 }
 
 /** Names a worker that would serve the ingress if it were not down; empty if there is none. Fencing it would not help. */

@@ -46,8 +46,6 @@ export interface PlannedRun extends RollingContext, Planned {
     /** The runs that `--accept-faults` names. */
     readonly acceptedFaults: readonly string[];
     readonly isUnattended: boolean;
-    /** When the operator's ServiceAccount token expires; undefined for other credentials. */
-    readonly tokenExpiry?: Date | undefined;
     /** Prints what a check is waiting for. */
     readonly report: Report;
     /**

@@ -159,3 +159,11 @@ describe("an inventory", () => {
         );
     });
 });
+
+describe("a stack's acceptDowntime", () => {
+    it("reaches the CLI through the inventory", () => {
+        const config = configWith((input) => (input.acceptDowntime = true));
+        assert.equal(parseInventory(clusterInventory(config, "sha256:00")).acceptDowntime, true);
+        assert.equal(parseInventory(sample()).acceptDowntime, undefined);
+    });
+});

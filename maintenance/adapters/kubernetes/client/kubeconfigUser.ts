@@ -6,7 +6,7 @@ import { readTextFile } from "../../../base/textFile";
 import { trusting } from "../../../base/trust";
 import { credentialPlugin, type Secrets } from "./credentialPlugin";
 import { invalid, pemOf, refuseRedacted, SAVE_AGAIN, type UserSettings } from "./kubeconfigContext";
-import { serviceAccountTokenExpiry } from "./serviceAccountToken";
+import { expiryOf } from "./serviceAccountToken";
 
 /** What a request presents to an API server. */
 export interface Credentials {
@@ -20,7 +20,7 @@ export interface Credentials {
 export interface KubeconfigUser {
     /** The client certificate in PEM; undefined for other credentials, such as a token. */
     readonly clientCertificate: string | undefined;
-    /** Only for a ServiceAccount's token in the kubeconfig itself, which nothing renews. */
+    /** Only for a JWT in the kubeconfig itself, which nothing renews. */
     readonly tokenExpiry?: Date | undefined;
     /** The current credentials. Waits for a credential plugin. @throws Error if that has failed */
     credentials(): Promise<Credentials>;
@@ -51,7 +51,7 @@ export function openUser(user: UserSettings, { subject, ca, clusterInfo }: UserC
     let tls: { readonly cert: string | undefined; readonly secureContext: SecureContext } | undefined;
     return {
         clientCertificate: cert,
-        tokenExpiry: (cert ?? user.tokenFile) ? undefined : serviceAccountTokenExpiry(user.token),
+        tokenExpiry: (cert ?? user.tokenFile) ? undefined : expiryOf(authorization),
         ...(isRenewable && { dropCredential: () => secrets.drop() }),
         async credentials() {
             const now = await secrets.current();
@@ -113,8 +113,7 @@ function providerToken(subject: string, { "auth-provider": provider }: UserSetti
             "is not oidc, the only one that kubectl supports; use a credential plugin",
         );
     const token = provider.config?.["id-token"];
-    const claims = Buffer.from(token?.split(".")[1] ?? "", "base64url").toString();
-    if (Number(/"exp":\s*(\d+)/.exec(claims)?.[1]) * 1000 > Date.now()) return token;
+    if (Number(expiryOf(token)) > Date.now()) return token;
     throw invalid(subject, "auth-provider", "has no valid id-token; run `kubectl version`, which refreshes it");
 }
 

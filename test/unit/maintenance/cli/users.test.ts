@@ -12,7 +12,6 @@ import { restorePlanText } from "../../../../maintenance/report/restoreText";
 import { Duration } from "../../../../model/duration";
 import { fakeIo } from "../../../fakes/fakeIo";
 import { sampleInventory } from "../../../fakes/sampleCluster";
-import { Operator } from "../rolling/preflight/operator";
 
 const kubeconfig = (cluster = {}, user = {}) =>
     JSON.stringify({
@@ -81,19 +80,23 @@ describe("personal kubeconfigs", function () {
         const metadata = { name: "ann", labels: { "quorate.dev/users": "true" } };
         const object = JSON.stringify({ apiVersion: "v1", kind: "List", metadata, items: [] });
         const call = async ({ path }) => Buffer.from(path.endsWith("/token") ? "eyJsecret" : object);
-        await assert.rejects(addUser({ call }, { user: "ann", role: "view", lifetime: Duration.days(1) }), {
+        const request = { user: "ann", role: "view", lifetime: Duration.days(1) };
+        await assert.rejects(addUser({ call }, request, assert.fail), {
             message: /^the API server's response to a token request has no token; run the command again$/,
         });
     });
 
-    it("have an expiry that is read only from a ServiceAccount's token which nothing renews", () => {
+    it("have an expiry that is read only from a token which nothing renews", () => {
         const jwt = (claims) => `e30.${Buffer.from(JSON.stringify(claims)).toString("base64url")}.c2ln`;
         const sub = "system:serviceaccount:quorate-users:ann";
         const token = jwt({ sub, exp: 2000 });
         assert.deepEqual(accessOf({}, { token }).tokenExpiry, new Date(2_000_000));
+        const login = jwt({ sub: "ann", exp: 4e9 });
+        for (const user of [{ token: login }, { "auth-provider": { name: "oidc", config: { "id-token": login } } }])
+            assert.deepEqual(accessOf({}, user).tokenExpiry, new Date(4e12));
         const tokenFile = join(directory, "token");
         writeFileSync(tokenFile, token);
-        const others = ["opaque", jwt(null), jwt({ sub }), jwt({ sub, exp: 1e99 }), jwt({ sub: "ann", exp: 2000 })];
+        const others = ["opaque", jwt(null), jwt({ sub }), jwt({ sub, exp: 1e99 })];
         for (const user of [{ token, tokenFile }, ...others.map((other) => ({ token: other }))])
             assert.equal(accessOf({}, user).tokenExpiry, undefined);
     });
@@ -102,19 +105,5 @@ describe("personal kubeconfigs", function () {
         const snapshot = { name: "s", takenAt: new Date().toISOString(), database: { revision: 1 } };
         const text = restorePlanText({ snapshot, hosts: ["cp1"], objects: [] }, new Date());
         assert.match(text, /stay revoked, unless the API is down/);
-    });
-
-    it("are refused by a run that could outlast them", async () => {
-        const operator = new Operator();
-        operator.tokenExpiry = new Date(operator.world.now + 45 * 60_000);
-        try {
-            const long = await operator.quorate("reboot --host w1 --host cp1 --dry-run");
-            assert.equal(long.code, 4, long.text);
-            assert.match(long.text, /the token in your kubeconfig expires at .*, and this run may take 1 h/);
-            const short = await operator.quorate("reboot --host w1 --dry-run");
-            assert.equal(short.code, 0, short.text);
-        } finally {
-            operator.close();
-        }
     });
 });

@@ -130,10 +130,11 @@ describe("quorate discover --save", function () {
         assert.match(await save(), /is up to date$/);
     });
 
-    it("keeps the power settings, the permission for drills, and the consent to losses", async () => {
+    it("keeps the power settings, the permission for drills, and the consent to losses and downtime", async () => {
         await save();
         change("192.0.2.31", "192.0.2.31, power: { options: { ip: bmc-1 } }");
         change("hosts:\n", "allowDrills: true\ndisposable: [shop/*]\npower: { agent: /usr/sbin/fence_redfish }\n$&");
+        change("hosts:\n", "acceptDowntime: true\n$&");
         assert.match(await save(), /is up to date$/);
     });
 
