@@ -1,5 +1,5 @@
-import { Document, isAlias, isMap, isScalar, isSeq, LineCounter, parseAllDocuments } from "yaml";
-import type { ParsedNode, Scalar, ScalarTag, Tags, YAMLMap } from "yaml";
+import { type EventType, FAILSAFE_SCHEMA, loadAll, type State, Type, YAMLException } from "js-yaml";
+import { Document, type ScalarTag, type Tags } from "yaml";
 import { isRecord } from "../../model/records";
 import { isNumberInGo } from "../../steps/yaml";
 import { exactInteger, stringifyExact } from "../adapters/kubernetes/client/exactJson";
@@ -38,110 +38,111 @@ export interface ParsedDocument {
 
 /**
  * Parses YAML as kubectl does (sigs.k8s.io/yaml), in linear time: YAML 1.1 numbers and booleans, but no timestamps or base 60.
+ * It takes js-yaml 4, because js-yaml 5 and `yaml` refuse quoted text or a `[ ]` list that continues in its key's column.
  * @param warn called for a duplicate key, of which the last value wins
  * @throws SyntaxError with the line and the cause, and without the content, which may be a secret
  */
 export function parseYaml(text: string, warn: (message: string) => void): readonly ParsedDocument[] {
-    const lines = new LineCounter();
-    const options = { schema: "failsafe", resolveKnownTags: false, uniqueKeys: false, prettyErrors: false };
-    const converter = new Converter(lines, warn);
-    return parseAllDocuments(text, { ...options, lineCounter: lines }).map(({ errors: [error], contents }) => {
-        if (error !== undefined) {
-            const [cause] = error.message.split(/: |(?<=escape sequence)/, 1);
-            throw new SyntaxError(`line ${lines.linePos(error.pos[0]).line}: ${cause}`);
-        }
-        return { value: converter.document(contents), line: lines.linePos(contents?.range[0] ?? 0).line };
-    });
+    const reader = new Reader(warn);
+    const options = { schema: SCHEMA, json: true, maxDepth: 1000, maxTotalMergeKeys: MAX_ALIAS_BYTES / NODE_BYTES };
+    try {
+        loadAll(text, null, { ...options, listener: (event, state) => reader.listen(event, state) });
+        return reader.documents;
+    } catch (error) {
+        if (!(error instanceof YAMLException)) throw error;
+        const [cause] = error.reason.startsWith("unidentified alias") ? [NO_ANCHOR] : error.reason.split(/: | "| !</);
+        throw new SyntaxError(`line ${error.mark.line + 1}: ${cause}`);
+    }
 }
 
 const TAG = "tag:yaml.org,2002:";
+const NO_ANCHOR = "alias without an anchor; quote a value that starts with *";
+const NO_STRING_KEY = "a key is not a string; render templates first, as with `helm template`";
 /** How much the aliases of one file may expand to. A node counts as its text plus `NODE_BYTES`. */
-const MAX_ALIAS_MIB = 16;
+const MAX_ALIAS_BYTES = 16 * 2 ** 20;
 const NODE_BYTES = 16;
 
-/** Replaces the library's `toJS`, which is quadratic in the number of aliases and differs from kubectl in keys and merges. */
-class Converter {
-    private readonly anchors = new Map<string, { readonly value: unknown; readonly bytes: number }>();
-    private bytes = 0;
+const typed = (name: string) =>
+    new Type(TAG + name, { kind: "scalar", construct: (text) => resolveScalar(text ?? "") });
+const SCHEMA = FAILSAFE_SCHEMA.extend({
+    implicit: [new Type(`${TAG}merge`, { kind: "scalar", resolve: (text) => text === "<<" }), typed("plain")],
+    explicit: [
+        ...["int", "float", "bool", "null"].map(typed),
+        new Type(`${TAG}binary`, { kind: "scalar", construct: (text) => Buffer.from(text ?? "", "base64").toString() }),
+        // Any other tag is ignored.
+        ...(["scalar", "sequence", "mapping"] as const).map((kind) => new Type("", { kind, multi: true })),
+    ],
+});
+
+/** A node that is being read. */
+interface OpenNode {
+    readonly line: number;
+    /** Of a mapping: each key, with the number of merges before it. */
+    keys?: Map<string, number>;
+    /** The values of its `<<` keys. */
+    readonly merges: unknown[];
+    isMerging?: boolean;
+    hasChildren?: boolean;
+}
+
+/** Follows the parser, for what it lacks: a document's line, a limit for aliases, and kubectl's rules for keys. */
+class Reader {
+    readonly documents: ParsedDocument[] = [];
+    private readonly open: OpenNode[] = [];
+    /** The mappings and lists that an alias may refer to, which excludes those that contain it. */
+    private readonly complete = new WeakSet<object>();
     private aliasBytes = 0;
 
-    constructor(
-        private readonly lines: LineCounter,
-        private readonly warn: (message: string) => void,
-    ) {}
+    constructor(private readonly warn: (message: string) => void) {}
 
-    document(contents: ParsedNode | null): unknown {
-        this.anchors.clear();
-        return this.convert(contents, true);
-    }
+    listen(event: EventType, state: State & { readonly tag?: string | null; readonly anchor?: string | null }): void {
+        if (event === "open") return void this.open.push({ line: state.line + 1, merges: [] });
+        const [node, parent, value] = [this.open.pop() as OpenNode, this.open.at(-1), state.result as unknown];
+        const error = (cause: string) => new SyntaxError(`line ${node.line}: ${cause}`);
+        const isAlias = state.kind === null && !node.hasChildren && value !== null;
+        if (isAlias && typeof value === "object" && !this.complete.has(value)) throw error(NO_ANCHOR);
+        if (isAlias && (this.aliasBytes += sizeOf(value)) > MAX_ALIAS_BYTES)
+            throw error(`aliases expand to more than the limit of ${MAX_ALIAS_BYTES / 2 ** 20} MiB`);
+        if (state.anchor && typeof value === "object" && value !== null) this.complete.add(value);
+        if (typeof value === "number" && !Number.isFinite(value))
+            throw error("JSON has no infinity or NaN; quote the value");
+        // That is what the parser makes of the key in `{{ .Values.name }}`.
+        if (isRecord(value) && Object.hasOwn(value, "[object Object]")) throw error(NO_STRING_KEY);
+        applyMerges(node, value);
 
-    private convert(node: ParsedNode | null, isRoot = false): unknown {
-        if (node === null) return null;
-        if (isAlias(node)) {
-            const anchor = this.anchors.get(node.source);
-            if (anchor === undefined)
-                throw this.error(node, "alias without an anchor; quote a value that starts with *");
-            this.bytes += anchor.bytes;
-            this.aliasBytes += anchor.bytes;
-            if (this.aliasBytes <= MAX_ALIAS_MIB * 2 ** 20) return anchor.value;
-            throw this.error(node, `aliases expand to more than the limit of ${MAX_ALIAS_MIB} MiB`);
+        if (parent === undefined) return void this.documents.push({ value, line: node.line });
+        parent.hasChildren = true;
+        if (parent.isMerging) parent.merges.push(value);
+        COLON.lastIndex = state.position;
+        const isKey = node.line === state.line + 1 && COLON.test(state.input);
+        parent.isMerging = isKey && state.tag === `${TAG}merge`;
+        if (!isKey || parent.isMerging) return;
+        if (typeof value === "object") throw error(NO_STRING_KEY);
+        parent.keys ??= new Map();
+        if (parent.keys.has(String(value))) {
+            // kubectl would silently drop the first object.
+            if (this.open.length === 1 && value === "kind") throw error("second kind; separate objects with ---");
+            this.warn(`line ${node.line}: duplicate key; the last value is used`);
         }
-        const start = this.bytes;
-        this.bytes += NODE_BYTES;
-        let value: unknown;
-        if (isMap(node)) value = this.mapping(node, isRoot);
-        else if (isSeq(node)) value = node.items.map((item) => this.convert(item));
-        else value = this.scalar(node);
-        if (node.anchor !== undefined) this.anchors.set(node.anchor, { value, bytes: this.bytes - start });
-        return value;
+        parent.keys.set(String(value), parent.merges.length);
     }
+}
 
-    private mapping(node: YAMLMap.Parsed, isRoot: boolean): object {
-        const entries = new Map<string, unknown>();
-        const written = new Set<string>();
-        for (const pair of node.items) {
-            const [key, value] = [this.convert(pair.key), this.convert(pair.value)];
-            if (key === "<<" && isScalar(pair.key) && pair.key.type === "PLAIN") {
-                for (const merged of [value].flat().reverse()) {
-                    if (!isRecord(merged)) throw this.error(pair.key, "the merge key << needs a mapping");
-                    for (const [name, inner] of Object.entries(merged)) entries.set(name, inner);
-                }
-                continue;
-            }
-            if (typeof key === "object")
-                throw this.error(
-                    pair.key ?? node,
-                    "a key is not a string; render templates first, as with `helm template`",
-                );
-            const name = String(key);
-            if (written.has(name)) {
-                // kubectl would silently drop the first object.
-                if (isRoot && name === "kind") throw this.error(pair.key, "second kind; separate objects with ---");
-                this.warn(`${this.place(pair.key)}: duplicate key; the last value is used`);
-            }
-            written.add(name);
-            entries.set(name, value);
-        }
-        return Object.fromEntries(entries);
-    }
+const COLON = /[ \t]*:/y;
 
-    private scalar(node: Scalar.Parsed): unknown {
-        const { source, tag, type } = node;
-        this.bytes += source.length;
-        if (tag === `${TAG}binary`) return Buffer.from(source, "base64").toString();
-        const isTyped = tag === undefined ? type === "PLAIN" : /:(int|float|bool|null)$/.test(tag);
-        if (!isTyped) return source;
-        if (NOT_FINITE.test(source)) throw this.error(node, "JSON has no infinity or NaN; quote the value");
-        return resolveScalar(source);
-    }
+function sizeOf(value: unknown): number {
+    if (typeof value !== "object" || value === null) return NODE_BYTES + String(value).length;
+    return Object.entries(value).reduce((sum, [key, inner]) => sum + key.length + sizeOf(inner), NODE_BYTES);
+}
 
-    private place(node: ParsedNode): string {
-        return `line ${this.lines.linePos(node.range[0]).line}`;
-    }
-
-    private error(node: ParsedNode, cause: string): SyntaxError {
-        return new SyntaxError(`${this.place(node)}: ${cause}`);
-    }
+/** For kubectl, a merge replaces the keys before it. The parser keeps them, as the specification says. */
+function applyMerges({ merges, keys }: OpenNode, mapping: unknown): void {
+    for (const [index, merged] of merges.entries())
+        for (const [key, value] of [merged]
+            .flat()
+            .reverse()
+            .flatMap((each) => Object.entries(each as object)))
+            if ((keys?.get(key) ?? 0) <= index) Reflect.set(mapping as object, key, value);
 }
 
 const NOT_FINITE = /^(?:[-+]?\.(?:inf|Inf|INF)|\.(?:nan|NaN|NAN))$/;
@@ -151,6 +152,7 @@ const FLOAT = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?$/i;
 /** The value of an unquoted scalar (go-yaml v2, resolve.go). */
 function resolveScalar(text: string): unknown {
     if (/^(?:|~|null|Null|NULL)$/.test(text)) return null;
+    if (NOT_FINITE.test(text)) return NaN;
     if (/^(?:y|Y|yes|Yes|YES|on|On|ON|true|True|TRUE)$/.test(text)) return true;
     if (/^(?:n|N|no|No|NO|off|Off|OFF|false|False|FALSE)$/.test(text)) return false;
     const digits = /^[-+\d]/.test(text) ? text.replaceAll("_", "") : text;

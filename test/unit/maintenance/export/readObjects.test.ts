@@ -54,6 +54,12 @@ describe("objects in a directory", () => {
         ["1_0.5", 10.5],
         ["1e999", "1e999"],
         ["!!binary aGk=", "hi"],
+        ["!!str 5", "5"],
+        ['!!int "5"', 5],
+        ["!custom 5", "5"],
+        ["<<", "<<"],
+        ["'[\n  1\n]'", "[ 1 ]"],
+        ['"a\nb"', "a b"],
     ] as const)
         it(`have ${text} as kubectl reads it`, async () => {
             write("a.yaml", `${map("a")}value: ${text}\n`);
@@ -115,6 +121,18 @@ describe("objects in a directory", () => {
         assert.match(warnings.join(), /a\.yaml: line 6: duplicate key/);
     });
 
+    it("may have a list that continues in its key's column", async () => {
+        write("a.yaml", `${map("a")}spec:\n  args: [\n  "a",\n  b\n  ]\n  more: { x:\n  1 }\n`);
+        assert.deepEqual((await readObjects(directory))[0]?.["spec"], { args: ["a", "b"], more: { x: 1 } });
+    });
+
+    it("have merge keys as kubectl reads them: a merge replaces the keys before it", async () => {
+        const merged = "{ a: own, <<: [*one, *two], 80: own }";
+        write("a.yaml", `${map("a")}one: &one { a: 1, b: 1, 80: 1 }\ntwo: &two { b: 2, c: 2 }\nvalue: ${merged}\n`);
+        const [object] = await readObjects(directory, assert.fail);
+        assert.deepEqual(object?.["value"], { a: 1, b: 1, c: 2, 80: "own" });
+    });
+
     it("may have 30,000 keys, each with an alias", async () => {
         const keys = Array.from({ length: 30_000 }, (_, index) => `  key-${index}: *value\n`);
         write("a.yaml", `${map("a")}value: &value x\ndata:\n${keys.join("")}`);
@@ -131,7 +149,13 @@ describe("objects in a directory", () => {
         ["a template", `${map("a")}a: {{ .Values.a }}\n`, /line 4: .*render templates/],
         ["infinity", `${map("a")}a: .inf\n`, /line 4: JSON has no infinity/],
         ["a kustomization", "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\n", /kubectl kustomize/],
-        ["a password that is not quoted", `${map("a")}a: |hunter2\n`, /line 4: Block scalar header [a-z ]+$/],
+        ["a password that is not quoted", `${map("a")}a: |hunter2\n`, /line 4: [a-z ]+$/],
+        [
+            "a password that starts like an alias",
+            `${map("a")}a: *hunter2\n`,
+            /line 4: alias without an anchor; [a-z *]+$/,
+        ],
+        ["a password that starts like a tag", `${map("a")}a: !hunter2!x\n`, /line 4: [a-z ]+$/],
         ["endless nesting", `${map("a")}a: ${"[".repeat(5000)}`, /line 4: /],
     ] as const)
         it(`are refused with the file and the cause for ${what}`, async () => {
