@@ -3,8 +3,9 @@ import { type ObjectName, liveResource, objectNameOf, resourcesOf } from "./grap
 import { type GraphResource, controllerOf, kindOf } from "./graph/resource";
 import { at, text } from "./graph/value";
 import { isOperated } from "./graph/workloads";
-import type { RuleConfiguration, RuleEntry } from "./rules/configuration";
+import { type RuleConfiguration, drainerOf, entryOf } from "./rules/configuration";
 import { EFFECTS, type Effect, type Finding } from "./rules/finding";
+import { ADVICE, isMereAdvice } from "./rules/gate";
 import { volumesOf, whyHarmless } from "./rules/localData";
 import { type Check, type WorkloadText, evaluate } from "./rules/rule";
 import { LIVE_RULES, PLAN_RULES, WORKLOAD_RULES } from "./rules/workloadRules";
@@ -79,12 +80,14 @@ export function checkWorkloads(objects: readonly object[], options: WorkloadOpti
         // Also if the rule is disabled or the object exempt: a live rule must not report the same problem instead.
         if (rule.supersedes !== undefined) explain(explained, rule.supersedes, [...findings, ...exempted]);
         if (entry.enforcementLevel === "disabled") return [];
-        const level = (entry.enforcementLevel ?? rule.level) === "advisory" ? "advisory" : "mandatory";
         const describe = (all: readonly Finding[]): WorkloadFinding[] =>
             merged(
                 rule,
-                all.filter(({ resource }) => !explained.get(rule.name)?.has(resource)),
-            ).map(({ handled, ...rest }) => ({ ...rest, level, ...(handled && !live?.isUnmaintained && { handled }) }));
+                all
+                    .filter(({ resource }) => !explained.get(rule.name)?.has(resource))
+                    .map((each) => (live?.isUnmaintained ? { ...each, handled: undefined } : each)),
+                configuration,
+            );
         const notChecked = skipped.map(({ resource, why }) => ({ rule: rule.name, ...objectNameOf(resource), why }));
         return { findings: describe(findings), exempted: describe(exempted), notChecked };
     });
@@ -110,13 +113,6 @@ export function checkPlannedDrain({ workloads }: LiveFacts): WorkloadFinding[] {
     return PLAN_RULES.flatMap((rule) => merged(rule, evaluate(rule, resources).findings));
 }
 
-function entryOf(name: string, configuration: RuleConfiguration): RuleEntry {
-    const [all, own] = [configuration["all"], configuration[name]].map((entry) =>
-        typeof entry === "string" ? { enforcementLevel: entry } : entry,
-    );
-    return { ...all, ...own };
-}
-
 function explain(explained: Map<string, Set<GraphResource>>, check: string, findings: readonly Finding[]): void {
     const known = explained.getOrInsert(check, new Set());
     // Many PDBs can share one list.
@@ -125,19 +121,28 @@ function explain(explained: Map<string, Set<GraphResource>>, check: string, find
 }
 
 /** One finding for each object, volume and fix. */
-function merged(rule: WorkloadRule, findings: readonly Finding[]): WorkloadFinding[] {
+function merged(
+    rule: WorkloadRule,
+    findings: readonly Finding[],
+    configuration?: RuleConfiguration,
+): WorkloadFinding[] {
     const isAboutSpec = !LIVE_RULES.includes(rule);
     const alike = [...Map.groupBy(findings, ({ resource }) => resource).values()].flatMap((own) => [
         ...Map.groupBy(own, ({ fix, volume }) => `${volume} ${fix}`).values(),
     ]);
     return alike.flatMap((same) =>
-        same.slice(0, 1).map(({ resource, consequence = rule.consequence, fix = "", handled, volume }) => {
+        same.slice(0, 1).flatMap((first) => {
+            const { resource, consequence = rule.consequence, fix = "", handled, volume } = first;
+            const level = isMereAdvice(rule, first, drainerOf(configuration))
+                ? (entryOf(ADVICE, configuration).enforcementLevel ?? "advisory")
+                : (entryOf(rule.name, configuration).enforcementLevel ?? rule.level);
+            if (level === "disabled") return [];
             const pods = new Set(same.flatMap((each) => each.pods ?? resource.live?.pods ?? []));
             const { namespace, workload } = objectNameOf(resource);
             return {
                 rule: rule.name,
                 check: rule.supersedes ?? rule.name,
-                level: rule.level,
+                level: level === "advisory" ? level : "mandatory",
                 effect: consequence.effect,
                 heading: consequence.heading,
                 namespace,

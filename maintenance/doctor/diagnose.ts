@@ -2,6 +2,7 @@ import type { V1Pod } from "@kubernetes/client-node";
 import { ConfigError } from "../../model/configError";
 import { isNode } from "../../model/hosts";
 import { inService } from "../../model/inventory";
+import type { Remedies } from "../../model/remedies";
 import { suggestHost } from "../base/suggestHost";
 import { manifestCopies } from "../checks/manifestCopies";
 import { packageInstallation } from "../checks/packages";
@@ -52,7 +53,9 @@ export async function diagnose(
     const symptoms = unexplained
         .filter(({ check, subject, host = subject }) => SYMPTOMS.includes(check) && isWanted(`node ${host}`))
         .map(fromStatus);
-    const pods = await podDiagnoses(cluster, probes, scope, hostOf);
+    const remedies = remediesFor(cluster.inventory);
+    const shutdownOf = (pod: V1Pod) => nodeShutdownCause(pod, cluster);
+    const pods = await podDiagnoses(cluster, { remedies, log: probes.log, scope, hostOf, shutdownOf });
     const dns = dnsCause(cluster);
     const services = await Promise.all(
         cluster.services.map(async (service) => {
@@ -69,7 +72,7 @@ export async function diagnose(
         ...pods.filter(isSystem),
         ...(dns ? [{ subject: dnsSubject(cluster), ...dns, affects: [] }] : []),
         ...pods.filter((pod) => !isSystem(pod)),
-        ...uncreatedPods(cluster).filter(
+        ...uncreatedPods(cluster, remedies).filter(
             ({ subject }) => !focus || (focus.kind === "service" && isExternal(subject, scope)),
         ),
         ...services.flat(),
@@ -134,22 +137,27 @@ function hostDiagnoses(cluster: Examination): MutableDiagnosis[] {
     return found.sort((a, b) => rank(a) - rank(b));
 }
 
-/** The replicas of a workload that fail alike are one finding. */
-async function podDiagnoses(
-    cluster: Examination,
-    probes: Probes,
-    scope: readonly string[] | undefined,
-    hostOf: (name: string | undefined) => MutableDiagnosis | undefined,
+/** What is known besides the pods. Without access to the hosts, only the remedies are. */
+interface PodContext extends Partial<Pick<Probes, "log">> {
+    readonly remedies: Remedies;
+    /** The subjects that the operator asked about. */
+    readonly scope?: readonly string[] | undefined;
+    readonly hostOf?: (name: string | undefined) => MutableDiagnosis | undefined;
+    readonly shutdownOf?: (pod: V1Pod) => Cause | undefined;
+}
+
+/** The replicas of a workload that fail alike are one finding. Secrets are not redacted yet. */
+export async function podDiagnoses(
+    { pods, events, now }: Pick<Examination, "pods" | "events" | "now">,
+    { remedies, log: readLog, scope, hostOf, shutdownOf }: PodContext,
 ): Promise<Diagnosis[]> {
-    const { pods, events, now } = cluster;
-    const remedies = remediesFor(cluster.inventory);
     const eventsByUid = Map.groupBy(events, ({ involvedObject }) => involvedObject.uid ?? "");
     const ofClaims = events.filter(({ involvedObject }) => involvedObject.kind === "PersistentVolumeClaim");
     const claimEventsByNamespace = Map.groupBy(ofClaims, ({ involvedObject }) => involvedObject.namespace ?? "");
     const unhealthy = pods.flatMap((pod) => {
         const subject = subjectOf("pod", pod);
         if (scope?.includes(subject) === false) return [];
-        const shutdown = nodeShutdownCause(pod, cluster);
+        const shutdown = shutdownOf?.(pod);
         const claimEvents = claimEventsByNamespace.get(pod.metadata?.namespace ?? "") ?? [];
         const cause: PodCause | undefined =
             shutdown ??
@@ -157,7 +165,7 @@ async function podDiagnoses(
         if (!cause || (!scope && isIgnored(pod, cause))) return [];
         // Group them by node, because one out-of-service taint releases all of a node's pods.
         if (shutdown) return [{ pod, subject, cause, group: pod.spec?.nodeName }];
-        const host = hostOf(pod.spec?.nodeName);
+        const host = hostOf?.(pod.spec?.nodeName);
         // These causes are independent of the node, so they are reported even if the node has a fault.
         if (host === undefined || ["finalizer", "start-error", "out-of-memory"].includes(cause.rule))
             return [{ pod, subject, cause, group: pod.metadata?.ownerReferences?.[0]?.uid }];
@@ -168,7 +176,7 @@ async function podDiagnoses(
     const diagnoses = [...groups.values()].map(async ([first, ...others], index) => {
         if (first === undefined) return [];
         const { container, ...cause } = first.cause;
-        const log = container !== undefined && index < LOG_LIMIT ? await probes.log(first.pod, container) : [];
+        const log = readLog && container !== undefined && index < LOG_LIMIT ? await readLog(first.pod, container) : [];
         const affects = others.map(({ subject }) => subject);
         return [{ subject: first.subject, ...cause, ...(log.length > 0 && { log }), affects }];
     });
@@ -176,7 +184,10 @@ async function podDiagnoses(
 }
 
 /** A quota, Pod Security or a webhook refuses a pod before it exists, so only its controller has an event. */
-function uncreatedPods({ inventory, events, workloads }: Examination): Diagnosis[] {
+export function uncreatedPods(
+    { events, workloads }: Pick<Examination, "events" | "workloads">,
+    remedies: Remedies,
+): Diagnosis[] {
     return workloads.flatMap((workload) => {
         const { kind, metadata, wanted, created } = workload;
         if (created >= wanted) return [];
@@ -185,7 +196,7 @@ function uncreatedPods({ inventory, events, workloads }: Examination): Diagnosis
         if (event === undefined) return [];
         return {
             subject: `${kind} ${metadata.namespace}/${metadata.name}`,
-            ...refusalCause(workload, event.message ?? "", remediesFor(inventory)),
+            ...refusalCause(workload, event.message ?? "", remedies),
             affects: [],
         };
     });

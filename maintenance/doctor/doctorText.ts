@@ -30,7 +30,8 @@ export function warningsText(warnings: readonly Diagnosis[], paint: Paint): stri
     return warnings.length === 0 ? "" : `\nWarnings:\n\n${numbered(warnings, paint).join("\n\n")}\n`;
 }
 
-function numbered(findings: readonly Diagnosis[], paint: Paint): string[] {
+/** One block of lines for each finding. */
+export function numbered(findings: readonly Diagnosis[], paint: Paint): string[] {
     const quoted = (text: string) => cutTo(printable(text.replace(/\s+/g, " ")), MAX_COLUMNS);
     const field = (name: string, lines: readonly string[]) =>
         lines.map((line, index) => `   ${paint.faint((index === 0 ? `${name}:` : "").padEnd(9))} ${quoted(line)}`);

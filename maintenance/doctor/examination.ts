@@ -66,7 +66,7 @@ export interface Examination extends ApiObjects {
 /** Further queries, for what a rule suspects. Neither throws. */
 export interface Probes {
     /** The end of a container's log; of its previous instance if that can be read. */
-    log(pod: V1Pod, container: string): Promise<readonly string[]>;
+    readonly log: (pod: V1Pod, container: string) => Promise<readonly string[]>;
     /** Whether a pod refuses a TCP connection from its own node. */
     refuses(node: string, address: string, port: number): Promise<boolean>;
 }
@@ -99,26 +99,32 @@ interface Controller {
 }
 
 async function readObjects(api: ApiCaller): Promise<ApiObjects> {
-    const [nodes, pods, services, networkPolicies, events, ...controllers] = await Promise.all([
+    const [nodes, pods, services, networkPolicies, events, workloads] = await Promise.all([
         listPages<V1Node>(api, { path: "/api/v1/nodes" }),
         listPages<V1Pod>(api, { path: "/api/v1/pods" }),
         listPages<V1Service>(api, { path: "/api/v1/services" }),
         listPages<V1NetworkPolicy>(api, { path: "/apis/networking.k8s.io/v1/networkpolicies" }),
         warningEvents(freshReads(api)),
-        ...["replicaset", "statefulset", "daemonset"].map((kind) => readWorkloads(api, kind)),
+        readWorkloads(api),
     ]);
-    return { nodes, pods, services, workloads: controllers.flat(), networkPolicies, events };
+    return { nodes, pods, services, workloads, networkPolicies, events };
 }
 
-async function readWorkloads(api: ApiCaller, kind: string): Promise<PodController[]> {
-    const all = await listPages<Controller>(api, { path: `/apis/apps/v1/${kind}s` });
-    return all.map(({ metadata: { namespace, name, uid }, spec, status }) => ({
-        kind,
-        metadata: { namespace, name, uid },
-        podLabels: spec.template?.metadata?.labels ?? {},
-        wanted: spec.replicas ?? status.desiredNumberScheduled ?? 0,
-        created: status.replicas ?? status.currentNumberScheduled ?? 0,
-    }));
+/** The ReplicaSets, StatefulSets and DaemonSets of the cluster, or of one namespace. */
+export async function readWorkloads(api: ApiCaller, within?: string): Promise<PodController[]> {
+    const lists = ["replicaset", "statefulset", "daemonset"].map(async (kind) => {
+        const path = `/apis/apps/v1/${within === undefined ? "" : `namespaces/${within}/`}${kind}s`;
+        return (await listPages<Controller>(api, { path })).map(
+            ({ metadata: { namespace, name, uid }, spec, status }) => ({
+                kind,
+                metadata: { namespace, name, uid },
+                podLabels: spec.template?.metadata?.labels ?? {},
+                wanted: spec.replicas ?? status.desiredNumberScheduled ?? 0,
+                created: status.replicas ?? status.currentNumberScheduled ?? 0,
+            }),
+        );
+    });
+    return (await Promise.all(lists)).flat();
 }
 
 async function examineHost(inventory: ClusterInventory, remote: Remote, host: InventoryHost): Promise<HostState> {
@@ -150,22 +156,27 @@ function parseLines(output: string): HostState["lines"] {
     return Object.fromEntries(grouped.map(([key, own]) => [key, own.map(({ value }) => value)]));
 }
 
+/** See {@link Probes.log}. */
+export async function readLog(api: ApiCaller, { metadata }: V1Pod, container: string): Promise<string[]> {
+    const path = `/api/v1/namespaces/${metadata?.namespace}/pods/${metadata?.name}/log`;
+    const read = async (previous: string) => {
+        const query = { container, previous, tailLines: "10", limitBytes: "20000" };
+        const text = (await readBody(api, { path, query, accept: "*/*" })).toString();
+        // kubelet reports a log that it has deleted as that log's text.
+        if (text.startsWith("unable to retrieve container logs")) throw new Error(text);
+        return text.split("\n").filter((line) => line.trim() !== "");
+    };
+    return read("true")
+        .catch(() => read("false"))
+        .catch(() => []);
+}
+
 /** Over the API and SSH, a few at a time. */
 export function openProbes(inventory: ClusterInventory, remote: Remote, api: ApiCaller): Probes {
     const { hosts } = inService(inventory);
     const limit = pLimit(PARALLEL);
     return {
-        async log({ metadata }, container) {
-            const path = `/api/v1/namespaces/${metadata?.namespace}/pods/${metadata?.name}/log`;
-            const read = async (previous: string) => {
-                const query = { container, previous, tailLines: "10", limitBytes: "20000" };
-                const text = (await readBody(api, { path, query, accept: "*/*" })).toString();
-                // kubelet reports a log that it has deleted as that log's text.
-                if (text.startsWith("unable to retrieve container logs")) throw new Error(text);
-                return text.split("\n").filter((line) => line.trim() !== "");
-            };
-            return limit(() => read("true").catch(() => read("false"))).catch(() => []);
-        },
+        log: (pod, container) => limit(() => readLog(api, pod, container)),
         async refuses(node, address, port) {
             const host = hosts.find(({ name }) => name === node);
             if (host === undefined) return false;

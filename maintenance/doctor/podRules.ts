@@ -145,6 +145,14 @@ const waiting: Rule = (podCase) => {
                 next: `check the image's name, and ${remedies.registrySettings}; run ${describe(pod)}`,
             };
         }
+        if (/^CreateContainer/.test(reason) && /has runAsNonRoot|breaks non-root policy/.test(message)) {
+            return {
+                rule: "runs-as-root",
+                cause: "it must not run as root, and has no other numeric user",
+                evidence,
+                next: "set securityContext.runAsUser (in quorate's components, security.user) to a UID that the image can run as, other than 0",
+            };
+        }
         if (/^CreateContainer/.test(reason)) {
             const next = `create what is missing, or correct the pod; run ${describe(pod)}`;
             return { rule: "container-config", cause: `its container cannot be created: ${message}`, evidence, next };

@@ -53,6 +53,8 @@ export interface WorkloadFacts extends DrainFacts {
     readonly disposable: readonly string[] | undefined;
     /** The input of the workload rules. */
     readonly objects: readonly object[];
+    /** Also those that a drain does not evict. */
+    readonly allPods: readonly Resources["v1/pods"][];
 }
 
 /** Whether the credentials may list the pods of all namespaces. @throws if the API is unreachable, or rejects the credentials */
@@ -104,6 +106,7 @@ export async function gatherWorkloadFacts(api: ApiCaller, scope: WorkloadScope):
     ]);
     return {
         ...{ namespace, nodes, pods, obstacles, budgets, blocked, risks, singles, serving, objects, replacements },
+        allPods,
         baseline: baselineOf([]),
         failures: partial.failures,
         manager: await managerOf(api, allNodes),

@@ -2,6 +2,7 @@ import type { Resources } from "../ports/clusterReads";
 import { NO_PERMISSION } from "../adapters/kubernetes/client/partialReads";
 import { liveFactsOf } from "../drain/checks/liveFacts";
 import { ownerKey } from "../drain/objects/podOwners";
+import type { FailingPods } from "./failingPods";
 import { RULE_INPUTS, type WorkloadFacts } from "./workloadFacts";
 import { type Exemptions, type NotChecked, type WorkloadVerdict, workloadVerdict } from "./workloadVerdict";
 
@@ -14,6 +15,8 @@ export interface WorkloadReport extends WorkloadVerdict {
     /** Missing if they cannot be listed. */
     readonly nodes?: number | undefined;
     readonly workloads?: number | undefined;
+    /** Why pods fail now. */
+    readonly findings: FailingPods["findings"];
     readonly next: string;
 }
 
@@ -51,11 +54,11 @@ const REPLICAS = "the number of replicas that a workload should have";
 
 const ALWAYS: readonly NotChecked[] = [
     { what: "webhooks and policies that reject evictions or new pods", why: "needs a server-side dry run" },
-    { what: "hosts, etcd, load balancers, and pods that are failing now", why: "needs SSH" },
+    { what: "hosts, etcd and load balancers", why: "needs SSH" },
 ];
 
 /** Pure. */
-export function workloadReport(facts: WorkloadFacts, request: WorkloadRequest): WorkloadReport {
+export function workloadReport(facts: WorkloadFacts, failing: FailingPods, request: WorkloadRequest): WorkloadReport {
     const { namespace, failures, pods, nodes } = facts;
     const workloads = new Set(pods.map((pod) => (pod.owner === "" ? pod.uid : ownerKey(pod))));
     const hasPods = !failures.has("v1/pods");
@@ -68,7 +71,8 @@ export function workloadReport(facts: WorkloadFacts, request: WorkloadRequest): 
         workloads: hasPods ? workloads.size : undefined,
         ...verdict,
         complete: verdict.complete && !request.isConfined,
-        notChecked: [...otherNamespaces(facts, request), ...verdict.notChecked, ...ALWAYS],
+        notChecked: [...otherNamespaces(facts, request), ...verdict.notChecked, ...failing.notChecked, ...ALWAYS],
+        findings: failing.findings,
         next: nextStep(facts),
     };
 }

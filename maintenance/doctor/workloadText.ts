@@ -4,14 +4,17 @@ import { verbatim } from "../base/verbatim";
 import { ownerLabel } from "../drain/objects/podOwners";
 import { plural } from "../report/availability/words";
 import type { Paint } from "../report/paint";
+import { doctorText, numbered } from "./doctorText";
+import type { FailingPods } from "./failingPods";
 import type { ManifestReport } from "./manifestReport";
 import type { WorkloadReport } from "./workloadReport";
-import type { NotChecked, WorkloadVerdict } from "./workloadVerdict";
+import { isGated, type NotChecked, type WorkloadVerdict } from "./workloadVerdict";
 import { entriesFor } from "../drain/checks/losses";
 
 /** How many workloads are named for one risk or one skipped check, unless all are wanted. */
 const EXAMPLES = 3;
 const ONLY_ADVICE = "There is only advice.";
+const NAME_THE_DRAINER = 'if quorate drains this cluster, write { "drains": { "by": "quorate" } } in --policy-config';
 
 /** How a report is printed. */
 export interface TextStyle {
@@ -24,53 +27,73 @@ export interface TextStyle {
 export interface ReportParts extends Pick<WorkloadVerdict, "exempted" | "notChecked" | "scratch"> {
     /** These are always listed in full. */
     readonly main: readonly WorkloadFinding[];
+    /** Lines that follow them. */
+    readonly failing?: readonly string[];
     readonly advice: readonly WorkloadFinding[];
 }
 
 /** The report on a cluster, without a final newline. */
 export function workloadText(report: WorkloadReport, style: TextStyle): string {
-    const { context, namespace, nodes, workloads, next } = report;
+    const { context, namespace, nodes, workloads, findings, next } = report;
     const name = `Context ${context}${namespace === undefined ? "" : `, namespace ${namespace}`}`;
     const size = `${nodes === undefined ? "" : `${plural(nodes, "node")}, `}${plural(workloads ?? 0, "workload")}`;
     const clean = workloads === 0 ? "There is no pod to evict." : "No risk found for a drain.";
-    const title = workloads === undefined ? "no workload was checked." : `${size}. ${summary(report, clean)}`;
-    return [...verdictLines(`${name}: ${title}`, report, style), `${style.paint.title("Next:")} ${oneLine(next)}`].join(
-        "\n",
-    );
+    const isFailing = findings.length > 0;
+    const verdict = isFailing && !isGated(report) ? "Some pods are failing." : summary(report, clean);
+    const title = workloads === undefined ? "no workload was checked." : `${size}. ${verdict}`;
+    const failing = isFailing ? [style.paint.title("Failing now:"), ...numbered(findings, style.paint)] : [];
+    const lines = verdictLines(`${name}: ${title}`, report, style, failing);
+    return [...lines, `${style.paint.title("Next:")} ${oneLine(next)}`].join("\n");
+}
+
+/** The report on one pod, without a final newline. */
+export function podText({ findings, notChecked }: FailingPods, paint: Paint): string {
+    const lists = { main: [], advice: [], exempted: [], scratch: [], notChecked };
+    return [doctorText(findings, paint), ...reportLines(lists, { paint, all: true })].join("\n");
 }
 
 /** The report on manifests, without a final newline. */
 export function manifestText(report: ManifestReport, style: TextStyle): string {
-    const { files, objects, workloads, risks } = report;
+    const { files, objects, workloads, impact, risks, drainedBy } = report;
     const name = files.map((file) => (file === "-" ? "Standard input" : file)).join(", ");
     const clean = workloads === 0 ? "There is no workload to check." : "No finding in the manifests.";
     const size = `${plural(objects, "object")}, ${plural(workloads, "workload")}`;
     const title = `${name}: ${size}. ${summary(report, risks.length > 0 ? ONLY_ADVICE : clean)}`;
-    return verdictLines(title, report, style).join("\n");
+    const isHandled = drainedBy === "kubectl" && [...impact, ...risks].some(({ gating, handled }) => gating && handled);
+    const next = isHandled ? [`${style.paint.title("Next:")} ${NAME_THE_DRAINER}`] : [];
+    return [...verdictLines(title, report, style), ...next].join("\n");
 }
 
 /** @param clean the sentence for a complete check without any finding or exemption */
-function summary({ impact, risks, exempted, complete, notChecked }: WorkloadVerdict, clean: string): string {
-    if ([...impact, ...risks].some(({ gating }) => gating)) return "If kubectl drains one node at a time:";
+function summary(verdict: WorkloadVerdict, clean: string): string {
+    const { impact, exempted, complete, notChecked, drainedBy } = verdict;
+    if (isGated(verdict))
+        return drainedBy === "quorate" ? "If quorate drains the nodes:" : "If kubectl drains one node at a time:";
     if (!complete || notChecked.some(({ objects }) => objects)) return "No finding, but the checks are incomplete.";
     if (impact.length > 0) return ONLY_ADVICE;
     return exempted.length > 0 ? "No finding without an exemption." : clean;
 }
 
-function verdictLines(title: string, verdict: WorkloadVerdict, style: TextStyle): string[] {
+function verdictLines(
+    title: string,
+    verdict: WorkloadVerdict,
+    style: TextStyle,
+    failing: readonly string[] = [],
+): string[] {
     const found = [...verdict.impact, ...verdict.risks];
     const [main, advice] = [found.filter(({ gating }) => gating), found.filter(({ gating }) => !gating)];
-    return [style.paint.title(oneLine(title)), ...reportLines({ ...verdict, main, advice }, style)];
+    return [style.paint.title(oneLine(title)), ...reportLines({ ...verdict, main, failing, advice }, style)];
 }
 
 /** The lines below a report's title. */
 export function reportLines(parts: ReportParts, { paint, all }: TextStyle): string[] {
-    const { main, advice, exempted, notChecked, scratch } = parts;
+    const { main, failing = [], advice, exempted, notChecked, scratch } = parts;
     const limit = all ? Infinity : EXAMPLES;
     const part = (heading: string, lines: readonly string[]) =>
         lines.length > 0 ? [paint.title(heading), ...lines] : [];
     return [
         ...findingLines(main, paint),
+        ...failing,
         ...part("Advice, which does not change the exit code:", findingLines(advice, paint, limit)),
         ...(all ? part("Exempted:", findingLines(exempted, paint)) : []),
         ...(!all && exempted.length > 0

@@ -6,7 +6,8 @@ import {
     type WorkloadFinding,
     type WorkloadOptions,
 } from "../../policies/checkWorkloads";
-import type { RuleConfiguration } from "../../policies/rules/configuration";
+import { drainerOf, entryOf, type RuleConfiguration } from "../../policies/rules/configuration";
+import type { Drainer } from "../../policies/rules/gate";
 import { entriesFor } from "../drain/checks/losses";
 
 /** A finding of the workload rules, as `-o json` prints it. */
@@ -27,6 +28,8 @@ export interface NotChecked {
 export interface WorkloadVerdict {
     /** Whether everything that the rules need could be read. */
     readonly complete: boolean;
+    /** Who drains the nodes, by the policy configuration. */
+    readonly drainedBy: Drainer;
     /** Findings with a known effect on a drain. */
     readonly impact: readonly DoctorFinding[];
     /** Findings because of which no drain is known to fail. */
@@ -58,6 +61,7 @@ export function workloadVerdict(objects: readonly object[], options: WorkloadOpt
     const skipped = [...unknown.map((finding) => ({ ...finding, why: finding.detail })), ...notChecked];
     return {
         complete: unknown.length === 0,
+        drainedBy: drainerOf(options.configuration),
         impact: reported.filter(({ effect }) => effect !== "risk"),
         risks: reported.filter(({ effect }) => effect === "risk"),
         exempted: [...exempted, ...findings.filter(isGivenUp)],
@@ -71,23 +75,24 @@ export function workloadVerdict(objects: readonly object[], options: WorkloadOpt
 }
 
 /** Whether a pipeline may continue. */
-export function passes({ complete, impact, risks }: WorkloadVerdict): boolean {
-    return complete && ![...impact, ...risks].some(({ gating }) => gating);
+export function passes(verdict: WorkloadVerdict): boolean {
+    return verdict.complete && !isGated(verdict);
+}
+
+/** Whether a finding makes the exit code 4. */
+export function isGated({ impact, risks }: WorkloadVerdict): boolean {
+    return [...impact, ...risks].some(({ gating }) => gating);
 }
 
 /**
- * A level that the operator has set decides. Otherwise a finding gates if users would notice the drain. Manifests
- * cannot show whether a risk is real, so there every mandatory rule gates too, as in the policy pack.
+ * For manifests, the level decides, as in the policy pack. A cluster shows whether a risk is real, so there a finding
+ * gates if users would notice the drain, unless the operator has set a level.
  */
-function isGating(
-    { rule, effect, level, isGuess }: WorkloadFinding,
-    { configuration = {}, live }: WorkloadOptions,
-): boolean {
-    const isSet = [configuration[rule], configuration["all"]].some(
-        (entry) => typeof entry === "string" || entry?.enforcementLevel !== undefined,
-    );
-    const isNoticed = effect !== "risk" && effect !== "degraded" && !isGuess;
-    return isSet ? level === "mandatory" : isNoticed || (live === undefined && level === "mandatory");
+function isGating(finding: WorkloadFinding, { configuration, live }: WorkloadOptions): boolean {
+    const { rule, effect, level, isGuess, handled } = finding;
+    if (live === undefined || entryOf(rule, configuration).enforcementLevel) return level === "mandatory";
+    const isPrevented = handled !== undefined && drainerOf(configuration) === "quorate";
+    return effect !== "risk" && effect !== "degraded" && !isGuess && !isPrevented;
 }
 
 function distinct(objects: readonly ObjectName[]): ObjectName[] {

@@ -1,7 +1,15 @@
-import type { PolicyConfigSchema, ResourceValidationPolicy, StackValidationPolicy } from "@pulumi/policy";
+import type {
+    PolicyConfigSchema,
+    ReportViolation,
+    ResourceValidationPolicy,
+    StackValidationPolicy,
+} from "@pulumi/policy";
+import type { Finding } from "../rules/finding";
+import { ADVICE, DRAINERS, DRAINS, type Drainer, isMereAdvice } from "../rules/gate";
 import {
     type Change,
     type Check,
+    type Evaluation,
     type ResourceRule,
     type Rule,
     type Settings,
@@ -16,13 +24,20 @@ import { PreviewResources } from "./previewResources";
 interface Shared {
     readonly resources: PreviewResources;
     readonly skips: SkippedRule[];
+    readonly advice: Pick<Finding, "resource" | "message">[];
+    drainer?: Drainer | undefined;
 }
 
-/** Adapts the rules to the policy SDK, and adds the policy that reports what they could not check. */
+/** The pack sees no cluster file, and no other stack. */
+const CONSENT = " (the pack does not read `disposable`, so also exempt the object from this rule)";
+
+/** Adapts the rules to the policy SDK, with policies for what they share. The SDK runs policies in their order. */
 export function policiesOf(rules: readonly Rule[]): (ResourceValidationPolicy | StackValidationPolicy)[] {
-    const shared: Shared = { resources: new PreviewResources(), skips: [] };
+    const shared: Shared = { resources: new PreviewResources(), skips: [], advice: [] };
     return [
+        drainsPolicy(shared),
         ...rules.map((rule) => (rule.scope === "resource" ? resourcePolicy(rule, shared) : stackPolicy(rule, shared))),
+        advicePolicy(shared),
         notCheckedPolicy(shared.skips),
     ];
 }
@@ -41,16 +56,51 @@ export function configuredOnly({ name, settings }: Check): StackValidationPolicy
     };
 }
 
-function resourcePolicy(rule: ResourceRule, { resources, skips }: Shared): ResourceValidationPolicy {
-    const { remedy } = rule;
+/** Pulumi gives a policy only its own settings, so this one passes its setting on. */
+function drainsPolicy(shared: Shared): ResourceValidationPolicy {
+    return {
+        name: DRAINS,
+        description: "Says who drains the cluster's nodes. With quorate, what a run handles is only advice.",
+        enforcementLevel: "advisory",
+        configSchema: { properties: { by: { type: "string", enum: [...DRAINERS], default: DRAINERS[0] } } },
+        validateResource(args) {
+            shared.drainer = args.getConfig<{ by?: Drainer }>().by;
+        },
+    };
+}
+
+function advicePolicy({ advice }: Shared): StackValidationPolicy {
+    return {
+        name: ADVICE,
+        description: "Findings of mandatory rules that would hurt nobody in this cluster.",
+        enforcementLevel: "advisory",
+        severity: "low",
+        validateStack(_, report) {
+            for (const { resource, message } of advice.splice(0)) report(message, resource.urn);
+        },
+    };
+}
+
+/** Reports a rule's findings, and keeps mere advice and skipped checks for their own policies. */
+function record(rule: Rule, { findings, skipped }: Evaluation, shared: Shared, report: ReportViolation): void {
+    for (const finding of findings) {
+        const { resource, message, handled } = finding;
+        if (isMereAdvice(rule, finding, shared.drainer)) {
+            const why = handled === undefined ? "" : `. Handled by quorate: ${handled}`;
+            shared.advice.push({ resource, message: `${message}${why} (${rule.name})` });
+        } else report(message + (rule.consequence?.effect.startsWith("loses-") ? CONSENT : ""), resource.urn);
+    }
+    for (const skip of skipped) shared.skips.push({ ...skip, rule: rule.name });
+}
+
+function resourcePolicy(rule: ResourceRule, shared: Shared): ResourceValidationPolicy {
+    const [{ remedy }, { resources }] = [rule, shared];
     return {
         ...description(rule),
         async validateResource(args, report) {
             resources.remember(args);
             if (!rule.concerns(args)) return;
-            const { findings, skipped } = evaluate(rule, [await resources.read(args)], args.getConfig());
-            for (const { message } of findings) report(message);
-            for (const skip of skipped) skips.push({ ...skip, rule: rule.name });
+            record(rule, evaluate(rule, [await resources.read(args)], args.getConfig()), shared, report);
         },
         ...(remedy && {
             async remediateResource(args) {
@@ -63,7 +113,7 @@ function resourcePolicy(rule: ResourceRule, { resources, skips }: Shared): Resou
     };
 }
 
-function stackPolicy(rule: StackRule, { resources, skips }: Shared): StackValidationPolicy {
+function stackPolicy(rule: StackRule, shared: Shared): StackValidationPolicy {
     return {
         ...description(rule),
         async validateStack(args, report) {
@@ -71,10 +121,8 @@ function stackPolicy(rule: StackRule, { resources, skips }: Shared): StackValida
             const sorted = args.resources
                 .filter((resource) => rule.concerns(resource))
                 .toSorted((one, other) => (one.urn < other.urn ? -1 : 1));
-            const all = await Promise.all(sorted.map((resource) => resources.read(resource)));
-            const { findings, skipped } = evaluate(rule, all, args.getConfig());
-            for (const { resource, message } of findings) report(message, resource.urn);
-            for (const skip of skipped) skips.push({ ...skip, rule: rule.name });
+            const all = await Promise.all(sorted.map((resource) => shared.resources.read(resource)));
+            record(rule, evaluate(rule, all, args.getConfig()), shared, report);
         },
     };
 }

@@ -1,7 +1,9 @@
+import type { LivePod } from "./live";
 import { localVolumes, mountsOf } from "./localState";
 import { kindOf } from "./resource";
-import { UNKNOWN, type Value, at, fields, isAbsent, items, text } from "./value";
-import { type PodSource, allContainersOf } from "./workloads";
+import { selectsLabels } from "./selectors";
+import { UNKNOWN, type Value, at, fields, isAbsent, items, possibleItems, text } from "./value";
+import { HOST_NAME, type PodSource, allContainersOf, isPinned } from "./workloads";
 
 type Obstacle = readonly [why: string, applies: (spec: Value, podSpec: Value) => boolean];
 
@@ -63,15 +65,40 @@ export function writableSharedVolumes(podSpec: Value): string[] {
         .filter((name) => mountsOf(allContainersOf(podSpec), name).some(({ isWritable }) => isWritable));
 }
 
-/** Whether a second pod would be an instance of its own, or could corrupt the data of the first. */
-export function keepsState(workload: PodSource): boolean {
+/**
+ * Whether a run starts the replacement of this workload's only pod first. A manifest must show that nothing prevents it.
+ * @param isWanted it has clients, or a PDB
+ */
+export function startsReplacementFirst({ resource, podSpec, labels }: PodSource, isWanted: boolean): boolean {
+    if (resource.live !== undefined) return resource.live.pods.some(({ surgeObstacle }) => surgeObstacle === "");
+    const apart = at(podSpec, "affinity", "podAntiAffinity", "requiredDuringSchedulingIgnoredDuringExecution");
+    const excludesItsZone = (term: Value): boolean =>
+        at(term, "topologyKey") !== HOST_NAME && selectsLabels(at(term, "labelSelector"), labels) !== "no";
+    return (
+        isWanted &&
+        kindOf(resource) === "Deployment" &&
+        specSurgeObstacle(at(resource.properties, "spec")) === undefined &&
+        !isPinned(podSpec) &&
+        !possibleItems(apart).some(excludesItsZone) &&
+        possibleItems(at(podSpec, "volumes")).every((volume) => isAbsent(at(volume, "persistentVolumeClaim"))) &&
+        writableSharedVolumes(podSpec).length === 0
+    );
+}
+
+/**
+ * `kept` if a second pod would be an instance of its own, or could corrupt the data of the first; `possible` if that
+ * depends on an emptyDir whose files nobody has seen.
+ */
+export function stateOf(workload: PodSource): "kept" | "possible" | undefined {
     const { resource } = workload;
-    if (!["Deployment", "ReplicaSet", "ReplicationController"].includes(kindOf(resource))) return true;
+    if (!["Deployment", "ReplicaSet", "ReplicationController"].includes(kindOf(resource))) return "kept";
     const pods = resource.live?.pods ?? [];
-    if (pods.some((pod) => pod.hasClaims)) return true;
-    const volumes = pods.length > 0 ? pods.flatMap((pod) => pod.volumes) : localVolumes(workload);
-    const hasData = volumes.some(({ scratch }) => scratch === undefined);
-    return hasData || hasClaims(workload) || usesRecreate(at(resource.properties, "spec"));
+    if (pods.some((pod) => pod.hasClaims) || hasClaims(workload) || usesRecreate(at(resource.properties, "spec")))
+        return "kept";
+    const volumes: LivePod["volumes"] = pods.length > 0 ? pods.flatMap((pod) => pod.volumes) : localVolumes(workload);
+    const withData = volumes.filter(({ scratch }) => scratch === undefined);
+    if (withData.some(({ kind, isSeen }) => kind !== "emptyDir" || isSeen)) return "kept";
+    return withData.length > 0 ? "possible" : undefined;
 }
 
 function toleratesCordon(toleration: Value): boolean {

@@ -2,9 +2,10 @@ import { isServingPort } from "../../model/containers";
 import { type Counted, countedOf, mayScale } from "./replicas";
 import { type GraphResource, type Typed, kindOf, sharedByRules, unknownIn } from "./resource";
 import { isService, selectionsOf } from "./selectors";
-import { UNKNOWN, type Value, at, hasUnknown, isAbsent, items, text } from "./value";
+import { UNKNOWN, type Value, at, count, hasUnknown, isAbsent, items, text } from "./value";
 import {
     type Container,
+    type PodSource,
     containersOf,
     hasUnknownContainers,
     namespaceOf,
@@ -77,6 +78,29 @@ export function containersWithPorts(podSpec: Value): readonly Container[] {
     );
 }
 
+/** Whether a Service is for more than scrapers. A headless one needs no port. */
+export function isForClients(service: GraphResource): boolean {
+    const ports = items(at(service.properties, "spec", "ports"));
+    return !isForScrapers(service) && (ports.length === 0 || ports.some((port) => bringsRequests(service, port)));
+}
+
+/** Whether its pods listen on a port of their node. */
+export function hasHostPort({ podSpec }: PodSource): boolean {
+    const key = at(podSpec, "hostNetwork") === true ? "containerPort" : "hostPort";
+    return containersOf(podSpec).some(({ value }) => items(at(value, "ports")).some((port) => count(at(port, key))));
+}
+
+function isForScrapers({ properties }: GraphResource): boolean {
+    return FOR_SCRAPERS.test(text(at(properties, "metadata", "name")) ?? "");
+}
+
+/** A headless port for logs serves the files of one pod, as that of Airflow's workers does. */
+function bringsRequests({ properties }: GraphResource, port: Value): boolean {
+    const names = [text(at(port, "name")), text(at(port, "targetPort"))];
+    const isForLogs = at(properties, "spec", "clusterIP") === "None" && /(?:^|-)logs?$/.test(names[0] ?? "");
+    return !isForLogs && names.every(isServingPort);
+}
+
 /** A cluster lists all its Services, while a program or a file may leave them to another one. */
 function isRunning({ resource }: Counted): boolean {
     return resource.live !== undefined || resource.podLabels !== undefined;
@@ -95,12 +119,12 @@ function inletsOf(service: GraphResource, workload: Counted): readonly (Inlet | 
     const isHeadless = at(spec, "clusterIP") === "None";
     // A headless Service for one stateless pod, or for one pod on each node, lists the targets of a scraper.
     const isScraped = isHeadless && workload.most === 1 && kindOf(workload.resource) !== "StatefulSet";
-    if (isScraped || FOR_SCRAPERS.test(text(at(service.properties, "metadata", "name")) ?? "")) return [];
+    if (isScraped || isForScrapers(service)) return [];
     const [ports, publishes] = [at(spec, "ports"), at(spec, "publishNotReadyAddresses")];
     if (ports === UNKNOWN || publishes === UNKNOWN) return [service];
     return items(ports).flatMap((port): readonly (Inlet | GraphResource)[] => {
         const [name, target] = [at(port, "name"), at(port, "targetPort") ?? at(port, "port")];
-        if (![name, target].every((each) => isServingPort(text(each)))) return [];
+        if (!bringsRequests(service, port)) return [];
         if (name === UNKNOWN || target === UNKNOWN) return [service];
         const containers = listenersOn(target, workload.podSpec);
         if (containers === undefined) return [workload.resource];

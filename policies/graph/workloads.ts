@@ -22,6 +22,9 @@ const TYPES_BY_KIND = new Map(Object.keys(TEMPLATES).map((type) => [kindOf({ typ
 /** The prefix of the type of a custom resource that is known only as the owner of running pods. */
 const OPERATED = "kubernetes:operated/v1:";
 
+/** The label, and the topology key, of a node. */
+export const HOST_NAME = "kubernetes.io/hostname";
+
 /** The pods that a resource creates. */
 export interface PodSource {
     readonly resource: GraphResource;
@@ -129,6 +132,11 @@ export function containerFields(resource: GraphResource, ...keys: readonly strin
         const containers = at(podSpec, list);
         return containers === UNKNOWN ? UNKNOWN : items(containers).map((each) => keys.map((key) => at(each, key)));
     });
+}
+
+/** Whether a pod names the one node on which it can run. */
+export function isPinned(podSpec: Value): boolean {
+    return !isAbsent(at(podSpec, "nodeName") ?? at(podSpec, "nodeSelector", HOST_NAME));
 }
 
 /** The termination grace period in seconds, 30 by default; undefined while unknown. */

@@ -1,11 +1,13 @@
 import { allowanceOf, allowsNoEviction, evictable } from "../graph/budgets";
-import { type Selected, countedOf, mayScale, replicaTotals } from "../graph/replicas";
+import { type Counted, type Selected, countedOf, mayScale, replicaTotals } from "../graph/replicas";
 import { type GraphResource, controllerOf, nameOf, unknownIn } from "../graph/resource";
+import { startsReplacementFirst } from "../graph/rollouts";
 import { isBudget, selectionsOf, selectsNothing } from "../graph/selectors";
 import { UNKNOWN, at, hasUnknown, isAbsent, isRecord } from "../graph/value";
 import { isOperated, namespaceOf, replacesPods } from "../graph/workloads";
 import { type Finding, UNKNOWN_VALUES, replicasText, skipIf, violation } from "./finding";
 import { stackRule } from "./rule";
+import { MOVES_FIRST } from "./tooFewReplicas";
 
 /** A finding names this many workloads at most. */
 const NAMED = 3;
@@ -64,6 +66,8 @@ interface Summary {
     readonly names: string;
     readonly resources: readonly GraphResource[];
     readonly isOperated: boolean;
+    /** The only workload, if it may have one pod, and a run starts the replacement of that pod first. */
+    readonly surging: Counted | undefined;
     /** The pods whose eviction is refused now; undefined without a cluster. */
     readonly refused: Finding["pods"];
 }
@@ -83,24 +87,29 @@ function summaryOf(selected: Selected, copies: number, isLive: boolean): Summary
     );
     const resources = selected.workloads.map(({ resource }) => resource);
     const more = resources.length > NAMED ? [`${resources.length - NAMED} more`] : [];
+    const [only, other] = selected.workloads;
     const live = resources.flatMap((each) => each.live ?? []);
     return {
         least: totals.length === 0 ? undefined : totals.reduce((one, other) => Math.min(one, other)),
         names: [...resources.slice(0, NAMED).map(nameOf), ...more].join(" and "),
         resources,
         isOperated: resources.some(isOperated),
+        surging: only?.least === 1 && !other && startsReplacementFirst(only, true) ? only : undefined,
         refused: isLive ? live.flatMap(({ pods }) => pods.filter(({ refusal }) => refusal)) : undefined,
     };
 }
 
 /** On a cluster, an autoscaler may keep more replicas than its minimum. */
-function blocked(budget: GraphResource, { least, resources, refused }: Summary, whose: string): Finding {
+function blocked(budget: GraphResource, { least, resources, surging, refused }: Summary, whose: string): Finding {
     const { field, value } = allowanceOf(budget);
     const fix = `write maxUnavailable: 1 instead${least === 1 ? ", which accepts an outage while the only pod moves" : ""}`;
     const cause = isAbsent(value) ? "has neither minAvailable nor maxUnavailable, which" : `${field} ${String(value)}`;
+    // The replacement makes the old pod a spare, unless the PDB wants a fixed number of several.
+    const hasSpare = value === 1 || (surging?.most === 1 && (value === 0 || typeof value === "string"));
     return violation(budget, `${cause} forbids every eviction${whose}`, fix, {
         consequence: refused?.length === 0 ? { effect: "risk", heading: "Can block a drain" } : undefined,
         explains: resources,
+        handled: surging && hasSpare ? MOVES_FIRST : undefined,
         pods: refused,
     });
 }

@@ -6,7 +6,7 @@ import { UNKNOWN, at } from "../graph/value";
 import { replacesPods } from "../graph/workloads";
 import { type Finding, UNKNOWN_VALUES, type Verdict, replicasText, skipIf, violation } from "./finding";
 import { stackRule } from "./rule";
-import { uncounted } from "./tooFewReplicas";
+import { MOVES_IN_TURN, uncounted } from "./tooFewReplicas";
 
 /** Advisory, because the PDB may be in another stack. */
 export const budgetPresent = stackRule({
@@ -70,9 +70,7 @@ function unprotected({ resource }: Counted, detail: string, fix: string): Findin
         fix,
         {
             consequence: isOnOneNode ? { effect: "down", heading: "Down while all its pods move at once" } : undefined,
-            handled: ready.some(({ bound }) => bound)
-                ? undefined
-                : "starts replacements first where it can, or evicts its pods one at a time",
+            handled: ready.some(({ bound }) => bound) ? undefined : MOVES_IN_TURN,
         },
     );
 }

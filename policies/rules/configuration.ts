@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { ADVICE, DRAINERS, DRAINS, type Drainer } from "./gate";
 import type { RuleOptions } from "./rule";
 import { LIVE_RULES, WORKLOAD_RULES } from "./workloadRules";
 
@@ -26,6 +27,20 @@ export const CLUSTER_RULE_NAMES: readonly string[] = [
     "node-patience",
 ];
 
+/** A rule's entry, with the level for `all` unless it has its own. */
+export function entryOf(name: string, configuration: RuleConfiguration = {}): RuleEntry {
+    const [all, own] = [configuration["all"], configuration[name]].map((entry) =>
+        typeof entry === "string" ? { enforcementLevel: entry } : entry,
+    );
+    return { ...all, ...own };
+}
+
+/** Who drains the nodes. Pulumi does not show the pack the settings of a disabled policy. */
+export function drainerOf(configuration: RuleConfiguration | undefined): Drainer {
+    const { enforcementLevel, by } = entryOf(DRAINS, configuration);
+    return by === "quorate" && enforcementLevel !== "disabled" ? by : "kubectl";
+}
+
 /** Validates the content of a policy configuration file. @throws an Error that names each wrong key */
 export function parseRuleConfiguration(json: unknown): RuleConfiguration {
     const level = z.enum(LEVELS);
@@ -42,7 +57,8 @@ export function parseRuleConfiguration(json: unknown): RuleConfiguration {
         return [name, entry({ exempt: exempt.optional(), ...Object.fromEntries(numbers) })];
     });
     const others = [...CLUSTER_RULE_NAMES, "not-checked"].map((name) => [name, z.unknown().optional()]);
-    const result = z.strictObject({ all: entry({}), ...Object.fromEntries([...rules, ...others]) }).safeParse(json);
+    const general = { all: entry({}), [ADVICE]: entry({}), [DRAINS]: entry({ by: z.enum(DRAINERS).optional() }) };
+    const result = z.strictObject({ ...general, ...Object.fromEntries([...rules, ...others]) }).safeParse(json);
     if (result.success) return result.data as RuleConfiguration;
     throw new Error(
         result.error.issues.map(({ path, message }) => [path.join("."), message].filter(Boolean).join(": ")).join("; "),

@@ -39,6 +39,8 @@ export interface Finding {
     readonly consequence?: Consequence | undefined;
     /** What a quorate run does about it by itself. */
     readonly handled?: string | undefined;
+    /** Nobody would notice it, so it fails no check. */
+    readonly isAdvice?: boolean;
     /** The running pods that it concerns; by default all of the resource. */
     readonly pods?: readonly Pick<LivePod, "name" | "node">[] | undefined;
     /** The name of the local volume that it concerns. */

@@ -22,11 +22,12 @@ export const ingressReplicas = stackRule({
     concerns: (resource) => replacesPods(resource) || mayScale(resource) || leadsToPods(resource),
     check: (resources, { minimum }) => {
         if (!resources.some((resource) => leadsToPods(resource) && !isService(resource))) return [];
-        return shortOfReplicas(resources, minimum).flatMap(({ workload, route, unknown }) => {
+        return shortOfReplicas(resources, minimum).flatMap(({ workload, route, hasClients, unknown }) => {
             const { resource, least } = workload;
             if (least === undefined) return skipIf(resource, uncounted(workload));
             if (route === undefined) return skipIf(resource, unknown);
-            return tooFew(workload, `${nameOf(route)} routes to it, and it may have ${replicasText(least)}`, minimum);
+            const detail = `${nameOf(route)} routes to it, and it may have ${replicasText(least)}`;
+            return tooFew(workload, detail, minimum, hasClients);
         });
     },
 });

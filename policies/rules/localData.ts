@@ -2,7 +2,7 @@ import type { LocalVolume } from "../graph/live";
 import { evictionAnnotations, lacksClaim, localVolumes } from "../graph/localState";
 import { type GraphResource, kindOf } from "../graph/resource";
 import { at, hasUnknown, isAbsent, possibleItems } from "../graph/value";
-import { containerFields, keepsPods, makesPods, workloadOf } from "../graph/workloads";
+import { containerFields, isPinned, keepsPods, makesPods, workloadOf } from "../graph/workloads";
 import { type Consequence, UNKNOWN_VALUES, skipIf, violation } from "./finding";
 import { resourceRule } from "./rule";
 
@@ -12,14 +12,14 @@ const UNSEEN_FIX = `a run looks at the files; ${FIX}`;
 const UNSEEN_STATE = "it has no PVC, so a run looks at the files of its containers";
 const SOURCES = ["emptyDir", "ephemeral", "hostPath"];
 
-/** Advisory, because only a host shows whether a volume has files. */
+/** Only a host shows whether a volume has files, so without one every volume that may have some is a finding. */
 export const localData = resourceRule({
     name: "local-data",
     wants: "A pod keeps no data in an emptyDir, an ephemeral volume or a hostPath.",
     why: "The replacement of an evicted pod starts without that data.",
     source: { title: "Kubernetes: volumes", url: "https://kubernetes.io/docs/concepts/storage/volumes/#emptydir" },
     advice: "Keep data that matters in a PersistentVolumeClaim.",
-    level: "advisory",
+    level: "mandatory",
     severity: "high",
     consequence: { effect: "loses-data", heading: "Loses local data" },
     concerns: makesPods,
@@ -65,9 +65,10 @@ export function volumesOf(resource: GraphResource): JudgedVolume[] {
     if (workload === undefined || !keepsPods(resource)) return [];
     const { podSpec } = workload;
     const claims = at(resource.properties, "spec", "volumeClaimTemplates");
-    const isPinned = !isAbsent(at(podSpec, "nodeName") ?? at(podSpec, "nodeSelector", "kubernetes.io/hostname"));
     return localVolumes({ ...workload, lacksClaim: lacksClaim(kindOf(resource), podSpec, claims) }).map((volume) =>
-        isPinned && volume.kind === "hostPath" ? { ...volume, scratch: "the pod returns to this node" } : volume,
+        isPinned(podSpec) && volume.kind === "hostPath"
+            ? { ...volume, scratch: "the pod returns to this node" }
+            : volume,
     );
 }
 

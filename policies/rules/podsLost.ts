@@ -18,7 +18,7 @@ export const podsLost = resourceRule({
         url: "https://kubernetes.io/docs/tasks/administer-cluster/safely-drain-node/",
     },
     advice: "Run the pod from a Deployment or a Job.",
-    level: "advisory",
+    level: "mandatory",
     severity: "medium",
     consequence: { effect: "loses-work", heading: "Loses running work" },
     concerns: makesPods,

@@ -75,7 +75,10 @@ function findingFor({ resource, podSpec }: Served, container: Container, seconds
         : ["listens but has no preStop", hook];
     const grace = gracePeriod(podSpec) ?? Infinity;
     const longer = grace > seconds ? "" : `, and terminationGracePeriodSeconds: ${seconds + APP_SHUTDOWN_SECONDS}`;
-    const blocker = resource.live?.pods.flatMap(({ pauseBlockers = [] }) => pauseBlockers)[0];
+    const isFragile = ({ value }: Container) => at(value, "livenessProbe", "failureThreshold") === 1;
+    const blocker =
+        resource.live?.pods.flatMap(({ pauseBlockers = [] }) => pauseBlockers)[0] ??
+        (containersOf(podSpec).some(isFragile) ? "its pods" : undefined);
     const unhandled = `, and livenessProbe.failureThreshold: 1 in ${blocker} prevents the SIGTERM delay`;
     return violation(resource, detail + (blocker === undefined ? "" : unhandled), fix + longer, {
         container,

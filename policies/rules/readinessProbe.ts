@@ -1,5 +1,5 @@
 import { type Inlet, type Served, containersLacking, carriesTraffic, servedOf } from "../graph/traffic";
-import { UNKNOWN, at, isAbsent } from "../graph/value";
+import { UNKNOWN, type Value, at, isAbsent } from "../graph/value";
 import { type Container, containersOf, hasUnknownContainers, replacesPods, workloadOf } from "../graph/workloads";
 import { UNKNOWN_VALUES, type Verdict, skipIf, violation } from "./finding";
 import { stackRule } from "./rule";
@@ -9,7 +9,7 @@ const FIX = "add a readinessProbe";
 /** Background: traps 32 and 63 in docs/development/traps.md. */
 export const readinessProbe = stackRule({
     name: "readiness-probe",
-    wants: "Every container that a Service sends requests to has a readiness probe.",
+    wants: "Every container that a Service sends requests to has a readiness or startup probe.",
     why:
         "Without one, a pod receives requests as soon as it starts, and a drain continues before the replacement " +
         "pod can serve.",
@@ -44,15 +44,20 @@ export function unprobedContainers(inlets: readonly Inlet[]): readonly Container
     );
 }
 
-function hasProbe({ value }: Container): boolean {
-    return !isAbsent(at(value, "readinessProbe"));
+/** A container is not ready before its startup probe has succeeded, either. */
+function probeOf({ value }: Container): Value {
+    return at(value, "readinessProbe") ?? at(value, "startupProbe");
+}
+
+function hasProbe(container: Container): boolean {
+    return !isAbsent(probeOf(container));
 }
 
 function verdictsOn(workload: Served): readonly Verdict[] {
     const { resource, podSpec, inlets, unknown } = workload;
     const containers = containersOf(podSpec);
     const mayLack = hasUnknownContainers(podSpec) || !containers.every(hasProbe);
-    const isOpen = inlets.length > 0 && containers.some(({ value }) => at(value, "readinessProbe") === UNKNOWN);
+    const isOpen = inlets.length > 0 && containers.some((container) => probeOf(container) === UNKNOWN);
     // A drain does not replace the pods of a DaemonSet.
     const consequence = replacesPods(resource)
         ? undefined

@@ -13,8 +13,8 @@ import { ONLY_POD_MOVES, shortOfReplicas, tooFew, uncounted } from "./tooFewRepl
 const POD_FIELDS = ["replicas", "instances", "template", "podTemplate"];
 
 /**
- * Zero replicas are deliberate, and so is the strategy Recreate for a worker without a Service. Workloads behind an
- * Ingress, and autoscalers, have their own rules (TRAPS 32).
+ * Zero replicas are deliberate, and so is the strategy Recreate for a worker without a Service. A workload without
+ * clients gets only advice. Workloads behind an Ingress, and autoscalers, have their own rules (TRAPS 32).
  */
 export const replicas = stackRule({
     name: "replicas",
@@ -22,23 +22,26 @@ export const replicas = stackRule({
     why: "An eviction does not start the replacement first, so a single replica is unavailable while it is rescheduled.",
     source: { title: "kubernetes #48307", url: "https://github.com/kubernetes/kubernetes/issues/48307" },
     advice: "Write replicas: 2 or more, if the application supports several instances.",
-    level: "advisory",
+    level: "mandatory",
     severity: "medium",
     settings: { minimum: { default: 2, minimum: 1, means: "replicas" } },
     supersedes: "single-pods",
     consequence: ONLY_POD_MOVES,
     concerns: (resource) => replacesPods(resource) || mayScale(resource) || leadsToPods(resource),
     check: (resources, { minimum }) => [
-        ...shortOfReplicas(resources, minimum).flatMap(({ workload, route, isShared, isSelected, unknown }) => {
-            const { resource, least, scaler } = workload;
-            if (least === undefined) return skipIf(resource, uncounted(workload));
-            if (scaler !== undefined || route !== undefined || isShared) return [];
-            const spec = at(resource.properties, "spec");
-            const isRecreated = usesRecreate(spec);
-            if (!isSelected && (isRecreated || hasUnknown(at(spec, "strategy")))) return skipIf(resource, unknown);
-            const also = isRecreated ? ", and the strategy Recreate stops it for every rollout" : "";
-            return tooFew(workload, `has ${replicasText(least)}${also}`, minimum, isSelected);
-        }),
+        ...shortOfReplicas(resources, minimum).flatMap(
+            ({ workload, route, isShared, isSelected, hasClients, unknown }) => {
+                const { resource, least, scaler } = workload;
+                if (least === undefined) return skipIf(resource, uncounted(workload));
+                if (scaler !== undefined || route !== undefined || isShared) return [];
+                const spec = at(resource.properties, "spec");
+                const isRecreated = usesRecreate(spec);
+                if (!isSelected && (isRecreated || hasUnknown(at(spec, "strategy")))) return skipIf(resource, unknown);
+                const also = isRecreated ? ", and the strategy Recreate stops it for every rollout" : "";
+                const found = tooFew(workload, `has ${replicasText(least)}${also}`, minimum, hasClients);
+                return { ...found, isAdvice: !hasClients };
+            },
+        ),
         ...resources
             .filter(createsPods)
             .flatMap((each) => skipIf(each, "its operator creates pods, which no rule can see")),

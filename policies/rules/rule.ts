@@ -35,7 +35,7 @@ interface CheckBase<S extends Settings> {
     /** The live rule that would report the same problem again, and so skips the objects that this rule finds. */
     readonly supersedes?: string;
     /**
-     * The default level: mandatory if a violation can lose the cluster or drop requests during planned maintenance, and
+     * The default level: mandatory if a violation can lose the cluster, data or requests during planned maintenance, and
      * advisory if it only makes that more likely.
      */
     readonly level: "mandatory" | "advisory";

@@ -3,10 +3,9 @@ import { type Counted, countedOf, mayScale } from "../graph/replicas";
 import type { GraphResource } from "../graph/resource";
 import { isBudget, selectionsOf, selectsLabels } from "../graph/selectors";
 import { type Value, at, count, hasUnknown, mayBe, possibleItems } from "../graph/value";
-import { replacesPods } from "../graph/workloads";
+import { HOST_NAME, replacesPods } from "../graph/workloads";
 import { type Consequence, UNKNOWN_VALUES, type Verdict, replicasText, skipIf, violation } from "./finding";
 import { stackRule } from "./rule";
-import { HOST_NAME } from "./spreadOverNodes";
 
 const POLICY = "nodeTaintsPolicy: Honor";
 const PENDING: Consequence = { effect: "degraded", heading: "Lacks replicas until the node is back" };

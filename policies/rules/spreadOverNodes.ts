@@ -1,13 +1,10 @@
 import { selectsLabels } from "../graph/selectors";
-import { type Served, carriesTraffic, servedOf } from "../graph/traffic";
-import { type Value, at, count, hasUnknown, items, mayBe, possibleItems } from "../graph/value";
-import { containersOf } from "../graph/workloads";
+import { carriesTraffic, hasHostPort, servedOf } from "../graph/traffic";
+import { type Value, at, hasUnknown, mayBe, possibleItems } from "../graph/value";
+import { HOST_NAME } from "../graph/workloads";
 import { UNKNOWN_VALUES, skipIf, violation } from "./finding";
 import { stackRule } from "./rule";
-import { uncounted } from "./tooFewReplicas";
-
-/** The topology key of a node. */
-export const HOST_NAME = "kubernetes.io/hostname";
+import { MOVES_IN_TURN, uncounted } from "./tooFewReplicas";
 
 const FIX =
     `write topologySpreadConstraints: [{ maxSkew: 1, topologyKey: "${HOST_NAME}", whenUnsatisfiable: ` +
@@ -30,6 +27,7 @@ export const spreadOverNodes = stackRule({
     check: (resources) =>
         servedOf(resources).flatMap((workload) => {
             const { resource, least, inlets, unknown } = workload;
+            // A node has each host port once.
             if ((least !== undefined && least < 2) || hasHostPort(workload)) return [];
             const terms = spreadTerms(workload.podSpec);
             const matches = terms.map((term) => selectsLabels(at(term, "labelSelector"), workload.labels));
@@ -38,15 +36,10 @@ export const spreadOverNodes = stackRule({
             if (least === undefined) return skipIf(resource, uncounted(workload));
             if (matches.some((match) => match !== "no")) return skipIf(resource, UNKNOWN_VALUES);
             const cause = terms.length > 0 ? ", because the labelSelector of its spread does not select them" : "";
-            return [violation(resource, `its replicas may all be on one node${cause}`, FIX)];
+            const handled = `in a drain, ${MOVES_IN_TURN}`;
+            return [violation(resource, `its replicas may all be on one node${cause}`, FIX, { handled })];
         }),
 });
-
-/** A node has each host port once. */
-function hasHostPort({ podSpec }: Served): boolean {
-    const key = at(podSpec, "hostNetwork") === true ? "containerPort" : "hostPort";
-    return containersOf(podSpec).some(({ value }) => items(at(value, "ports")).some((port) => count(at(port, key))));
-}
 
 /** The constraints and anti-affinity terms that may keep pods on different nodes. A strict one over zones does too. */
 function spreadTerms(podSpec: Value): readonly Value[] {

@@ -1,8 +1,9 @@
 import { backendsOf } from "../graph/ingress";
 import { type Counted, countedOf, replicaTotals } from "../graph/replicas";
 import { type GraphResource, kindOf, unknownIn } from "../graph/resource";
-import { hasClaims, keepsState, specSurgeObstacle, usesRecreate, writableSharedVolumes } from "../graph/rollouts";
+import { specSurgeObstacle, startsReplacementFirst, stateOf, usesRecreate } from "../graph/rollouts";
 import { isService, selectionsOf } from "../graph/selectors";
+import { hasHostPort, isForClients } from "../graph/traffic";
 import { at, hasUnknown } from "../graph/value";
 import { type PodSource, isOperated } from "../graph/workloads";
 import { type Consequence, type Finding, UNKNOWN_VALUES, violation } from "./finding";
@@ -13,6 +14,9 @@ export const ONLY_POD_MOVES: Consequence = { effect: "down", heading: "Down whil
 /** What a run does for a Deployment's only pod. */
 export const MOVES_FIRST = "starts the replacement first";
 
+/** What a run does for several replicas on one node. */
+export const MOVES_IN_TURN = "starts replacements first where it can, or evicts its pods one at a time";
+
 /** A workload with too few replicas, or with an unknown number. */
 export interface Short {
     readonly workload: Counted;
@@ -22,6 +26,8 @@ export interface Short {
     readonly isShared: boolean;
     /** Whether a Service selects it. */
     readonly isSelected: boolean;
+    /** Whether anything but a scraper can reach it. */
+    readonly hasClients: boolean;
     /** Why it may have such a route. */
     readonly unknown: string | undefined;
 }
@@ -50,6 +56,7 @@ export function shortOfReplicas(resources: readonly GraphResource[], minimum: nu
                 workload,
                 route: isDeliberate ? undefined : thin.find((each) => each.route)?.route,
                 isSelected: services.length > 0,
+                hasClients: [...sure].some(isForClients) || hasHostPort(workload),
                 isShared: thin.length === 0 && services.some(({ total }) => total !== undefined),
                 unknown: isOpen ? UNKNOWN_VALUES : vague && unknownIn(vague),
             };
@@ -63,13 +70,14 @@ export function uncounted({ scaler }: Counted): string {
 
 /** More replicas of a database or of anything with a volume would be separate instances, or corrupt the data. */
 export function singleReplicaFix(workload: PodSource, minimum: number): string {
-    return keepsState(workload)
-        ? "do not just add replicas: set up replication, or plan an outage"
-        : `write ${minimum} or more replicas, if the application supports that`;
+    const state = stateOf(workload);
+    if (state === "kept") return "do not just add replicas: set up replication, or plan an outage";
+    const proviso = state === "possible" ? " and keeps no data in an emptyDir" : "";
+    return `write ${minimum} or more replicas, if the application supports that${proviso}`;
 }
 
 /** The finding for a workload with too few replicas. On a cluster, its effect follows where its pods can run. */
-export function tooFew(workload: Counted, detail: string, minimum: number, isSelected = true): Finding {
+export function tooFew(workload: Counted, detail: string, minimum: number, hasClients: boolean): Finding {
     const { resource, least } = workload;
     const pods = resource.live?.pods;
     const isDown = pods?.some(({ serves, isLast, bound }) => serves && isLast && !bound) ?? least === 1;
@@ -77,16 +85,9 @@ export function tooFew(workload: Counted, detail: string, minimum: number, isSel
     const isRolling = kindOf(resource) === "Deployment" && !usesRecreate(spec);
     const obstacle =
         isDown && isRolling && (pods?.find((pod) => pod.surgeObstacle)?.surgeObstacle ?? specSurgeObstacle(spec));
-    const canSurge =
-        pods?.some(({ surgeObstacle }) => surgeObstacle === "") ??
-        (isRolling &&
-            isSelected &&
-            !hasClaims(workload) &&
-            writableSharedVolumes(workload.podSpec).length === 0 &&
-            !obstacle);
     const found = obstacle ? `${detail}, and cannot surge, because it ${obstacle}` : detail;
     return violation(resource, found, singleReplicaFix(workload, minimum), {
         consequence: isDown ? undefined : { effect: "risk", heading: "Has too few replicas" },
-        handled: isDown && canSurge ? MOVES_FIRST : undefined,
+        handled: isDown && startsReplacementFirst(workload, hasClients) ? MOVES_FIRST : undefined,
     });
 }

@@ -7,9 +7,9 @@ import { untilSucceeds } from "../../lab/wait";
 import { readJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
 import { run } from "../../maintenance/cli/main";
 import { stringifyYaml } from "../../maintenance/export/kubernetesYaml";
-import { policies } from "../../policies/policies";
 import { LIVE_RULES, WORKLOAD_RULES } from "../../policies/rules/workloadRules";
 import { fakeIo } from "../fakes/fakeIo";
+import { packFindings } from "../unit/policies/packFindings";
 import { planter } from "./plantedWorkloads";
 import { applications, exemptions, manifestsOf } from "./randomApplications";
 import { startApiServer } from "./startApiServer";
@@ -17,6 +17,8 @@ import { startApiServer } from "./startApiServer";
 const NODES = ["w1", "w2", "w3", "w4"];
 /** Names another pod of the node. */
 const NEIGHBOUR = /, and livenessProbe.* prevents the SIGTERM delay/;
+/** What only the pack adds to a fix. */
+const PACK_NOTE = / \(the pack does not read .*\)$|(\. Handled by quorate: .*)? \([a-z-]+\)$/;
 const RULE_NAMES = WORKLOAD_RULES.map(({ name }) => name);
 
 /** How many pods run while the cluster is idle. An autoscaler leaves a workload without replicas alone. */
@@ -47,24 +49,6 @@ describe("the workload rules in a preview, on manifests and on a real API server
         await server?.stop();
         rmSync(directory, { recursive: true, force: true });
     });
-
-    /** The findings of the pack's policies, called as the engine calls them. */
-    async function preview(objects, configuration) {
-        const resources = objects.map((props, index) => {
-            const type = `kubernetes:${props.apiVersion === "v1" ? "core/v1" : props.apiVersion}:${props.kind}`;
-            return { urn: `${props.metadata.namespace}-${index}`, type, name: props.metadata.name, props, opts: {} };
-        });
-        const found = [];
-        const shared = policies.filter(({ name }) => RULE_NAMES.includes(name));
-        const argumentsOf = ({ name }, subject) => [
-            { ...subject, getConfig: () => configuration[name] ?? {} },
-            (message) => found.push({ rule: name, message }),
-        ];
-        for (const resource of resources)
-            for (const policy of shared) await policy.validateResource?.(...argumentsOf(policy, resource));
-        for (const policy of shared) await policy.validateStack?.(...argumentsOf(policy, { resources }));
-        return found;
-    }
 
     /** The findings of the shared rules, without what only a cluster knows: the pods, and the effect that follows. */
     async function doctor(...args) {
@@ -102,15 +86,15 @@ describe("the workload rules in a preview, on manifests and on a real API server
             const comparable = (finding) => (finding.rule === "pods-lost" ? { ...finding, fix: "" } : finding);
             assert.deepEqual(ofCluster.map(comparable), ofFile.map(comparable));
 
-            const ofPreview = await preview(objects, configuration);
+            const ofPreview = await packFindings(objects, configuration);
             const keys = (all) => [...new Set(all)].sort();
             assert.deepEqual(
-                keys(ofPreview.map(({ rule, message }) => `${rule} ${/^\S+ [^:,]+/.exec(message)[0]}`)),
-                keys(ofFile.map(({ rule, object }) => `${rule} ${object}`)),
+                keys(ofPreview.map(({ rule, level, message }) => `${level} ${rule} ${/^\S+ [^:,]+/.exec(message)[0]}`)),
+                keys(ofFile.map(({ rule, level, object }) => `${level} ${rule} ${object}`)),
             );
             for (const { rule, message } of ofPreview)
                 assert.ok(
-                    ofFile.some((each) => each.rule === rule && message.endsWith(each.fix)),
+                    ofFile.some((each) => each.rule === rule && message.replace(PACK_NOTE, "").endsWith(each.fix)),
                     message,
                 );
             for (const { rule } of ofFile) seen.add(rule);

@@ -24,7 +24,7 @@ export function doctorCommand(io: Io): Command {
         .summary("show what a drain would break, or find the cause of a problem")
         .description(
             [
-                "With only a kubeconfig, on any cluster: lists the workloads that would block `kubectl drain`, lose data, be down or fail requests, each with its fix. It only reads, and needs no SSH.",
+                "With only a kubeconfig, on any cluster: lists the workloads that would block `kubectl drain`, lose data, be down or fail requests, each with its fix, and the pods that are failing now. It only reads, and needs no SSH.",
                 "With -f: applies the same rules to manifests, and needs no cluster.",
                 "With a cluster file or a stack: inspects pods, Services, nodes, events and the hosts themselves, and reports causes before their symptoms, each with its evidence and the next command. Changes nothing.",
                 "Exits with 0 if it finds nothing, and 4 otherwise; advice does not count. With only a kubeconfig, a missing permission is 4, too.",
@@ -63,6 +63,7 @@ export function doctorCommand(io: Io): Command {
     addExamples(command, [
         ["--context prod", "what a drain would do to the workloads; needs only a kubeconfig"],
         ["-f manifests/ --policy-config policies.json", "the same for manifests, as a gate in CI"],
+        ["pod web-0 -n shop", "why a pod fails; needs only a kubeconfig"],
         ["--stack prod", "the whole cluster, with its hosts"],
         ["service shop/web --cluster cluster.yaml", "why a Service refuses connections"],
         ["--stack prod --bundle support.tar.gz", "collect data for a bug report"],

@@ -29,7 +29,7 @@ import { outputsSource } from "../clusterSource";
 import { dataFormat } from "../options/commonOptions";
 import { readPolicyConfig } from "../policyConfig";
 import { usageError } from "../usageError";
-import type { DoctorOptions } from "./runWorkloadDoctor";
+import { type DoctorOptions, runPodDoctor } from "./runWorkloadDoctor";
 import { withStatus } from "./runStatus";
 
 /** Prints the findings, and returns the exit status. @throws ConfigError */
@@ -40,6 +40,8 @@ export async function runDoctor(
     io: Io,
 ): Promise<number> {
     const focus = focusOf(kind, name, options.namespace);
+    if (focus?.kind === "pod" && (options.bundle ?? options.cluster ?? options.outputs ?? options.stack) === undefined)
+        return runPodDoctor(focus, options, io);
     if (options.bundle !== undefined) refuseUnwritable(options.bundle, "--bundle");
     const configuration = readPolicyConfig(options.policyConfig);
     const outputs = await readStackOutputs(outputsSource(options));

@@ -1,12 +1,17 @@
+import { ConfigError } from "../../../model/configError";
 import { type ApiCaller, openApiCaller } from "../../adapters/kubernetes/client/apiCaller";
 import { readBody } from "../../adapters/kubernetes/client/apiRead";
+import { freshReads } from "../../adapters/kubernetes/client/freshReads";
 import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
+import type { Focus } from "../../doctor/diagnose";
+import { failingPods } from "../../doctor/failingPods";
+import { invalidObjects } from "../../doctor/invalidObjects";
 import { manifestReport } from "../../doctor/manifestReport";
 import { gatherWorkloadFacts, mayListAllPods } from "../../doctor/workloadFacts";
 import { workloadReport } from "../../doctor/workloadReport";
-import { manifestText, workloadText } from "../../doctor/workloadText";
+import { manifestText, podText, workloadText } from "../../doctor/workloadText";
 import { passes } from "../../doctor/workloadVerdict";
 import type { ApiObject } from "../../export/apiObject";
 import { readObjects } from "../../export/readObjects";
@@ -29,9 +34,23 @@ export async function runWorkloadDoctor(options: DoctorOptions, io: Io): Promise
     const isConfined = !(await mayListAllPods(api)) && options.namespace === undefined;
     const namespace = isConfined ? (access.namespace ?? "default") : options.namespace;
     const facts = await gatherWorkloadFacts(api, { namespace });
-    const report = workloadReport(facts, { context: access.context, isConfined, configuration });
+    const failing = await failingPods(api, facts.allPods, { namespace });
+    const report = workloadReport(facts, failing, { context: access.context, isConfined, configuration });
     printResult(io, options, report, (paint) => workloadText(report, { paint, all: options.all }));
-    return passes(report) ? EXIT.ok : EXIT.unhealthy;
+    return passes(report) && report.findings.length === 0 ? EXIT.ok : EXIT.unhealthy;
+}
+
+/** `quorate doctor pod` with only a kubeconfig. @throws ConfigError, ApiError, NoAnswerError */
+export async function runPodDoctor(focus: Focus, options: DoctorOptions, io: Io): Promise<number> {
+    const access = kubectlAccess(options, io.environment);
+    const api = openApiCaller(access, [access.server], options.timeout);
+    const namespace = focus.namespace ?? access.namespace ?? "default";
+    const pod = await freshReads(api).read("v1/pods", focus.name, namespace);
+    if (pod === undefined) throw usageError(`pod ${focus.name}`, `does not exist in ${namespace}; see --namespace`);
+    const failing = await failingPods(api, [pod], { namespace, isNamed: true });
+    const report = { schemaVersion: 1, context: access.context, ...failing };
+    printResult(io, options, report, (paint) => podText(failing, paint));
+    return failing.findings.length + failing.notChecked.length === 0 ? EXIT.ok : EXIT.unhealthy;
 }
 
 /** The lists of a misspelled namespace are empty, which would pass. @throws ConfigError */
@@ -77,6 +96,8 @@ async function readManifests(
         if (found.at(-1)?.length === 0) throw usageError(`-f ${path}`, message);
     }
     const given = found.flat();
+    const problems = invalidObjects(given);
+    if (problems.length > 0) throw new ConfigError("manifests", problems);
     const defaultNamespace = namespace ?? "default";
     if (namespace === undefined && isMixed(given))
         warn("objects without a namespace are taken to be in default, and others are not; see --namespace");

@@ -127,6 +127,7 @@ describe("pulumi preview --policy-pack policies", function () {
             const advisory = Object.fromEntries(RULES.map(({ name }) => [name, "advisory"]));
             const config = {
                 ...advisory,
+                drains: { by: "quorate" },
                 "image-tag": "disabled",
                 replicas: { enforcementLevel: "advisory", minimum: 5 },
                 "odd-etcd": { minimum: 1, enforcementLevel: "advisory" },
@@ -143,6 +144,14 @@ describe("pulumi preview --policy-pack policies", function () {
         it("passes with advisory findings, and skips disabled rules", () => {
             assert.equal(checked.code, 0, checked.output);
             assert.deepEqual(findingsOf(checked, "image-tag"), []);
+        });
+
+        it("reports what a run handles as advice, if quorate does the drains", () => {
+            assert.deepEqual(findingsOf(checked, "pre-stop"), []);
+            assert.match(
+                findingsOf(checked, "advice").map(short).join(),
+                /shop\/cart.*Handled by quorate.*\(pre-stop\)/,
+            );
         });
 
         it("leaves out exempt objects", () => {

@@ -28,7 +28,8 @@ describe("the rules of the pack", () => {
     }
 
     it("are configured in the example with valid names, levels and thresholds", () => {
-        const example = JSON.parse(read("examples/policies/policies.json")) as Record<string, string | object>;
+        const { drains, ...example } = JSON.parse(read("examples/policies/policies.json"));
+        assert.deepEqual(drains, { by: "quorate" });
         for (const [name, value] of Object.entries(example)) {
             const rule = RULES.find((candidate) => candidate.name === name);
             assert.ok(rule, name);

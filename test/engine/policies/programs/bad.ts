@@ -176,7 +176,11 @@ new k8s.apps.v1.Deployment("batch", {
         selector: { matchLabels: batch },
         template: {
             metadata: { labels: batch, annotations: { "karpenter.sh/do-not-disrupt": "true" } },
-            spec: { containers: [{ name: "batch", image: "batch:2.1.0", resources }] },
+            spec: {
+                containers: [
+                    { name: "batch", image: "batch:2.1.0", ports: [{ containerPort: 80, hostPort: 80 }], resources },
+                ],
+            },
         },
     },
 });

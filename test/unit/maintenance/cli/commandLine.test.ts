@@ -242,7 +242,7 @@ describe("conventions from kubectl and k0sctl", () => {
     it("doctor takes kubectl's names of kinds, and KIND/NAME", async () => {
         for (const [line, message] of [
             ["svc web", /one is needed/],
-            ["pod/web-0", /one is needed/],
+            ["pod/web-0 --kubeconfig missing", /--kubeconfig missing/],
             ["Services/web -n shop", /one is needed/],
             ["no w1", /one is needed/],
             ["svc", /service: needs a name/],

@@ -244,6 +244,41 @@ describe("quorate doctor -f", () => {
             assert.match(err, cause);
         });
 
+    const web = controller("web");
+    for (const [what, object, cause] of [
+        ["a kind in capitals", { ...web, kind: "DEPLOYMENT" }, /DEPLOYMENT web: apps\/v1 has no such kind/],
+        ["a misspelled kind", { ...service("web"), kind: "Servce" }, /Servce web: v1 has no such kind/],
+        ["a kind of another group", { ...web, apiVersion: "v1" }, /Deployment web: .*write apiVersion: apps\/v1/],
+        ["a removed version", { ...web, apiVersion: "extensions/v1beta1" }, /write apiVersion: apps\/v1/],
+        ["an Ingress in lower case", { ...web, apiVersion: "networking.k8s.io/v1", kind: "ingress" }, /kind: Ingress/],
+        ["quoted replicas", controller("web", { replicas: "1" }), /Deployment web: spec\.replicas: must be a whole/],
+        ["negative replicas", controller("web", { replicas: -1 }), /spec\.replicas: must be a whole/],
+        ["a workload without a spec", { ...web, spec: undefined }, /Deployment web: spec: must be a mapping/],
+        ["containers that are no list", controller("web", { spec: { containers: {} } }), /containers: must be a list/],
+        [
+            "a quoted port",
+            controller("web", { container: { ports: [{ containerPort: PASSWORD }] } }),
+            /containers\[0\]\.ports\[0\]\.containerPort: must be a whole/,
+        ],
+        ["a quoted number in a PDB", budget("web", { minAvailable: "1" }), /minAvailable: must be .* percentage/],
+    ])
+        it(`refuses ${what}, as an API server does`, async () => {
+            const { code, out, err } = await doctor([object]);
+            assert.deepEqual([code, out, err.includes(PASSWORD)], [2, "", false]);
+            assert.match(err, cause);
+        });
+
+    it("names the setting for a cluster that quorate drains, and passes with it", async () => {
+        const objects = [controller("web", { replicas: 1 }), service("web")];
+        const { code, out } = await doctor(objects);
+        assert.equal(code, 4);
+        const [setting] = /\{ "drains": .*\}/.exec(out);
+        const handled = await doctor(objects, ...config(JSON.parse(setting)));
+        assert.equal(handled.code, 0);
+        assert.match(handled.out, /only advice.*Handled by quorate/s);
+        assert.match((await doctor(blocked, ...config(JSON.parse(setting)))).out, /If quorate drains the nodes:/);
+    });
+
     it("does not crash on a value of the wrong type anywhere @slow", () => {
         const owned = { ownerReferences: [{ apiVersion: "a.example/v1", kind: "A", name: "a", controller: true }] };
         const { template } = controller("bare").spec;
