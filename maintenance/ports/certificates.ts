@@ -11,6 +11,8 @@ export interface CertificateFacts {
     readonly serial: string;
     /** On another installer's host: quorate does not renew it, whatever its name. */
     readonly isUnmanaged?: boolean | undefined;
+    /** The file also has a rotation's CA, signed by the previous one. */
+    readonly hasChain?: boolean;
 }
 
 /**
@@ -47,7 +49,8 @@ export interface CertificateControl extends CertificateReadings {
     /**
      * Stages a new client certificate for a node's kubelet next to the current one; its key never leaves the host. The
      * cluster signs a worker's certificate, and a control plane signs its own without the API. An etcd-only host needs
-     * none. A load balancer that terminates TLS stages its two certificates in the same way, signed by a control plane.
+     * none. A control plane that kubeadm has joined after a rotation gets the cross-certificates from another one.
+     * A load balancer that terminates TLS stages its two certificates in the same way, signed by a control plane.
      * Call this first: everything that can refuse a renewal does so here, before anything has changed.
      * @throws if the certificate is not signed, or a control plane or etcd host lacks the keys of its CAs
      */

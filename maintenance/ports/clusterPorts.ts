@@ -18,7 +18,7 @@ import type { NodeControl } from "./nodes";
 import type { PodControl } from "./pods";
 import type { PowerControl } from "./power";
 import type { ProxyControl } from "./proxies";
-import type { RotationControl } from "./rotation";
+import type { KeyDependents, RotationControl } from "./rotation";
 import type { ServiceReadings } from "./services";
 import type { UnattendedStore } from "./unattended";
 import type { ClusterReads } from "./clusterReads";
@@ -44,7 +44,7 @@ export interface ClusterPorts {
     readonly power: PowerControl;
     readonly kubelets: KubeletControl;
     readonly certificates: CertificateControl;
-    readonly rotation: RotationControl;
+    readonly rotation: RotationControl & KeyDependents;
     readonly packages: PackageControl;
     readonly releases: ReleaseControl;
     readonly addons: AddonControl;

@@ -31,8 +31,10 @@ export interface HostKeys {
     readonly identity?: string | undefined;
     /** The files of a control plane's CAs that another CA has signed, before a rotation. */
     readonly intermediates: readonly string[];
-    /** The issuers of an API server's tokens that lie outside the cluster, where a copy of its keys is published. */
+    /** The issuer of an API server's tokens, if it is outside the cluster, where a copy of its keys is published. */
     readonly externalIssuers?: readonly string[];
+    /** The `kid` of the new service account key, on a control plane in a rotation. */
+    readonly newKeyId?: string | undefined;
     /** Reasons against a rotation, each with its fix. */
     readonly problems: readonly string[];
     /** The files with a certificate or a token that an old key has signed. */
@@ -49,6 +51,16 @@ export interface RotationReadings {
     encryptionProblems(scope: RotationScope): Promise<readonly string[]>;
     /** Whether an old key has signed the credential that these ports use. @param host a control plane in the rotation */
     isOwnCredentialOld(host: string): Promise<boolean>;
+}
+
+/** Observes what a rotation affects, or depends on, besides the hosts. */
+export interface KeyDependents {
+    /** Who has a connection to etcd, other than API servers, members and etcdctl on their hosts. */
+    etcdClients(): Promise<readonly string[]>;
+    /** The objects that Pulumi has written. */
+    pulumiObjects(resource: "namespaces" | "persistentvolumeclaims"): Promise<readonly string[]>;
+    /** The webhooks and admission policies that fail a dry run of an update of Secrets. */
+    secretBlockers(): Promise<readonly string[]>;
 }
 
 /** The keys of a cluster. Every change fails on a host that takes part in another rotation than `id`. */

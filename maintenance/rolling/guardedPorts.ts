@@ -14,7 +14,7 @@ import type { NodeReadings } from "../ports/nodes";
 import type { PodControl } from "../ports/pods";
 import type { PowerReadings } from "../ports/power";
 import type { ProxyReadings } from "../ports/proxies";
-import type { RotationReadings } from "../ports/rotation";
+import type { KeyDependents, RotationReadings } from "../ports/rotation";
 import type { RunMirror } from "../ports/runStore";
 import type { ServiceReadings } from "../ports/services";
 import type { Guard } from "../engine/action";
@@ -89,7 +89,10 @@ const READINGS: Record<
         inspect: true,
         encryptionProblems: true,
         isOwnCredentialOld: true,
-    } satisfies Names<RotationReadings>,
+        etcdClients: true,
+        pulumiObjects: true,
+        secretBlockers: true,
+    } satisfies Names<RotationReadings & KeyDependents>,
     packages: { updates: true } satisfies Names<Pick<PackageControl, "updates">>,
     addons: { cluster: true } satisfies Names<Pick<AddonControl, "cluster">>,
     releases: { inspect: true, running: true, apiObstacles: true } satisfies Names<ReleaseReadings>,

@@ -113,6 +113,15 @@ export function keepCertificateScript(certificate: string): string {
     return maintenanceScript("keep-for-kubelet", settings, load("keepForKubelet.sh"));
 }
 
+/** Stores another control plane's cross-certificates, which the next renewal appends. @param chain PEM; not secret */
+export function keepChainScript({ pkiDirectory }: HostLayout, chain: string): string {
+    return maintenanceScript(
+        "keep-chain",
+        { file: `${pkiDirectory}/cross.pem`, chain: chain.trim() },
+        'echo "$chain" >"$file.new" && sync -d "$file.new" && mv -f "$file.new" "$file"',
+    );
+}
+
 /** How long to wait until the API accepts the new certificate, on a busy host. */
 const VERIFY_SECONDS = 60;
 /** The timeout of the whole installation. */

@@ -2,8 +2,8 @@
 # Includes: common.sh ../keys/tokens.sh ../apiServer/apiFlag.sh ../manifests/write.sh progress.sh
 
 # Follows progress.sh. Prints `ca` with the hash of the CA, `identity` with that of a control plane's public keys, `intermediate` for each CA
-# that another has signed, `issuer` for each issuer of tokens, `problem` for each reason against a rotation, and `old` for each file that depends
-# on an old key. Needs common.sh, tokens.sh, apiFlag.sh and write.sh.
+# that another has signed, `issuer` for new tokens, `new-key` with the ID of their new key, `problem` for each reason against a rotation, and
+# `old` for each file that depends on an old key. Needs common.sh, tokens.sh, apiFlag.sh and write.sh.
 problem() { echo "problem $*"; }
 
 check_authority() {
@@ -70,9 +70,11 @@ show_old() {
 }
 
 [ ! -e "$pki/ca.crt" ] || echo "ca $(hash_of "$pki/ca.crt")"
-sed -n "s/^ *- [\"']\?--service-account-issuer=\([^\"' ]*\).*/issuer \1/p" "$manifests/kube-apiserver.yaml" 2>/dev/null
+# New tokens get the first issuer; the others are only accepted.
+sed -n "s/^ *- [\"']\?--service-account-issuer=\([^\"' ]*\).*/issuer \1/p" "$manifests/kube-apiserver.yaml" 2>/dev/null | head -n 1
 if [ -e "$rotation" ]; then
     check_encryption_file
+    [ ! -e "$rotation/switch/pki/sa.key" ] || echo "new-key $(key_id "$rotation/switch/pki/sa.key")"
     [ ! -e "$rotation/old.crt" ] || show_old
 elif [[ $role == control-plane && $checks_authorities == true ]]; then
     check_control_plane

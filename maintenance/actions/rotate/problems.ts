@@ -3,9 +3,7 @@ import { type ClusterInventory, inventoryMembers } from "../../../model/inventor
 import { profileOf } from "../../../steps/hostProfile";
 import { ROTATION } from "../../../steps/keys/keyFunctions";
 import type { RotationScope } from "../../../steps/rotation/rotationScripts";
-import { NAME_ANNOTATION, USERS_NAMESPACE } from "../../adapters/users/userObjects";
 import { shortList } from "../../base/shortList";
-import { qualifiedName } from "../../drain/objects/podView";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import { hasReached, type HostKeys, type RotationProgress } from "../../ports/rotation";
 import { remediesFor } from "../../ports/distributions/distribution";
@@ -100,21 +98,6 @@ export function snapshotProblems(inventory: ClusterInventory): string[] {
     if (inventory.snapshotPolicy !== null || inventory.snapshotRecipients?.length) return [];
     const remedy = remediesFor(inventory).editKey("set `snapshots.recipients`");
     return [`the cluster takes no snapshots: ${remedy}, or pass --no-snapshot`];
-}
-
-/** The plan's lines for the holders of tokens outside the cluster, which the retirement cuts off. */
-export async function tokenHolderLines({ reads }: ClusterPorts): Promise<string[]> {
-    const [secrets, users] = await Promise.all([
-        reads.listMetadata("v1/secrets", { fields: { type: "kubernetes.io/service-account-token" } }),
-        reads.listMetadata("v1/serviceaccounts", { namespace: USERS_NAMESPACE }),
-    ]);
-    const holders = {
-        "Token Secrets whose copies outside the cluster stop working at --finish": secrets.map(qualifiedName),
-        "Users who need `quorate users add` again after the switch": users.flatMap(
-            ({ metadata }) => metadata?.annotations?.[NAME_ANNOTATION] ?? [],
-        ),
-    };
-    return Object.entries(holders).flatMap(([who, names]) => (names.length > 0 ? `${who}: ${names.join(", ")}` : []));
 }
 
 /** Why the old keys cannot be retired yet. */

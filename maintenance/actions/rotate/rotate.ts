@@ -4,7 +4,7 @@ import { StoredFormatError } from "../../../model/storedFormat";
 import type { RotationScope } from "../../../steps/rotation/rotationScripts";
 import { errorLine } from "../../base/errors";
 import type { Io } from "../../base/io";
-import { findingsOf } from "../../base/check";
+import { type Finding, findingsOf } from "../../base/check";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import type { HostKeys, RotationProgress } from "../../ports/rotation";
 import type { Job } from "../../engine/run";
@@ -14,6 +14,7 @@ import { type RunSettings, writeSettings } from "../../phases/runSettings";
 import { leaseJob, type RolePlanner } from "../../rolling/jobs";
 import { type RollingAction, rollingAction } from "../../rolling/rolling";
 import { nextStage, type Pass, readRotationSettings, type RotatedHost, rotatedHosts } from "./settings";
+import { dependentLines } from "./dependents";
 import { rotationSequences } from "./phases";
 import {
     absentProblems,
@@ -21,7 +22,6 @@ import {
     snapshotProblems,
     startProblems,
     strayProblems,
-    tokenHolderLines,
     undeclaredProblems,
 } from "./problems";
 import { intermediateText, issuerText, passSteps, passText, rotationWords } from "./rotationText";
@@ -92,13 +92,19 @@ export async function inspectHosts(inventory: ClusterInventory, { rotation }: Cl
 
 const wantedScope = ({ onlyEncryption }: RotateRequest): RotationScope => (onlyEncryption ? "encryption" : "all");
 
-/** The stage that the command runs next, if any, and the reasons against it. */
-interface Choice {
-    readonly pass: Pass | undefined;
+/** The stage that the command runs next. */
+export interface PlannedStage extends Pick<HostKeys, "newKeyId"> {
+    /** Missing if the command has nothing to do. */
+    readonly pass?: Pass | undefined;
+    /** Those outside the cluster. */
+    readonly issuers: readonly string[];
+}
+
+/** A stage, and the reasons against it. */
+interface Choice extends PlannedStage {
     readonly due: readonly string[];
     readonly problems: readonly string[];
     readonly intermediates: readonly string[];
-    readonly issuers?: readonly string[];
 }
 
 async function choosePass(
@@ -113,7 +119,7 @@ async function choosePass(
     const { id, scope } = current ?? ({ id: runId, scope: wanted } as const);
     const { found, problems, isComplete } = await inspectHosts(inventory, ports, scope);
     if (request.finish && current === undefined && isComplete)
-        return { pass: undefined, due: [], problems: [], intermediates: [] };
+        return { due: [], problems: [], intermediates: [], issuers: [] };
     problems.push(...absentProblems(declared, inventory, scope), ...(isComplete ? strayProblems(found, id) : []));
     const next = nextStage(found);
     const isSecondHalf = next.stage === "retire" || next.stage === "clean";
@@ -132,19 +138,20 @@ async function choosePass(
     const pass: Pass | undefined = isDue ? { id, scope, stage: next.stage, snapshot } : undefined;
     const intermediates = [...new Set(found.flatMap((host) => host.intermediates))];
     const issuers = scope === "all" ? [...new Set(found.flatMap((host) => host.externalIssuers ?? []))] : [];
-    return { pass, due: next.due, problems, intermediates, issuers };
+    const newKeyId = found.find((host) => host.newKeyId !== undefined)?.newKeyId;
+    return { pass, due: next.due, problems, intermediates, issuers, newKeyId };
 }
 
 /**
  * Takes the hosts through the next stage of a rotation, which it reads from the hosts.
- * @param planned receives the stage of each plan, which is undefined if the command has nothing to do, and the external issuers
+ * @param planned receives the stage of each plan, and returns what it finds outside the cluster
  */
 export function rotateJob(
     cluster: MaintenanceCluster,
     request: RotateRequest,
     io: Io,
     { action, settings, planner }: Renewal,
-    planned: (pass: Pass | undefined, issuers: readonly string[]) => void,
+    planned: (stage: PlannedStage) => Promise<readonly Finding[]>,
 ): Job<RollingContext> {
     // A worker that is down does not concern the encryption key.
     const needs = async (_: unknown, ports: ClusterPorts): Promise<boolean> =>
@@ -152,11 +159,10 @@ export function rotateJob(
     const run = { action, settings, request: { ...request, host: [] }, needs };
     const job = leaseJob(cluster, run, io, async (context, runId, report) => {
         const choice = await choosePass(cluster.inventory, context, request, runId);
-        const { pass, due, problems, intermediates, issuers = [] } = choice;
-        planned(pass, issuers);
+        const { pass, due, problems, intermediates, issuers } = choice;
+        const outside = await planned(choice);
         const notes = [...intermediates.map(intermediateText), ...issuers.flatMap((each) => issuerText(each, pass))];
-        if (pass?.scope === "all" && (pass.stage === "trust" || pass.stage === "retire"))
-            notes.push(...(await tokenHolderLines(context.ports)));
+        if (pass !== undefined) notes.push(...(await dependentLines(context.ports, pass)));
         const renewal = await planner(due)(context, runId, report);
         const skipped = renewal.plan.skipped.filter(({ host }) => due.includes(host));
         const hosts = due.length === 0 ? [] : renewal.plan.steps;
@@ -170,6 +176,7 @@ export function rotateJob(
                     ...problems,
                     ...skipped.map(({ host, why }) => `${host} cannot be renewed: ${why}`),
                 ]),
+                ...outside,
                 ...(pass === undefined ? [] : renewal.findings),
             ],
             settings: { ...settings, rotation: pass },

@@ -85,7 +85,7 @@ export const PUBLISH_KEYS =
 export function issuerText(issuer: string, pass: Pass | undefined): string[] {
     if (pass?.stage === "trust")
         return [`The command stops before the switch, because ${issuer} needs the new key first.`];
-    if (pass?.stage === "switch") return [`New tokens are rejected until ${issuer} has the new key: ${PUBLISH_KEYS}.`];
+    if (pass?.stage === "switch") return [`Continue only if the verifiers' cached keys of ${issuer} have expired.`];
     return pass?.stage === "retire" ? [`Afterwards, publish the keys at ${issuer} again, without the old one.`] : [];
 }
 

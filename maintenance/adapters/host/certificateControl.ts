@@ -14,6 +14,7 @@ import {
     INSTALL_DEADLINE,
     installKubeletScript,
     keepCertificateScript,
+    keepChainScript,
     type KubeadmHost,
     type KubeadmSettings,
     kubeletRequestScript,
@@ -26,6 +27,7 @@ import {
     signKubeletScript,
 } from "../../../steps/certificates/certificateScripts";
 import { profileOf } from "../../../steps/hostProfile";
+import { shellQuote } from "../../../steps/shellQuote";
 import type { Clock } from "../../base/clock";
 import type { CertificateControl } from "../../ports/certificates";
 import type { Report } from "../../ports/report";
@@ -34,7 +36,7 @@ import { parseKubeadmSettings, readKubeadmSettings } from "../kubernetes/kubeadm
 import { signKubeletRequest } from "../kubernetes/kubeletSigning";
 import type { DetachedStep } from "../ssh/detachedStep";
 import type { Remote } from "../ssh/remote";
-import { readCertificateFiles } from "./certificateFiles";
+import { certificatesIn, isRotatedCa, readCertificateFiles } from "./certificateFiles";
 import { openHostScripts } from "./hostScripts";
 
 const SHORT = Duration.seconds(30);
@@ -91,6 +93,7 @@ export function openCertificateControl(
             if (at(name).role === "load-balancer") return prepareBalancer(remote, inventory, name);
             if (at(name).role === "control-plane") {
                 await run(name, signKubeletScript(name, await kubeadmHost(name)), "signing its kubelet certificate");
+                if (!profileOf(at(name)).hasManagedPki) await copyChain(remote, inventory, name);
                 return;
             }
             if (api === undefined) throw new Error(`only the API can sign a certificate for the worker ${name}`);
@@ -128,6 +131,21 @@ export function openCertificateControl(
             await change(name, step, report);
         },
     };
+}
+
+/** `kubeadm join` copies the CAs of a rotation, but not their cross-certificates. `quorate status` reports what stays missing. */
+async function copyChain(remote: Remote, inventory: ClusterInventory, name: string): Promise<void> {
+    const { run, at } = openHostScripts(remote, inventory, SHORT);
+    const inPki = (host: string, command: string) =>
+        run(host, `cd ${shellQuote(layoutOf(at(host)).pkiDirectory)} && ${command}`, "reading its CA");
+    const [ca] = certificatesIn(await inPki(name, "{ [ -e cross.pem ] || cat ca.crt; }"));
+    if (ca === undefined || !isRotatedCa(ca)) return;
+    for (const other of inventoryHosts(inventory, "control-plane")) {
+        const chain = certificatesIn(await inPki(other.name, "cat cross.pem").catch(() => ""));
+        if (!chain[0]?.publicKey.equals(ca.publicKey)) continue;
+        await run(name, keepChainScript(layoutOf(at(name)), chain.join("")), "saving the cross-certificates");
+        return;
+    }
 }
 
 /**

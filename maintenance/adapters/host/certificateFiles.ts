@@ -32,6 +32,7 @@ export function parseCertificates(text: string): CertificateFacts[] {
                 path,
                 ...firstToExpire(path, text),
                 ...(isUnmanaged && { isUnmanaged }),
+                ...(certificatesIn(text).slice(1).some(isRotatedCa) && { hasChain: true }),
             }))
     );
 }
@@ -41,6 +42,11 @@ const PEM_BLOCK = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 /** Every PEM certificate in a text. Other content is ignored. */
 export function certificatesIn(pem: string): X509Certificate[] {
     return (pem.match(PEM_BLOCK) ?? []).map((block) => new X509Certificate(block));
+}
+
+/** Whether a rotation has created this CA, which its name says. */
+export function isRotatedCa({ subject }: X509Certificate): boolean {
+    return /-generation-\d+$/.test(subject);
 }
 
 function firstToExpire(path: string, text: string): Omit<CertificateFacts, "path"> {

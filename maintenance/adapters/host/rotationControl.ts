@@ -25,6 +25,8 @@ const SHORT = Duration.seconds(90);
 const PARALLEL = 20;
 /** Every provider accepts keys of this length. */
 const KEY_BYTES = 32;
+/** Keys are published only below an HTTPS URL. */
+const EXTERNAL_ISSUER = /^https:\/\/(?!kubernetes\.default\.svc\b)/;
 
 const progressSchema = z.object({
     id: z.string().regex(/^[\w-]+$/),
@@ -161,7 +163,8 @@ export function parseHostKeys(stdout: string, host: string): HostKeys {
         caHash: linesOf(stdout, "ca")[0],
         identity: linesOf(stdout, "identity")[0],
         intermediates: linesOf(stdout, "intermediate"),
-        externalIssuers: linesOf(stdout, "issuer").filter((url) => !/^https:\/\/kubernetes\.default\.svc\b/.test(url)),
+        externalIssuers: linesOf(stdout, "issuer").filter((url) => EXTERNAL_ISSUER.test(url)),
+        newKeyId: linesOf(stdout, "new-key")[0],
         problems: linesOf(stdout, "problem"),
         old: linesOf(stdout, "old"),
     };

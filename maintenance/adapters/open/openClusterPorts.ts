@@ -10,6 +10,7 @@ import { openDrainedServices } from "../host/drainedServices";
 import { openHostControl } from "../host/hostControl";
 import { openKubeletControl } from "../host/kubeletControl";
 import { openKubernetesPackages } from "../host/kubernetesPackages";
+import { openKeyDependents } from "../host/keyDependents";
 import { openPackageControl } from "../host/packageControl";
 import { openProxyControl } from "../host/proxyControl";
 import { openAddonControl, openReleaseControl } from "../host/releaseControl";
@@ -79,7 +80,7 @@ export function openClusterPorts(
         power: openPowerControl(remote, inventory, openPowerStore(api)),
         kubelets: openKubeletControl(remote, inventory, api),
         certificates: openCertificateControl(remote, { inventory, api, clock }),
-        rotation: openRotationControl(remote, inventory, access),
+        rotation: { ...openRotationControl(remote, inventory, access), ...openKeyDependents(remote, inventory, api) },
         packages: openPackageControl(remote, inventory),
         ...openUpgradePorts(remote, { inventory, clock, timeout }, api),
         lease: openRunLease(api),

@@ -39,7 +39,8 @@ const outputsSchema = z.object({ inventory: z.unknown().optional(), kubeconfig: 
 
 const inventorySchema = z.object({ schemaVersion: z.number() });
 
-const resourceSchema = z.object({ type: z.string(), outputs: z.record(z.string(), z.unknown()).optional() });
+const properties = z.record(z.string(), z.unknown()).optional();
+const resourceSchema = z.object({ urn: z.string().default(""), type: z.string(), inputs: properties, outputs: properties });
 const stateSchema = z.object({ deployment: z.object({ resources: z.array(resourceSchema).optional() }) });
 /** A secret in Pulumi's state, by its signature. */
 const secretSchema = z.object({ "4dabf18193072939515e22adb298388d": z.string(), plaintext: z.string().optional() });
@@ -82,6 +83,16 @@ async function componentOutputs(source: StackSource): Promise<string | undefined
     return inventory === undefined
         ? undefined
         : JSON.stringify({ inventory, kubeconfig: source.showSecrets ? kubeconfig : undefined });
+}
+
+/** The names of a stack's Kubernetes providers that take a changed kubeconfig for another cluster. @throws the error of `pulumi` */
+export async function unidentifiedProviders(source: Pick<StackSource, "stack" | "cwd">): Promise<string[]> {
+    const state = parseJson(stateSchema, await pulumiStack(source, ["export"]));
+    if (state === undefined) throw new Error("`pulumi stack export` printed no state");
+    return (state.deployment.resources ?? [])
+        .filter(({ type }) => type === "pulumi:providers:kubernetes")
+        .filter(({ inputs = {} }) => inputs["kubeconfig"] && !inputs["clusterIdentifier"])
+        .map(({ urn }) => urn.replace(/.*::/, ""));
 }
 
 /** Reads what `pulumi stack output --json` prints. @throws ConfigError */

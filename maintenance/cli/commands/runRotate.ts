@@ -1,8 +1,8 @@
 import { encryptionFileOf } from "../../../steps/rotation/rotationScripts";
 import { defragJob, renewalForRotation } from "../../actions/actions";
 import type { CertsRequest } from "../../actions/certs/certs";
-import { nextStage, type Pass } from "../../actions/rotate/settings";
-import { currentRotation, inspectHosts, rotateJob, type RotateRequest } from "../../actions/rotate/rotate";
+import { nextStage } from "../../actions/rotate/settings";
+import { currentRotation, inspectHosts, type PlannedStage, rotateJob, type RotateRequest } from "../../actions/rotate/rotate";
 import { finishedText, PUBLISH_KEYS, switchedText } from "../../actions/rotate/rotationText";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
@@ -10,6 +10,7 @@ import { run } from "../../engine/run";
 import type { MaintenanceCluster, Session } from "../../engine/session";
 import type { RunOptions } from "../options/runOptions";
 import { newRunSession, sessionOf, withCluster } from "../session";
+import { outsideFindings } from "./rotateChecks";
 
 /** The options of `quorate rotate`. */
 export type RotateOptions = RotateRequest & Omit<CertsRequest, "host"> & RunOptions;
@@ -25,11 +26,11 @@ export function rotateKeys(cluster: MaintenanceCluster, options: RotateOptions, 
 }
 
 async function runStage(cluster: MaintenanceCluster, options: RotateOptions, io: Io, session: Partial<Session> = {}) {
-    const planned: { pass?: Pass | undefined; issuers?: readonly string[] } = {};
+    let planned: PlannedStage = { issuers: [] };
     const renewal = renewalForRotation(cluster.inventory, { ...options, host: [] });
-    const job = rotateJob(cluster, options, io, renewal, (pass, issuers) => Object.assign(planned, { pass, issuers }));
+    const job = rotateJob(cluster, options, io, renewal, (stage) => outsideFindings((planned = stage), options));
     const code = await run(job, { ...(await newRunSession(cluster, options, io)), ...session });
-    const { pass, issuers = [] } = planned;
+    const { pass, issuers } = planned;
     return { code, stage: pass?.stage, issuers, continues: code === EXIT.ok && options.dryRun !== true };
 }
 

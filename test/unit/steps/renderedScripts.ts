@@ -248,6 +248,7 @@ export const SENT: readonly string[] = [
     rotation.SHOW_PROGRESS,
     fromOther.keysOnlyScript("id"),
     certificates.SHOW_CERTIFICATES,
+    certificates.keepChainScript(layoutOf({}), "chain"),
     certificates.signKubeletScript("cp1"),
     certificates.kubeletRequestScript("w1"),
     certificates.keepCertificateScript("-----BEGIN CERTIFICATE-----"),

@@ -10,9 +10,9 @@ const ABOUT = "format 1\nid r1\nscope all\ngeneration 2\nnew-ca sha256:bb\n";
 const SWITCHED = `${ABOUT}applied switch\ndone switched\n`;
 
 /** @param outputs of cp1, cp2 and cp3 */
-function findings(outputs: readonly string[], inventory = sampleInventory()): string {
+function findings(outputs: readonly string[], inventory = sampleInventory(), certificates = {}): string {
     const hosts = outputs.map((text, index) => [`cp${index + 1}`, querySucceeded(parseProgress(text, "cp"))]);
-    return findingLines(rotation.findings({ inventory, facts: { rotation: Object.fromEntries(hosts) } })).join("\n");
+    return findingLines(rotation.findings({ inventory, facts: { rotation: Object.fromEntries(hosts), certificates } })).join("\n");
 }
 
 describe("the status of a key rotation", () => {
@@ -41,6 +41,14 @@ describe("the status of a key rotation", () => {
             findings([SWITCHED, `${ABOUT}applied retire\n`, ""]),
             /being retired: run `quorate rotate --finish`$/,
         );
+    });
+
+    it("reports a control plane that lacks the chain which the others have", () => {
+        const serving = (hasChain) => querySucceeded([{ path: "/etc/kubernetes/ssl/apiserver.crt", hasChain }]);
+        const mixed = { cp1: serving(true), cp3: serving(undefined) };
+        assert.match(findings([], kubeadmInventory(), mixed), /^.*cp3.*cannot verify.*certs renew --host cp3`$/);
+        assert.equal(findings([], kubeadmInventory(), { cp1: serving(undefined), cp3: serving(undefined) }), "");
+        assert.doesNotMatch(findings([ABOUT], kubeadmInventory(), mixed), /cannot verify/);
     });
 
     it("is not read from the files of a newer quorate", () => {

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { createPublicKey, hash } from "node:crypto";
 import { intermediateCaScript } from "../../../../lab/kubeadm/companyCa";
 import { parseHostKeys } from "../../../../maintenance/adapters/host/rotationControl";
 import { applyScript, createScript, inspectScript } from "../../../../steps/rotation/rotationScripts";
@@ -38,11 +39,17 @@ describe("the rotation of an intermediate CA", function () {
         assert.match(problems().join(), /ca.key is missing/);
     });
 
-    it("names the issuers outside the cluster", () => {
-        const issuers = ["https://oidc.example.org/prod", "https://kubernetes.default.svc.cluster.local"];
-        const flags = issuers.map((url) => `    - --service-account-issuer=${url}\n`).join("");
-        host().write("/etc/kubernetes/manifests/kube-apiserver.yaml", flags);
-        assert.deepEqual(inspect().externalIssuers, [issuers[0]]);
+    it("names the issuer of new tokens if it is outside the cluster, and their new key", () => {
+        const [outside, inside] = ["https://oidc.example.org/prod", "https://kubernetes.default.svc.cluster.local"];
+        const external = (...issuers) => {
+            const flags = issuers.map((url) => `    - --service-account-issuer=${url}\n`).join("");
+            host().write("/etc/kubernetes/manifests/kube-apiserver.yaml", flags);
+            return inspect().externalIssuers;
+        };
+        assert.deepEqual([external(outside, inside), external(inside, outside), external("api")], [[outside], [], []]);
+        run(createScript(HOST, "first", "all"), "\n\n\n");
+        const key = createPublicKey(host().read("/var/lib/quorate/rotation/retire/pki/sa.pub"));
+        assert.equal(inspect().newKeyId, hash("sha256", key.export({ type: "spki", format: "der" }), "base64url"));
     });
 
     it("finds what the old CA has signed, and keeps serving a client that trusts only that CA", () => {

@@ -1,4 +1,7 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { bashHost } from "../../../steps/bashHost";
 import { NAME_ANNOTATION } from "../../../../../maintenance/adapters/users/userObjects";
 import { addObjects } from "../../../../fakes/memoryReads";
 import { limitOf } from "../../../../../model/installers";
@@ -34,14 +37,69 @@ describe("quorate rotate", () => {
 
     it("stops before the switch until an issuer outside the cluster has the new key", async () => {
         open();
-        keys().hosts.get("cp1").externalIssuers = ["https://oidc.example.org"];
-        assert.match(
-            await succeeds("rotate --yes"),
-            /stops before the switch[^]*oidc.example.org does not yet; publish/,
-        );
-        assert.deepEqual(stages(), ["trust"]);
-        assert.match(await succeeds("rotate --yes"), /New tokens are rejected until https:..oidc.example.org has/);
-        assert.deepEqual(stages(), ["switch"]);
+        const published = [{ kid: "old" }];
+        const server = createServer(({ url }, response) => {
+            const documents = {
+                "/prod/.well-known/openid-configuration": { jwks_uri: `${issuer}/keys` },
+                "/prod/keys": { keys: published },
+            };
+            response.end(JSON.stringify(documents[url]));
+        });
+        await once(server.listen(0, "127.0.0.1"), "listening");
+        const issuer = `http://127.0.0.1:${server.address().port}/prod`;
+        try {
+            keys().hosts.get("cp1").externalIssuers = [issuer];
+            assert.match(await succeeds("rotate --yes"), /stops before the switch[^]*prod does not yet; publish/);
+            assert.deepEqual(stages(), ["trust"]);
+            await refuses("rotate --yes", /prod.keys lacks the new key/);
+            keys().hosts.get("cp1").externalIssuers = [`${issuer}/hidden`];
+            assert.match(await succeeds("rotate --dry-run"), /hidden were not checked .*until you publish/);
+            keys().hosts.get("cp1").externalIssuers = [issuer];
+            published.push({ kid: "new" });
+            assert.doesNotMatch(await succeeds("rotate --yes"), /not checked/);
+            assert.deepEqual(stages(), ["switch"]);
+        } finally {
+            server.close();
+        }
+    });
+
+    it("names etcd's other clients and what blocks Secrets in both plans, and says what it could not check", async () => {
+        open();
+        operator.inject(({ rotation }) => {
+            rotation.etcdClients = async () => ["198.51.100.7", "prometheus on cp2"];
+            rotation.secretBlockers = async () => ['webhook "dead"'];
+            rotation.pulumiObjects = async (kind) => (kind === "namespaces" ? ["shop"] : assert.fail("forbidden"));
+        });
+        const named = /clients of etcd.*: 198.51.100.7, prometheus on cp2\n.*blocked by: webhook "dead"\n/;
+        const plan = await succeeds("rotate --dry-run");
+        assert.match(plan, named);
+        assert.match(plan, /these namespaces: shop\n.*persistentvolumeclaims: not checked \(forbidden\)/);
+        assert.match(await succeeds("rotate --only-encryption --dry-run"), /blocked by: webhook "dead"/);
+        await succeeds("rotate --yes");
+        fetchKeys();
+        assert.match(await succeeds("rotate --finish --dry-run"), named);
+    });
+
+    describe("with --stack", () => {
+        const host = bashHost();
+        const { PATH } = process.env;
+        beforeEach(() => (process.env.PATH = `${host().at("/fakes")}:${PATH}`));
+        afterEach(() => (process.env.PATH = PATH));
+        const provider = (name, inputs) => ({ urn: `urn::${name}`, type: "pulumi:providers:kubernetes", inputs });
+        const exports = (...resources) =>
+            host().fake("pulumi", `echo '${JSON.stringify({ deployment: { resources } })}'`);
+
+        it("refuses a provider that would replace its objects", async () => {
+            open();
+            const kubeconfig = { ciphertext: "x" };
+            const safe = [provider("default", {}), provider("safe", { kubeconfig, clusterIdentifier: "0a" })];
+            exports(...safe, provider("apps", { kubeconfig }));
+            await refuses("rotate --stack prod --yes", /provider apps of stack prod has no clusterIdentifier/);
+            exports(...safe);
+            assert.doesNotMatch(await succeeds("rotate --stack prod --dry-run"), /not checked/);
+            host().fake("pulumi", "echo 'error: offline' >&2; exit 1");
+            assert.match(await succeeds("rotate --stack prod --dry-run"), /prod were not checked: error: offline/);
+        });
     });
 
     it("names every token Secret and user before it asks", async () => {

@@ -42,7 +42,7 @@ describe("the certificates of another installer's host", () => {
         host().fake("pgrep", "exit 1");
     });
 
-    function open(layout: Partial<HostLayout>, failure?: Error) {
+    function open(layout: Partial<HostLayout>, failure?: Error, remote = bashRemote(host)) {
         const ClusterConfiguration = stringify({
             encryptionAlgorithm: "ECDSA-P256",
             certificateValidityPeriod: "2160h0m0s",
@@ -51,7 +51,7 @@ describe("the certificates of another installer's host", () => {
         const body = Buffer.from(JSON.stringify({ data: { ClusterConfiguration } }));
         const api = { call: () => (failure ? Promise.reject(failure) : Promise.resolve(body)) } as ApiCaller;
         const options = { inventory: kubeadmInventory(layout), api, clock: fakeClock() };
-        return openCertificateControl(new DetachedHost(bashRemote(host)), options);
+        return openCertificateControl(new DetachedHost(remote), options);
     }
     const renewable = async (layout: Partial<HostLayout>) =>
         (await open(layout).onHost("cp1")).filter(isRenewable).map(({ path }) => path.split("/").at(-1));
@@ -108,6 +108,24 @@ describe("the certificates of another installer's host", () => {
         assert.ok(host().calls().includes("kubeadm certs renew all --config /run/quorate-kubeadm.yaml"));
         assert.deepEqual(configuration(), prepared);
         await assert.rejects(resumed.prepare("cp1"), /the API is down/);
+    });
+
+    it("get the cross-certificates that kubeadm join has not copied, from a control plane with the same CA", async () => {
+        const authority = (key) =>
+            host().run(`openssl req -x509 -subj /CN=kubernetes-generation-1 -key ${PKI}/${key}`).stdout;
+        host().write(`${PKI}/ca.crt`, authority("ca.key"));
+        host().write(`${PKI}/other.key`, testCa().key);
+        const chains = { cp2: authority("other.key"), cp3: authority("ca.key") };
+        const own = bashRemote(host);
+        const exec = async (on, command) =>
+            on.name === "cp1" ? own.exec(on, command) : { code: 0, stdout: chains[on.name], stderr: "" };
+        const certificates = open(STATIC_POD, undefined, { ...own, exec });
+        const chained = async () => (await certificates.onHost("cp1")).filter((c) => c.hasChain).map((c) => c.path);
+        assert.deepEqual(await chained(), []);
+        await certificates.prepare("cp1");
+        await certificates.renewServers("cp1");
+        assert.ok(host().read(`${PKI}/apiserver.crt`).endsWith(chains.cp3));
+        assert.deepEqual(await chained(), [`${PKI}/apiserver.crt`]);
     });
 
     it("leave out etcd's where it is a unit", async () => {

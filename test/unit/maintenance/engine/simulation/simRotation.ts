@@ -132,11 +132,15 @@ export function withRotation(world: World, ports: ClusterPorts, request: Request
                 problems,
                 intermediates,
                 externalIssuers,
+                newKeyId: progress && "new",
                 caHash: world.inventory.caHash,
                 old: oldUses(on(name), name),
             };
         }),
         encryptionProblems: request(() => []),
+        etcdClients: async () => [],
+        pulumiObjects: async () => [],
+        secretBlockers: async () => [],
         isOwnCredentialOld: request(() => keys().isOwnCredentialOld),
         create: request((name: string, id: string, scope: string) => {
             if (on(name).progress) return;
