@@ -92,8 +92,14 @@ export const profiles = {
         dualStack: true,
         variant: "kubeadm",
     },
+    "kubeadm-flags": {
+        about: "the same with --etcd-prefix, and a service account issuer outside the cluster",
+        hosts: EXISTING_CLUSTER_HOSTS,
+        dualStack: true,
+        variant: "kubeadm-flags",
+    },
     kubespray: {
-        about: "the same with etcd as a systemd unit, and Kubespray's paths",
+        about: "the same hosts with etcd as a systemd unit, and Kubespray's paths",
         hosts: EXISTING_CLUSTER_HOSTS,
         variant: "kubespray",
     },

@@ -17,19 +17,26 @@ const KUBESPRAY_FLAGS = Object.entries({
     profiling: "False",
 }).map(([name, value]) => ({ name, value }));
 
+/** API server flags that a key rotation must follow. The issuer is served only by the test that needs it. */
+export const OWN_FLAGS = { "etcd-prefix": "/clusters/lab", "service-account-issuer": "https://127.0.0.1:9444" };
+
+/** kubeadm's defaults, with encryption at rest and these flags of the API server. */
+export function kubeadmWith(flags: Readonly<Record<string, string>>): Part {
+    return {
+        async beforeInit({ config }) {
+            const directory = "/etc/kubernetes/enc";
+            const extraArgs = [
+                ...(await encryptSecrets(hostsWithRole(config, "control-plane"), `${directory}/enc.yaml`, "aescbc")),
+                ...Object.entries(flags).map(([name, value]) => ({ name, value })),
+            ];
+            const extraVolumes = [{ name: "enc", hostPath: directory, mountPath: directory, readOnly: true }];
+            return { cluster: { apiServer: { extraArgs, extraVolumes } } };
+        },
+    };
+}
+
 /** kubeadm's defaults, with encryption at rest. */
-export const kubeadm: Part = {
-    async beforeInit({ config }) {
-        const directory = "/etc/kubernetes/enc";
-        const extraArgs = await encryptSecrets(
-            hostsWithRole(config, "control-plane"),
-            `${directory}/enc.yaml`,
-            "aescbc",
-        );
-        const extraVolumes = [{ name: "enc", hostPath: directory, mountPath: directory, readOnly: true }];
-        return { cluster: { apiServer: { extraArgs, extraVolumes } } };
-    },
-};
+export const kubeadm = kubeadmWith({});
 
 /** Kubespray's paths, flags and DNS Service. */
 export const kubespray: Part = {

@@ -6,7 +6,7 @@ import { companyCa } from "./companyCa";
 import { dualStack } from "./dualStack";
 import { etcdUnits } from "./etcdUnits";
 import { history } from "./history";
-import { kubeadm, kubespray } from "./installers";
+import { kubeadm, kubeadmWith, kubespray, OWN_FLAGS } from "./installers";
 import { keepalivedOnControlPlanes } from "./keepalived";
 import { kubeVip } from "./kubeVip";
 import { nginxOnWorkers } from "./nginxProxy";
@@ -25,6 +25,10 @@ const FIRST_CONTROL_PLANE = findHost("cp1").address;
 /** By a profile's `variant`. */
 export const VARIANTS = {
     kubeadm: { endpoint: labNetwork.virtualAddress, parts: [kubeadm, history, companyCa, dualStack] },
+    "kubeadm-flags": {
+        endpoint: labNetwork.virtualAddress,
+        parts: [kubeadmWith(OWN_FLAGS), history, companyCa, dualStack],
+    },
     kubespray: { endpoint: labNetwork.virtualAddress, parts: [kubespray, etcdUnits(["cp1", "cp2", "cp3"], "bundle")] },
     keepalived: { endpoint: CONTROL_PLANE_VIP, parts: [kubeadm, keepalivedOnControlPlanes] },
     "kube-vip": { endpoint: CONTROL_PLANE_VIP, parts: [kubeadm, kubeVip] },

@@ -55,7 +55,7 @@ export interface RotationReadings {
 
 /** Observes what a rotation affects, or depends on, besides the hosts. */
 export interface KeyDependents {
-    /** Who has a connection to etcd, other than API servers, members and etcdctl on their hosts. */
+    /** Who has a connection to etcd, other than API servers, members and quorate's tools on their hosts. */
     etcdClients(): Promise<readonly string[]>;
     /** The objects that Pulumi has written. */
     pulumiObjects(resource: "namespaces" | "persistentvolumeclaims"): Promise<readonly string[]>;

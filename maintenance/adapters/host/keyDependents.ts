@@ -11,8 +11,8 @@ import { listPages, METADATA_ONLY } from "../kubernetes/client/freshReads";
 import type { Remote } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
 
-/** The programs on control planes and etcd hosts that read the rotated files themselves. */
-const OWN_CLIENTS = ["kube-apiserver", "etcd", "etcdctl"];
+/** The programs on control planes and etcd hosts that read the rotated files. The last two are quorate's probes. */
+const OWN_CLIENTS = ["kube-apiserver", "etcd", "etcdctl", "openssl", "curl"];
 
 /** Observes, over SSH and the API, what a rotation affects or depends on. */
 export function openKeyDependents(remote: Remote, inventory: ClusterInventory, api: ApiCaller): KeyDependents {

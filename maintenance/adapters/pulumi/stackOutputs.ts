@@ -40,7 +40,12 @@ const outputsSchema = z.object({ inventory: z.unknown().optional(), kubeconfig: 
 const inventorySchema = z.object({ schemaVersion: z.number() });
 
 const properties = z.record(z.string(), z.unknown()).optional();
-const resourceSchema = z.object({ urn: z.string().default(""), type: z.string(), inputs: properties, outputs: properties });
+const resourceSchema = z.object({
+    urn: z.string().default(""),
+    type: z.string(),
+    inputs: properties,
+    outputs: properties,
+});
 const stateSchema = z.object({ deployment: z.object({ resources: z.array(resourceSchema).optional() }) });
 /** A secret in Pulumi's state, by its signature. */
 const secretSchema = z.object({ "4dabf18193072939515e22adb298388d": z.string(), plaintext: z.string().optional() });

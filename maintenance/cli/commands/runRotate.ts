@@ -2,7 +2,13 @@ import { encryptionFileOf } from "../../../steps/rotation/rotationScripts";
 import { defragJob, renewalForRotation } from "../../actions/actions";
 import type { CertsRequest } from "../../actions/certs/certs";
 import { nextStage } from "../../actions/rotate/settings";
-import { currentRotation, inspectHosts, type PlannedStage, rotateJob, type RotateRequest } from "../../actions/rotate/rotate";
+import {
+    currentRotation,
+    inspectHosts,
+    type PlannedStage,
+    rotateJob,
+    type RotateRequest,
+} from "../../actions/rotate/rotate";
 import { finishedText, PUBLISH_KEYS, switchedText } from "../../actions/rotate/rotationText";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";

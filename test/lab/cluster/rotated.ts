@@ -3,7 +3,8 @@ import { findHost } from "../../../lab/topology";
 import type { ClusterLab } from "../clusterLab";
 import { API, APPLICATION, whileProbing } from "../probing";
 import { kubectlOk } from "./pods";
-import { type RotationSite, withNewHosts } from "./rotationSites";
+import type { RotationSite } from "./rotationSites";
+import type { Witness } from "./rotationWitnesses";
 import { bootIds } from "./traces";
 
 /** On cp1: a copy of /etc/kubernetes from before the rotation, as a thief would have it. */
@@ -26,13 +27,13 @@ function once<T>(work: () => Promise<T>): () => Promise<T> {
 
 /**
  * Test cases for `quorate rotate`. Each includes the steps of those before it that it needs.
- * @param canJoin whether the lab has a stack that can add hosts
+ * @param witnesses their failures are asserted at the end of a case, and do not keep the rotation from continuing
  */
 export function rotationCases(
     lab: ClusterLab,
     hosts: readonly string[],
     siteOf: () => RotationSite,
-    canJoin = true,
+    witnesses: readonly Witness[],
 ): void {
     const controlPlanes = hosts.filter((name) => name.startsWith("cp"));
     const nodes = hosts.filter((name) => /^(cp|w)/.test(name));
@@ -44,11 +45,30 @@ export function rotationCases(
         return stdout + stderr;
     }
 
+    const failures = { switch: [], finish: [] };
+    async function observe(hook: Exclude<keyof Witness, "name" | "stop">, output = ""): Promise<void> {
+        for (const witness of witnesses)
+            await witness[hook]?.(output).catch((error: Error) => {
+                const failure = `${witness.name}, ${hook}: ${error.message}`;
+                console.log(`      FAILED: ${failure}`);
+                failures[hook === "afterFinish" ? "finish" : "switch"].push(failure);
+            });
+    }
+    after(() => Promise.all(witnesses.map((witness) => witness.stop?.())));
+
     /** One prober spans all runs of the command, and the time between them. */
     async function rotateUnderLoad(name: string, ...options: string[]): Promise<string> {
         let output = "";
-        const work = async () => void (output = await quorate("rotate", ...options, "--yes", "--no-probe"));
+        const rotate = () => quorate("rotate", ...options, "--yes", "--no-probe");
+        const work = async () => {
+            output = await rotate();
+            if (output.includes("does not yet; publish")) {
+                await observe("afterTrust", output);
+                output += await rotate();
+            }
+        };
         const { targets } = await whileProbing(siteOf().cli, name, work, [...APPLICATION, ...API]);
+        await observe(name === "finish" ? "afterFinish" : "afterSwitch", output);
         assert.deepEqual(
             targets.filter(({ counted, failed }) => counted && failed > 0),
             [],
@@ -138,6 +158,17 @@ export function rotationCases(
         assert.equal(published.split("BEGIN CERTIFICATE").length - 1, 2);
     }
 
+    /** As a pod that has read its CA once, and its token again. */
+    async function assertServesOldPod(host: string): Promise<void> {
+        const token = `--header "Authorization: Bearer $(cat $(ls -tr /var/lib/kubelet/pods/*/volumes/*projected/kube-api-access-*/token | head -n 1))"`;
+        const status = await statusOf(host, 6443, "/api", `--cacert /root/old-ca.crt ${token}`, "w1");
+        assert.equal(
+            status,
+            "200",
+            `${host} responds with ${status} to a pod with the old CA; 000 means that TLS failed`,
+        );
+    }
+
     const containers = () =>
         kubectlOk(
             lab,
@@ -157,6 +188,7 @@ export function rotationCases(
         await lab.on("cp1", COPY_CREDENTIALS);
         await lab.on("w1", `cp ${CURRENT}/pki/ca.crt /root/old-ca.crt`);
         await assertOldAccepted();
+        await observe("before");
         const keys = await lab.on(members[0]!, STORED_KEYS);
         return {
             secret,
@@ -191,6 +223,7 @@ export function rotationCases(
         const early = await siteOf().cli.quorate("rotate", "--finish", "--yes");
         assert.equal(early.status, 4, early.stderr);
         assert.match(early.stderr, /given the old CA/);
+        assert.deepEqual(failures.switch, []);
     });
 
     it("finish: fails no request, restarts no application pod, and every old credential is rejected", async () => {
@@ -206,13 +239,11 @@ export function rotationCases(
             assert.match(keys, /^quorate-\S+$/);
             assert.notEqual(keys, before.keys);
         }
-        // As a pod that has read its CA once, and its token again.
-        const token = `--header "Authorization: Bearer $(cat $(ls /var/lib/kubelet/pods/*/volumes/*projected/kube-api-access-*/token | head -n 1))"`;
-        for (const host of controlPlanes)
-            assert.equal(await statusOf(host, 6443, "/api", `--cacert /root/old-ca.crt ${token}`, "w1"), "200");
+        for (const host of controlPlanes) await assertServesOldPod(host);
         for (const host of hosts) await lab.on(host, "test ! -e /var/lib/quorate/rotation");
         await siteOf().awaitHealthy();
         assert.doesNotMatch(await quorate("status"), /is not finished/);
+        assert.deepEqual(failures.finish, []);
     });
 
     it("restore: a snapshot from before is restored, and the old credentials stay rejected", async () => {
@@ -227,11 +258,12 @@ export function rotationCases(
         await kubectlOk(lab, "rollout", "status", "deployments", "--timeout=300s");
     });
 
-    if (!canJoin) return;
-    it("join: a later worker and control plane reject the old credentials, and serve pods with the old CA", async () => {
+    it("join: hosts that join later reject the old credentials, and serve pods with the old CA", async () => {
         await finished();
-        await withNewHosts(lab, () =>
-            assertOldRejected(["cp4"], ["w4", "cp4"], members.includes("cp2") ? ["cp4"] : []),
-        );
+        await siteOf().withNewHosts(async (controlPlane, ...workers) => {
+            await assertServesOldPod(controlPlane);
+            const etcd = members.includes("cp2") ? [controlPlane] : [];
+            await assertOldRejected([controlPlane], [...workers, controlPlane], etcd);
+        });
     });
 }

@@ -1,12 +1,15 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { parse, stringify } from "yaml";
+import { nodeAddresses } from "../../../lab/kubeadm/dualStack";
 import { nodeName } from "../../../lab/kubeadm/hostShell";
 import type { Finished } from "../../../lab/process";
 import { ensurePrograms } from "../../../lab/programs";
 import { Progress } from "../../../lab/progress";
+import { findHost } from "../../../lab/topology";
+import { untilSucceeds } from "../../../lab/wait";
 import { ageKeys } from "../../contract/steps/snapshotHost";
-import type { ClusterLab } from "../clusterLab";
+import { type ClusterLab, untilPrinted } from "../clusterLab";
 import type { Operator } from "../existing/operator";
 import { applied } from "../preparedCluster";
 import { healthy } from "./healthy";
@@ -24,6 +27,8 @@ export interface RotationSite {
     /** Follows the advice of `quorate rotate --finish`. */
     afterFinish(): Promise<void>;
     restore(snapshot: string): Promise<void>;
+    /** Runs `work` while a control plane, and maybe workers, are in the cluster that have joined just now. */
+    withNewHosts(work: (controlPlane: string, ...workers: string[]) => Promise<void>): Promise<void>;
     awaitHealthy(): Promise<void>;
 }
 
@@ -55,23 +60,22 @@ export function stackSite(lab: ClusterLab): RotationSite {
             await assertNoDrift(lab);
         },
         restore: (snapshot) => restore(lab, snapshot),
+        async withNewHosts(work) {
+            for (const name of ["w4", "cp4"]) assert.equal((await lab.lab("power", name, "on")).status, 0);
+            addHosts(lab, ["w4"]);
+            replaceHost(lab, "cp2", "cp4");
+            await applied(lab);
+            await work("cp4", "w4");
+            removeHosts(lab, ["w4"]);
+            replaceHost(lab, "cp4", "cp2");
+            await applied(lab);
+        },
         awaitHealthy: async () => void (await healthy(lab)),
     };
 }
 
-/** Runs `work` while w4 is in the stack's cluster, and cp4 in place of cp2. */
-export async function withNewHosts(lab: ClusterLab, work: () => Promise<void>): Promise<void> {
-    for (const name of ["w4", "cp4"]) assert.equal((await lab.lab("power", name, "on")).status, 0);
-    addHosts(lab, ["w4"]);
-    replaceHost(lab, "cp2", "cp4");
-    await applied(lab);
-    await work();
-    removeHosts(lab, ["w4"]);
-    replaceHost(lab, "cp4", "cp2");
-    await applied(lab);
-}
-
 const CONTROL_PLANES = ["cp1", "cp2", "cp3"];
+const DEADLINE_MS = 300_000;
 const ENCRYPTION = "/etc/kubernetes/enc/enc.yaml";
 
 /** A cluster that kubeadm has created. */
@@ -113,6 +117,42 @@ export function kubeadmSite(operator: Operator): RotationSite {
             for (const option of ["--only-encryption", "--finish"])
                 await operator.succeeds("rotate", option, "--yes", "--no-probe");
         },
+        async withNewHosts(work) {
+            const node = nodeName({ name: "cp3" });
+            await rejoin(lab, "cp3");
+            const status = async () => (await operator.quorate("status")).stdout;
+            await untilSucceeds(
+                "the missing chain to be the only problem in `quorate status`",
+                DEADLINE_MS,
+                async () => {
+                    const problems = (await status()).match(/PROBLEM .*/g) ?? [];
+                    assert.ok(
+                        problems.length === 1 && /cp3.*cannot verify/.test(problems[0]),
+                        problems.join("\n") || "no problem",
+                    );
+                },
+            );
+            await operator.succeeds("certs", "renew", "--host", node, "--no-probe");
+            await work("cp3");
+            await operator.awaitHealthy();
+        },
         awaitHealthy: () => operator.awaitHealthy(),
     };
+}
+
+/** Resets a control plane, and joins it with kubeadm alone. It keeps its Node, and so its pod subnet and CNI configuration. */
+async function rejoin(lab: ClusterLab, host: string): Promise<void> {
+    const [name, { address }] = [nodeName({ name: host }), findHost(host)];
+    await lab.on(host, "kubeadm reset --force");
+    // kubeadm refuses the name of a Ready node.
+    const ready = () =>
+        lab.kubectl("get", "node", name, '--output=jsonpath={.status.conditions[?(@.type=="Ready")].status}');
+    await untilPrinted(`${name} not to be Ready`, DEADLINE_MS, ready, /Unknown|False/);
+    const key = "$(kubeadm init phase upload-certs --upload-certs | tail -n 1)";
+    const join = await lab.on("cp1", `kubeadm token create --print-join-command --certificate-key "${key}"`);
+    await lab.on(
+        host,
+        `echo KUBELET_EXTRA_ARGS=--node-ip=${nodeAddresses(findHost(host)).join()} >/etc/default/kubelet
+        ${join} --node-name ${name} --apiserver-advertise-address ${address} --ignore-preflight-errors SystemVerification`,
+    );
 }

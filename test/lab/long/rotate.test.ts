@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { profiles } from "../../../lab/profiles";
+import { labNetwork } from "../../../lab/topology";
 import { rotationCases } from "../cluster/rotated";
 import { kubeadmSite, stackSite } from "../cluster/rotationSites";
+import { deadWebhook, etcdScraper, plans, prefixedSecrets, staticIssuer } from "../cluster/rotationWitnesses";
 import { healthy } from "../cluster/healthy";
 import { describeProfile, suiteCluster } from "../clusterLab";
 import { closeGaps } from "../existing/hosts";
@@ -13,19 +15,22 @@ const HOUR = 60 * 60_000;
 for (const profile of ["default", "external-etcd"] as const)
     describeProfile(profile, HOUR, () => {
         const lab = suiteCluster("--profile", profile);
-        rotationCases(lab, profiles[profile].hosts, () => stackSite(lab));
+        const witnesses =
+            profile === "default" ? [deadWebhook(lab), etcdScraper(lab), plans(labNetwork.gateway)] : [plans()];
+        rotationCases(lab, profiles[profile].hosts, () => stackSite(lab), witnesses);
     });
 
-describeProfile("kubeadm", HOUR, () => {
-    const lab = suiteCluster("--profile", "kubeadm");
+describeProfile("kubeadm-flags", HOUR, () => {
+    const lab = suiteCluster("--profile", "kubeadm-flags");
     let operator: Operator;
     before(async () => {
-        operator = new Operator(lab);
+        operator = new Operator(lab, "kubeadm-flags");
         await closeGaps(operator);
     });
     after(() => operator?.remove());
 
-    rotationCases(lab, profiles.kubeadm.hosts, () => kubeadmSite(operator), false);
+    const witnesses = [staticIssuer(lab, () => operator), prefixedSecrets(lab), plans()];
+    rotationCases(lab, profiles["kubeadm-flags"].hosts, () => kubeadmSite(operator), witnesses);
 });
 
 describeProfile("pound", HOUR, () => {

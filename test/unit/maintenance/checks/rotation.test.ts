@@ -12,7 +12,9 @@ const SWITCHED = `${ABOUT}applied switch\ndone switched\n`;
 /** @param outputs of cp1, cp2 and cp3 */
 function findings(outputs: readonly string[], inventory = sampleInventory(), certificates = {}): string {
     const hosts = outputs.map((text, index) => [`cp${index + 1}`, querySucceeded(parseProgress(text, "cp"))]);
-    return findingLines(rotation.findings({ inventory, facts: { rotation: Object.fromEntries(hosts), certificates } })).join("\n");
+    return findingLines(
+        rotation.findings({ inventory, facts: { rotation: Object.fromEntries(hosts), certificates } }),
+    ).join("\n");
 }
 
 describe("the status of a key rotation", () => {

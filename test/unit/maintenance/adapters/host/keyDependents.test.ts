@@ -26,14 +26,15 @@ describe("etcd's other clients", () => {
         return openKeyDependents({ exec }, inventory).etcdClients();
     }
 
-    it("are those outside, on a worker, and on a control plane, but no API server", async () => {
+    it("are those outside, on a worker, and on a control plane, but no API server or watchdog", async () => {
         const incoming = [
             from("[::ffff:198.51.100.7]:40000", `[::ffff:${cp1}]:2379`),
             from(`${w1}:40001`),
-            ...[40002, 40003, 40004].map((port) => from(`${cp2}:${port}`)),
+            ...[40002, 40003, 40004, 40005].map((port) => from(`${cp2}:${port}`)),
         ];
-        const outgoing = to(`${cp2}:40002`, "kube-apiserver") + to(`${cp2}:40003`, "prometheus");
-        assert.deepEqual(await clients({ cp1: [incoming.join("")], cp2: [outgoing] }), [
+        const programs = { 40002: "kube-apiserver", 40003: "prometheus", 40005: "openssl" };
+        const outgoing = Object.entries(programs).map(([port, program]) => to(`${cp2}:${port}`, program));
+        assert.deepEqual(await clients({ cp1: [incoming.join("")], cp2: [outgoing.join("")] }), [
             "198.51.100.7",
             "a pod or process on cp2",
             "a pod or process on w1",
