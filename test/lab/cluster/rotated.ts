@@ -54,7 +54,7 @@ export function rotationCases(
                 failures[hook === "afterFinish" ? "finish" : "switch"].push(failure);
             });
     }
-    after(() => Promise.all(witnesses.map((witness) => witness.stop?.())));
+    after(() => Promise.all(witnesses.map(async (witness) => witness.stop?.())));
 
     /** One prober spans all runs of the command, and the time between them. */
     async function rotateUnderLoad(name: string, ...options: string[]): Promise<string> {
