@@ -8,8 +8,11 @@ export const ZONE_LABEL = "topology.kubernetes.io/zone";
 export const spreadSchema = (nodes: "required" | "preferred") =>
     z
         .strictObject({
-            /** `required`: a replica stays pending rather than exceed a skew of 1 between nodes. `preferred`: best effort. */
-            nodes: z.enum(["required", "preferred"]).default(nodes),
+            /**
+             * `required`: a replica stays pending rather than exceed a skew of 1 between nodes. `onePerNode`: it stays
+             * pending rather than share a node. `preferred`: best effort.
+             */
+            nodes: z.enum(["required", "preferred", "onePerNode"]).default(nodes),
             /** Whether nodes have the label `topology.kubernetes.io/zone`; if so, zones are also balanced, best effort. */
             zones: z.boolean().default(false),
         })
@@ -53,6 +56,9 @@ export function spreadRules(
                 preferredDuringSchedulingIgnoredDuringExecution: [
                     { weight: 100, podAffinityTerm: { topologyKey: HOSTNAME, ...selector } },
                 ],
+                ...(nodes === "onePerNode" && {
+                    requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: HOSTNAME, ...selector }],
+                }),
             },
         },
     };

@@ -8,7 +8,7 @@ import { orAdopted } from "./settings/adoption";
 import { withWarningsLogged, comparedWith, type HaClusterArgs, reparseArgs, withLogin } from "./settings/clusterArgs";
 import { type ClusterSettings, readClusterSettings } from "./settings/config";
 import { type HaClusterSettings, refuseOutputsInGraph, resolveSettings } from "./settings/haClusterSettings";
-import { anyRecord, componentRecord, requireOneCluster } from "./settings/records";
+import { anyRecord, componentRecord, requireOneCluster, thisRun } from "./settings/records";
 
 export type { HaClusterArgs, HaClusterSettings };
 
@@ -36,8 +36,11 @@ export class HaCluster extends pulumi.ComponentResource {
     constructor(name: string, args?: HaClusterSettings | HaClusterArgs, options?: pulumi.ComponentResourceOptions) {
         validateSynchronously(name, args);
         super("quorate:index:HaCluster", name, {}, options);
-        this.created = checkedArgs(this, name, args)
-            .then((checked) => clusterResources(name, checked, this))
+        const checked = checkedArgs(this, name, args);
+        // `created` reports the error.
+        thisRun().cluster = checked.then(knownConfig, () => undefined);
+        this.created = checked
+            .then((valid) => clusterResources(name, valid, this))
             .catch((error: unknown) => Promise.reject(programError(error)));
         const output = <K extends keyof ClusterOutputs>(key: K): ClusterOutputs[K] =>
             pulumi.output(this.created.then((outputs) => outputs[key])) as unknown as ClusterOutputs[K];
@@ -61,6 +64,11 @@ export class HaCluster extends pulumi.ComponentResource {
 
     /** Does nothing: a call from the base class or a subclass would replace the recorded outputs. */
     protected override registerOutputs(_?: pulumi.Input<pulumi.Inputs>): void {}
+}
+
+/** The configuration, unless more of it is unknown than the machines' addresses and keys. */
+function knownConfig({ config, access: { inputs = [] } }: HaClusterArgs) {
+    return inputs.every(({ isKnown, host }) => isKnown || host !== undefined) ? config : undefined;
 }
 
 function validateSynchronously(name: string, args: HaClusterSettings | HaClusterArgs | undefined): void {

@@ -14,8 +14,6 @@ export interface ArgsReader<Args, Parsed> {
     readonly rules: readonly Rule<Parsed>[];
     /** The arguments that decide which resources are created. */
     readonly plain: readonly string[];
-    /** The arguments that may be Outputs, but whose absence decides which resources are created. */
-    readonly plainIfOmitted?: readonly string[];
     readonly parse: (componentName: string, args: Args, rules: readonly Rule<Parsed>[]) => Parsed;
 }
 
@@ -28,14 +26,6 @@ export function problemsIn(parse: () => unknown): readonly ConfigProblem[] {
         if (error instanceof ConfigError) return error.problems;
         throw error;
     }
-}
-
-/** Reports each of the paths whose Output resolved to undefined. The resources were chosen as if it had a value. */
-export function omissionProblems(inputs: readonly ResolvedInput[], paths: readonly string[]): ConfigProblem[] {
-    const message = "is an Output of undefined, but its absence decides which resources are created; omit it instead";
-    return inputs
-        .filter(({ path, isKnown, value }) => paths.includes(path) && isKnown && value === undefined)
-        .map(({ path }) => ({ path, message }));
 }
 
 /** The arguments with the value of each known input, and a valid stand-in for each unknown one. */
@@ -60,6 +50,7 @@ export function withStandIns(fields: z.ZodType, args: unknown, inputs: readonly 
 
 /** A rule that reports nothing if it reads an unknown input, and no reason if it reads a secret one. */
 export function inputAwareRule<T>(inputs: readonly ResolvedInput[], rule: Rule<T>): Rule<T> {
+    if (inputs.length === 0) return rule;
     return (args) => {
         const paths = new Set([keyPath([])]);
         const problems = rule(recordingReads(args, [], paths));

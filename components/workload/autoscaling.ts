@@ -62,7 +62,7 @@ const behaviorSchema = z.strictObject({
 /** The argument `autoscaling` of a workload. */
 export const autoscalingSchema = z
     .strictObject({
-        /** Minimum number of replicas, at least 2. The PodDisruptionBudget is validated against it. */
+        /** Minimum number of replicas. The PodDisruptionBudget is validated against it. */
         min: wholeNumber(1),
         /** Maximum number of replicas; at least `min`. */
         max: wholeNumber(1),

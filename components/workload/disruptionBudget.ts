@@ -1,46 +1,43 @@
 import type { types } from "@pulumi/kubernetes";
+import { z } from "zod";
 import { type Rule, problemIf } from "../../model/rules";
 import { wholeNumber } from "./fields";
 import { type Identity, metadataOf, selectorOf } from "./labels";
 
-/** How many replicas drains may evict at the same time. 0 would block every drain (TRAPS 31). */
-export const maxUnavailableSchema = wholeNumber(1).default(1);
+const NOT_AN_AMOUNT = "is not valid; write a whole number of at least 1, or a percentage such as 25%";
 
-/** The arguments that determine a workload's minimum number of replicas. */
+/** How many replicas drains may evict at the same time. 0 would block every drain (TRAPS 31). */
+export const maxUnavailableSchema = z
+    .union([wholeNumber(1), z.string().regex(/^[1-9]\d*%?$/, { error: NOT_AN_AMOUNT })], { error: NOT_AN_AMOUNT })
+    .transform((amount) => (String(amount).endsWith("%") ? amount : Number(amount)))
+    .default(1);
+
+/** The arguments that determine a workload's number of replicas, and how many of them may be evicted. */
 export interface ReplicaCount {
-    readonly maxUnavailable: number;
+    readonly maxUnavailable: number | string;
     readonly replicas?: number | undefined;
-    readonly autoscaling?: { readonly min: number } | undefined;
+    readonly autoscaling?: { readonly min: number; readonly max: number } | undefined;
 }
 
 /** With three replicas, one can be drained while another fails. */
 export const DEFAULT_REPLICAS = 3;
 
-/** The autoscaler's minimum, or else `replicas`. The PDB is validated against this. */
-function fewestReplicas({ replicas, autoscaling }: ReplicaCount): number {
-    return autoscaling?.min ?? replicas ?? DEFAULT_REPLICAS;
+/** The autoscaler's maximum, or else `replicas`. */
+export function mostReplicas({ replicas, autoscaling }: ReplicaCount): number {
+    return autoscaling?.max ?? replicas ?? DEFAULT_REPLICAS;
 }
 
-/** With a single replica, a PDB either blocks every drain or protects nothing (TRAPS 31, 32). */
-export const moreThanOneReplica: Rule<ReplicaCount> = ({ replicas, autoscaling }) => [
-    ...problemIf(
-        replicas === 1,
-        "replicas",
-        "1 replica with a PodDisruptionBudget either blocks every drain or is down during each; write 2 or more",
-    ),
-    ...problemIf(
-        autoscaling?.min === 1,
-        "autoscaling.min",
-        "1 lets the autoscaler leave a single replica, which is down during every drain; write 2 or more",
-    ),
-];
+/** How many of so many replicas the PDB lets drains evict. Kubernetes rounds a percentage up. */
+export function evictable({ maxUnavailable }: ReplicaCount, replicas: number): number {
+    return typeof maxUnavailable === "number" ? maxUnavailable : Math.ceil((parseInt(maxUnavailable) * replicas) / 100);
+}
 
-/** The PDB must always leave one replica serving. */
+/** Of two replicas or more, the PDB must always leave one serving. */
 export const budgetBelowReplicas: Rule<ReplicaCount> = (args) => {
-    const fewest = fewestReplicas(args);
+    const fewest = Math.max(2, args.autoscaling?.min ?? mostReplicas(args));
     const what = args.autoscaling === undefined ? "replicas" : "replicas that the autoscaler can scale down to";
     return problemIf(
-        fewest > 1 && args.maxUnavailable >= fewest,
+        evictable(args, fewest) >= fewest && mostReplicas(args) > 1,
         "maxUnavailable",
         `${args.maxUnavailable} lets a drain evict all ${fewest} ${what}; write at most ${fewest - 1}`,
     );
@@ -48,9 +45,10 @@ export const budgetBelowReplicas: Rule<ReplicaCount> = (args) => {
 
 /**
  * A workload's PDB. Unready pods may always be evicted (`AlwaysAllow`), so that a broken rollout does not block a
- * drain.
+ * drain. Undefined for a single replica, whose PDB would block every drain or protect nothing (TRAPS 31, 32).
  */
-export function disruptionBudget(args: Identity & { readonly maxUnavailable: number }) {
+export function disruptionBudget(args: Identity & ReplicaCount) {
+    if (mostReplicas(args) < 2) return undefined;
     return {
         metadata: metadataOf(args),
         spec: {

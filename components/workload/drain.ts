@@ -8,7 +8,7 @@ import { secondsSchema, secondsWithDefault } from "./fields";
 /** Graceful termination: a pod keeps serving while it is removed from endpoints, then gets SIGTERM, then SIGKILL. */
 export const drainSchema = z
     .strictObject({
-        /** Delay between the start of a pod's termination and SIGTERM. */
+        /** Delay between the start of a pod's termination and SIGTERM, or the time that your own preStop hook needs. */
         preStop: secondsWithDefault(POD_END.preStop.toString()),
         /** Time that the application needs after SIGTERM to finish requests in flight. */
         app: secondsWithDefault(POD_END.app.toString()),

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type HaIngressArgs, INGRESS_READER } from "./ingressArgs";
 import { ingressObjects } from "./ingressObjects";
 import { objectsFor, type Pending } from "./objectsFor";
+import { replacedOn } from "./sharedResources";
 
 export type { HaIngressArgs };
 
@@ -31,7 +32,10 @@ export class HaIngress extends pulumi.ComponentResource {
             ...below,
             dependsOn: [account, role],
         });
-        const ingressClass = new kubernetes.networking.v1.IngressClass(`${name}-class`, objects.ingressClass, below);
+        const ingressClass = new kubernetes.networking.v1.IngressClass(`${name}-class`, objects.ingressClass, {
+            ...below,
+            ...replacedOn("spec.controller"),
+        });
         const admission = admissionPolicy(name, objects.admission, below);
         const daemonSet = new kubernetes.apps.v1.DaemonSet(`${name}-proxy`, objects.daemonSet, {
             ...below,

@@ -1,7 +1,8 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { objectsFor } from "./objectsFor";
-import { podPrerequisites, serviceNameProperty } from "./sharedResources";
+import { quorumWarnings } from "./quorum";
+import { podIdentity, podPrerequisites, serviceNameProperty } from "./sharedResources";
 import { type HaStatefulWorkloadArgs, STATEFUL_READER } from "./statefulArgs";
 import { statefulObjects } from "./statefulObjects";
 
@@ -21,11 +22,15 @@ export class HaStatefulWorkload extends pulumi.ComponentResource {
     declare readonly serviceName: pulumi.Output<string>;
     /** Name of the headless Service that gives each pod a DNS name. */
     readonly peerServiceName: pulumi.Output<string>;
+    /** Labels that select the pods, for example in a NetworkPolicy. */
+    readonly selector: pulumi.Output<Readonly<Record<string, string>>>;
+    /** Name of the pods' ServiceAccount, for example for a RoleBinding. */
+    readonly serviceAccountName: pulumi.Output<string>;
     /** Resolves when all replicas are ready. */
     readonly ready: pulumi.Resource;
 
     constructor(name: string, args: HaStatefulWorkloadArgs, options?: pulumi.ComponentResourceOptions) {
-        const objects = objectsFor(STATEFUL_READER, statefulObjects, name, args);
+        const objects = objectsFor(STATEFUL_READER, statefulObjects, name, args, quorumWarnings());
         super("quorate:index:HaStatefulWorkload", name, {}, options);
         const below = { parent: this };
         const peers = new kubernetes.core.v1.Service(`${name}-peers`, objects.peers, below);
@@ -38,8 +43,12 @@ export class HaStatefulWorkload extends pulumi.ComponentResource {
         this.statefulSetName = statefulSet.metadata.name;
         Object.defineProperty(this, "serviceName", serviceNameProperty(name, service));
         this.peerServiceName = peers.metadata.name;
+        const identity = podIdentity(name, args);
+        this.selector = identity.selector;
+        this.serviceAccountName = identity.serviceAccountName;
         this.ready = statefulSet;
         this.registerOutputs({
+            ...identity,
             statefulSetName: this.statefulSetName,
             ...(service && { serviceName: this.serviceName }),
             peerServiceName: this.peerServiceName,

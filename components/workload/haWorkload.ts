@@ -1,7 +1,7 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { objectsFor } from "./objectsFor";
-import { podPrerequisites, serviceNameProperty } from "./sharedResources";
+import { podIdentity, podPrerequisites, serviceNameProperty } from "./sharedResources";
 import { type HaWorkloadArgs, WORKLOAD_READER } from "./workloadArgs";
 import { workloadObjects } from "./workloadObjects";
 
@@ -18,6 +18,10 @@ export class HaWorkload extends pulumi.ComponentResource {
     readonly deploymentName: pulumi.Output<string>;
     /** Name of the Service for clients. Reading it throws for a worker, which has none. */
     declare readonly serviceName: pulumi.Output<string>;
+    /** Labels that select the pods, for example in a NetworkPolicy. */
+    readonly selector: pulumi.Output<Readonly<Record<string, string>>>;
+    /** Name of the pods' ServiceAccount, for example for a RoleBinding. */
+    readonly serviceAccountName: pulumi.Output<string>;
     /** Resolves when all replicas are available. */
     readonly ready: pulumi.Resource;
 
@@ -39,8 +43,12 @@ export class HaWorkload extends pulumi.ComponentResource {
         }
         this.deploymentName = deployment.metadata.name;
         Object.defineProperty(this, "serviceName", serviceNameProperty(name, service));
+        const identity = podIdentity(name, args);
+        this.selector = identity.selector;
+        this.serviceAccountName = identity.serviceAccountName;
         this.ready = deployment;
         this.registerOutputs({
+            ...identity,
             deploymentName: this.deploymentName,
             ...(service && { serviceName: this.serviceName }),
         });

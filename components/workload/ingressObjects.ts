@@ -1,7 +1,7 @@
 import type { types } from "@pulumi/kubernetes";
 import { type IngressProxy, innerPorts, proxyGrace } from "./ingressArgs";
 import { admissionObjects } from "./ingressAdmission";
-import { metadataOf, selectorOf } from "./labels";
+import { clusterWide, metadataOf, selectorOf } from "./labels";
 import { commandLine, container, podBasics, podMetadata, serviceAccount } from "./podTemplate";
 import { containerProbes, probesSchema } from "./probes";
 import { resourceRequirements } from "./resources";
@@ -29,11 +29,6 @@ export function ingressObjects(proxy: IngressProxy) {
 
 type NamespacedProxy = IngressProxy & { readonly namespace: string };
 
-function clusterWide(args: NamespacedProxy) {
-    const { namespace: _, ...metadata } = metadataOf(args);
-    return metadata;
-}
-
 function accessRules(args: NamespacedProxy) {
     const { name, namespace, rules } = args;
     return {
@@ -48,16 +43,9 @@ function accessRules(args: NamespacedProxy) {
 
 function ingressClass(args: NamespacedProxy) {
     const { name, controller, default: isDefault } = args.ingressClass;
-    const metadata = clusterWide(args);
+    const annotations = { ...(isDefault && { "ingressclass.kubernetes.io/is-default-class": "true" }) };
     return {
-        metadata: {
-            ...metadata,
-            name,
-            annotations: {
-                ...metadata.annotations,
-                ...(isDefault && { "ingressclass.kubernetes.io/is-default-class": "true" }),
-            },
-        },
+        metadata: { ...clusterWide(args, annotations), name },
         spec: { controller },
     } satisfies types.input.networking.v1.IngressClass;
 }

@@ -3,13 +3,14 @@ import type { Input, Unwrap } from "@pulumi/pulumi";
 import { z } from "zod";
 import { nameSchema } from "../../model/fields";
 import { imageSchema } from "../../model/image";
-import { otherObject, portName, portNumber, wholeNumber } from "./fields";
+import { annotationsSchema, otherObject, portName, portNumber, wholeNumber } from "./fields";
 
-// The arguments `container` and `pod`: Kubernetes' own types, without the fields that the component owns. The schemas
-// describe only the values that the component reads or merges. The API server validates all others.
+// The arguments `container`, `pod` and `service`: Kubernetes' own types, without the fields that the component owns. The
+// schemas describe only the values that the component reads or merges. The API server validates all others.
 
 type Container = types.input.core.v1.Container;
 type PodSpec = types.input.core.v1.PodSpec;
+type ServiceSpec = types.input.core.v1.ServiceSpec;
 
 /** A value that is passed to Kubernetes unchanged. */
 const unchanged = z.unknown().optional();
@@ -49,8 +50,10 @@ const OWNED_IN_POD = {
     priorityClassName: "priorityClassName",
     serviceAccount: "pod.serviceAccountName",
     terminationGracePeriodSeconds: "drain.grace",
-    topologySpreadConstraints: "spread",
 } as const;
+
+/** The Service's fields that other arguments set. */
+const OWNED_IN_SERVICE = { ports: "ports", selector: "name" } as const;
 
 const sharedByContainers = {
     ...allUnchanged("envFrom", "imagePullPolicy", "resizePolicy", "restartPolicyRules", "stdin", "stdinOnce"),
@@ -58,7 +61,7 @@ const sharedByContainers = {
     env: named,
     volumeMounts: named,
     ports: z.array(z.looseObject({ name: portName.optional(), containerPort: portNumber })).optional(),
-    lifecycle: z.looseObject({ preStop: unchanged }).optional(),
+    lifecycle: z.looseObject({ preStop: z.looseObject({ sleep: unchanged }).optional() }).optional(),
     restartPolicy: z.enum(["Always", "OnFailure", "Never"]).optional(),
 };
 
@@ -102,16 +105,23 @@ const pod = z.strictObject({
     ...allUnchanged("hostAliases", "hostIPC", "hostNetwork", "hostPID", "hostUsers", "hostname", "hostnameOverride"),
     ...allUnchanged("imagePullSecrets", "nodeSelector", "os", "overhead", "readinessGates", "resourceClaims"),
     ...allUnchanged("resources", "restartPolicy", "runtimeClassName", "schedulerName", "schedulingGates"),
-    ...allUnchanged("schedulingGroup", "setHostnameAsFQDN", "shareProcessNamespace", "subdomain", "tolerations"),
+    ...allUnchanged("schedulingGroup", "setHostnameAsFQDN", "shareProcessNamespace", "subdomain"),
     ...allUnchanged("evictionResponders", "workloadRef"),
     ...owned(OWNED_IN_POD),
     containers: z.array(otherContainer).optional(),
     initContainers: z.array(otherContainer).optional(),
     volumes: named,
+    tolerations: list,
     serviceAccountName: otherObject.optional(),
+    topologySpreadConstraints: z.array(z.looseObject({ topologyKey: z.string() })).optional(),
     affinity: z
         .looseObject({
-            podAntiAffinity: z.looseObject({ preferredDuringSchedulingIgnoredDuringExecution: list }).optional(),
+            podAntiAffinity: z
+                .looseObject({
+                    preferredDuringSchedulingIgnoredDuringExecution: list,
+                    requiredDuringSchedulingIgnoredDuringExecution: list,
+                })
+                .optional(),
         })
         .optional(),
     securityContext: z
@@ -119,15 +129,29 @@ const pod = z.strictObject({
         .optional(),
 } satisfies Record<keyof PodSpec, z.ZodType>);
 
+const service = z.strictObject({
+    ...allUnchanged("allocateLoadBalancerNodePorts", "clusterIP", "clusterIPs", "externalIPs", "externalName"),
+    ...allUnchanged("externalTrafficPolicy", "healthCheckNodePort", "internalTrafficPolicy", "ipFamilies", "ipFamily"),
+    ...allUnchanged("ipFamilyPolicy", "loadBalancerClass", "loadBalancerIP", "loadBalancerSourceRanges"),
+    ...allUnchanged("publishNotReadyAddresses", "sessionAffinity", "sessionAffinityConfig", "topologyKeys"),
+    ...allUnchanged("trafficDistribution", "type"),
+    ...owned(OWNED_IN_SERVICE),
+    annotations: annotationsSchema,
+} satisfies Record<keyof ServiceSpec | "annotations", z.ZodType>);
+
 /** The argument `container`: Kubernetes' `Container`, without the fields that other arguments set. */
 export type ContainerArgs = Omit<Container, keyof typeof OWNED_IN_CONTAINER>;
 /** The argument `pod`: Kubernetes' `PodSpec`, without the fields that other arguments set. */
 export type PodSpecArgs = Partial<Omit<PodSpec, keyof typeof OWNED_IN_POD>>;
+/** The argument `service`: Kubernetes' `ServiceSpec`, without the fields that other arguments set, and annotations. */
+export type ServiceArgs = Omit<ServiceSpec, keyof typeof OWNED_IN_SERVICE> &
+    Pick<types.input.meta.v1.ObjectMeta, "annotations">;
 
-/** Those two arguments, with Outputs allowed. */
+/** Those arguments, with Outputs allowed. */
 export interface KubernetesArgs {
     container?: Input<ContainerArgs | undefined>;
     pod?: PodSpecArgs | undefined;
+    service?: ServiceArgs | undefined;
 }
 
 /** A validated init container or sidecar. */
@@ -137,14 +161,20 @@ export type OtherContainer = Unwrap<Container>;
 export const kubernetesFields = {
     /**
      * The rest of the container, such as `envFrom`, `volumeMounts` and `resources.limits` of a GPU. Its `env` is added
-     * to the argument `env`. No Service exposes its `ports`.
+     * to the argument `env`. No Service exposes its `ports`. Its `lifecycle.preStop` replaces the preStop delay.
      */
     container: mainContainer.optional() as z.ZodType as z.ZodOptional<z.ZodType<Unwrap<ContainerArgs>, ContainerArgs>>,
     /**
      * The rest of the pod, such as `volumes`, `initContainers`, `imagePullSecrets`, `nodeSelector` and `tolerations`.
-     * Its `containers` are sidecars. With `serviceAccountName`, the component creates no ServiceAccount.
+     * Its `containers` are sidecars. With `serviceAccountName`, the component creates no ServiceAccount. Its
+     * `topologySpreadConstraints` select the workload's pods by default, and replace those of `spread` with the same key.
      */
     pod: pod.optional() as z.ZodType as z.ZodOptional<z.ZodType<Unwrap<PodSpecArgs>, PodSpecArgs>>,
+    /**
+     * The rest of the Service for clients, such as `type` and `externalTrafficPolicy`, and its own `annotations`. With
+     * the type `LoadBalancer`, `pulumi up` waits for an address from a controller such as MetalLB.
+     */
+    service: service.optional() as z.ZodType as z.ZodOptional<z.ZodType<Unwrap<ServiceArgs>, ServiceArgs>>,
 };
 
 const ELSEWHERE = new Map<string, string>([

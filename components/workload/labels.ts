@@ -16,8 +16,11 @@ export function selectorOf(name: string): Readonly<Record<string, string>> {
     return { [WORKLOAD_LABEL]: name };
 }
 
-/** Name, namespace, labels and annotations of an object that belongs to a workload. */
-export function metadataOf({ name, namespace, labels, annotations }: Identity) {
+/**
+ * Name, namespace, labels and annotations of an object that belongs to a workload.
+ * @param own the annotations of only this object, which override the workload's
+ */
+export function metadataOf({ name, namespace, labels, annotations }: Identity, own: Identity["annotations"] = {}) {
     return {
         name,
         namespace,
@@ -27,8 +30,14 @@ export function metadataOf({ name, namespace, labels, annotations }: Identity) {
             "app.kubernetes.io/managed-by": "quorate",
             ...selectorOf(name),
         },
-        annotations,
+        annotations: { ...annotations, ...own },
     };
+}
+
+/** {@link metadataOf} for an object without a namespace. */
+export function clusterWide(args: Identity, own?: Identity["annotations"]) {
+    const { namespace: _, ...metadata } = metadataOf(args, own);
+    return metadata;
 }
 
 /** What all objects of a workload have in common. */

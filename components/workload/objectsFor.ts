@@ -1,5 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
+import * as pulumi from "@pulumi/pulumi";
 import { ConfigError } from "../../model/configError";
+import { defined } from "../../model/records";
+import { type Rule, problemIf } from "../../model/rules";
 import {
     type FoundInput,
     type ResolvedInput,
@@ -12,7 +15,7 @@ import {
     withValues,
 } from "../inputs";
 import { programError } from "../programError";
-import { type ArgsReader, inputAwareRule, omissionProblems, problemsIn, withStandIns } from "./argsWithInputs";
+import { type ArgsReader, inputAwareRule, problemsIn, withStandIns } from "./argsWithInputs";
 import { standInsFor } from "./standIns";
 
 // Lets components render their Kubernetes objects from plain values, although their arguments may contain Pulumi
@@ -27,7 +30,7 @@ export type Pending<T> = T extends { metadata: unknown }
 
 /** A part of the objects, rendered with another value for one input. */
 interface Variant {
-    readonly input: FoundInput;
+    readonly input: ResolvedInput;
     readonly value: unknown;
 }
 
@@ -37,42 +40,56 @@ interface Variant {
  *
  * `render` sees plain values only. It runs again with stand-ins for each input, and the parts of the objects that change
  * become Outputs derived from that input. Only those parts are unknown or secret, or depend on the input's resources.
+ * @param warnings rules whose problems are logged, and do not fail the program
  * @throws ConfigError with every problem of the plain values. A problem of an Output fails the program later
  */
-export function objectsFor<Args, Parsed, Objects>(
+export function objectsFor<Args, Parsed, Objects extends object>(
     reader: ArgsReader<Args, Parsed>,
     render: (parsed: Parsed) => Objects,
     name: string,
     args: unknown,
+    warnings?: Promise<readonly Rule<Parsed>[]>,
 ): Pending<Objects> {
     const { component, fields, rules, plain, parse } = reader;
     const found = findInputs(args);
-    if (found.length === 0) return render(parse(name, args as Args, rules)) as Pending<Objects>;
-
     const validated = (values: unknown, inputs: readonly ResolvedInput[]) =>
         parse(
             name,
             values as Args,
             rules.map((rule) => inputAwareRule(inputs, rule)),
         );
+    const checkedObjects = (values: unknown, inputs: readonly ResolvedInput[]) => {
+        const parsed = validated(values, inputs);
+        void warnings?.then(async (advice) => {
+            for (const { path, message } of advice.flatMap((rule) => inputAwareRule(inputs, rule)(parsed)))
+                await pulumi.log.warn(`${component} ${name}: ${path}: ${message}`);
+        });
+        return render(parsed);
+    };
+    if (found.length === 0) return checkedObjects(args, []) as Pending<Objects>;
+
     const unresolved = unresolvedInputs(found);
     const draft = withStandIns(fields, args, unresolved);
     const problems = [...plainValueProblems(found, plain), ...problemsIn(() => validated(draft, unresolved))];
     if (problems.length > 0) throw new ConfigError(`${component} ${name}`, problems);
 
     const rendered = (values: unknown) => render(parse(name, values as Args, []));
+    const isValid = (values: unknown) => problemsIn(() => parse(name, values as Args, [])).length === 0;
     const resolved = resolveInputs(found).then((inputs) => {
         const values = withStandIns(fields, args, inputs);
         try {
-            const omitted = omissionProblems(inputs, reader.plainIfOmitted ?? []);
-            if (omitted.length > 0) throw new ConfigError(`${component} ${name}`, omitted);
-            const objects = render(validated(values, inputs));
             const variants = inputs.flatMap((input) =>
                 alternatives(standInsFor(fields, input.keys), input, values)
-                    .filter((other) => problemsIn(() => parse(name, other as Args, [])).length === 0)
+                    .filter(isValid)
                     .map((other) => ({ input, value: rendered(other) })),
             );
-            return withOutputs(objects, variants);
+            const deciding = isValid(values) ? decidingProblems(rendered(values), inputs, variants) : [];
+            if (deciding.length > 0) throw new ConfigError(`${component} ${name}`, deciding);
+            const objects = checkedObjects(values, inputs);
+            return withOutputs(
+                objects,
+                variants.filter(({ value }) => hasSameObjects(value, objects)),
+            );
         } catch (error) {
             throw programError(withoutSecrets(error, inputs));
         }
@@ -81,6 +98,20 @@ export function objectsFor<Args, Parsed, Objects>(
     // "error serializing property" to the message.
     const valid = new Promise((resolve) => void resolved.then(resolve));
     return pending(rendered(draft), valid) as Pending<Objects>;
+}
+
+/** Reports each input whose value gives other objects than its first stand-in, for which the resources were chosen. */
+function decidingProblems(objects: object, inputs: readonly ResolvedInput[], variants: readonly Variant[]) {
+    const message =
+        "is an Output whose value decides which resources are created; pass a plain value, or omit it instead";
+    return inputs.flatMap((input) => {
+        const first = variants.find((variant) => variant.input === input);
+        return problemIf(first !== undefined && !hasSameObjects(first.value as object, objects), input.path, message);
+    });
+}
+
+function hasSameObjects(one: object, other: object): boolean {
+    return hasSameKeys(defined(one), defined(other));
 }
 
 /** The arguments with other values for one input. */
@@ -101,6 +132,8 @@ function alternatives(standIns: readonly unknown[], input: FoundInput, values: u
 function withOutputs(value: unknown, variants: readonly Variant[]): unknown {
     const differing = variants.filter((variant) => !isDeepStrictEqual(variant.value, value));
     if (differing.length === 0) return value;
+    // A field that is left out stays so: as a secret, it would be sent as null.
+    if (value === undefined && differing.every(({ input }) => input.isKnown)) return value;
     if (!isNested(value) || !differing.every((variant) => hasSameKeys(variant.value, value)))
         return derivedFrom([...new Set(differing.map(({ input }) => input))], value);
     return mapMembers(value, (member, key) =>

@@ -1,8 +1,11 @@
 import type { types } from "@pulumi/kubernetes";
+import type { Unwrap } from "@pulumi/pulumi";
 import { z } from "zod";
+import { defined } from "../../model/records";
 import { repeated } from "../../model/repeated";
 import type { Rule } from "../../model/rules";
 import { portName, portNumber } from "./fields";
+import type { ServiceArgs } from "./kubernetesFields";
 import { type Identity, metadataOf, selectorOf } from "./labels";
 
 const portSchema = z
@@ -13,6 +16,8 @@ const portSchema = z
         containerPort: portNumber,
         /** Port of the Service; defaults to `containerPort`. */
         servicePort: portNumber.optional(),
+        /** Port on every node, if `service.type` is `NodePort` or `LoadBalancer`; by default Kubernetes chooses one. */
+        nodePort: portNumber.optional(),
         /** Defaults to TCP. */
         protocol: z.enum(["TCP", "UDP", "SCTP"]).optional(),
         /** The Service port's `appProtocol`, for example `kubernetes.io/h2c` for gRPC without TLS. */
@@ -50,21 +55,17 @@ export function containerPorts(ports: Ports) {
 }
 
 /** The Service that routes to the ready pods; undefined for a worker. */
-export function clientService(args: Identity & WithPorts) {
+export function clientService(args: Identity & WithPorts & { readonly service?: Unwrap<ServiceArgs> | undefined }) {
     if (args.ports === undefined) return undefined;
+    const { annotations, ...rest } = args.service ?? {};
+    const ports = args.ports.map((port) => ({ ...servicePortOf(port), ...defined({ nodePort: port.nodePort }) }));
     return {
-        metadata: metadataOf(args),
-        spec: { type: "ClusterIP", selector: selectorOf(args.name), ports: servicePorts(args.ports) },
+        metadata: metadataOf(args, annotations),
+        spec: { type: "ClusterIP", ...defined(rest), selector: selectorOf(args.name), ports },
     } satisfies types.input.core.v1.Service;
 }
 
-/** A Service's ports, each targeting the container port of the same name. */
-export function servicePorts(ports: Ports) {
-    return ports.map(({ name, servicePort, protocol, appProtocol }) => ({
-        name,
-        port: servicePort,
-        targetPort: name,
-        ...(protocol && { protocol }),
-        ...(appProtocol && { appProtocol }),
-    }));
+/** A Service's port, which targets the container port of the same name. */
+export function servicePortOf({ name, servicePort, protocol, appProtocol }: Ports[number]) {
+    return { name, port: servicePort, targetPort: name, ...defined({ protocol, appProtocol }) };
 }

@@ -2,7 +2,7 @@ import type { types } from "@pulumi/kubernetes";
 import { z } from "zod";
 import { type Rule, problemIf } from "../../model/rules";
 import { otherObject, wholeNumber } from "./fields";
-import { type Identity, metadataOf } from "./labels";
+import { clusterWide, type Identity } from "./labels";
 
 /** Higher values are reserved for Kubernetes. */
 const HIGHEST_PRIORITY = 1_000_000_000;
@@ -11,7 +11,7 @@ const HIGHEST_PRIORITY = 1_000_000_000;
 export const priorityFields = {
     /** Name of an existing PriorityClass. */
     priorityClassName: otherObject.optional(),
-    /** A PriorityClass to create for this workload. */
+    /** A PriorityClass to create for this workload. A change replaces it; running pods keep their priority. */
     priorityClass: z
         .strictObject({
             /** Pods with a higher value are scheduled first. At most 1000000000; can be negative. */
@@ -69,9 +69,8 @@ export function priorityName({ priorityClassName, priorityClass, name, namespace
 /** The PriorityClass to create for the workload, if any. */
 export function ownPriorityClass(args: Priority & Identity) {
     if (args.priorityClass === undefined) return undefined;
-    const { namespace: _, ...metadata } = metadataOf(args);
     return {
-        metadata: { ...metadata, name: `quorate-${args.namespace}-${args.name}` },
+        metadata: { ...clusterWide(args), name: `quorate-${args.namespace}-${args.name}` },
         value: args.priorityClass.value,
         preemptionPolicy: args.priorityClass.preempts ? "PreemptLowerPriority" : "Never",
         description: `Pods of ${args.name} in ${args.namespace}`,

@@ -29,9 +29,9 @@ export const replicatedFields = {
      * killed.
      */
     drain: drainSchema,
-    /** Number of replicas, at least 2; defaults to 3. */
-    replicas: wholeNumber(1).optional(),
-    /** How many replicas drains can evict at the same time. */
+    /** Number of replicas; defaults to 3. With 0 or 1 there is no PodDisruptionBudget, so an Output must be 2 or more. */
+    replicas: wholeNumber(0).optional(),
+    /** How many replicas drains can evict at the same time, or a percentage such as `25%`, which is rounded up. */
     maxUnavailable: maxUnavailableSchema,
     /**
      * How long a new pod must be ready before a rollout counts it as available and continues. This covers the 2 to 4 s
@@ -41,9 +41,6 @@ export const replicatedFields = {
     /** Mounts the workload's service account token. Enable it only for workloads that use the Kubernetes API. */
     apiToken: z.boolean().default(false),
 };
-
-/** Without `ports` there is no Service, and without `pod.serviceAccountName` there is a ServiceAccount. */
-export const PLAIN_IF_OMITTED: readonly string[] = ["ports", "pod.serviceAccountName"];
 
 /** The validated arguments, with defaults. */
 export type Replicated = Identity &

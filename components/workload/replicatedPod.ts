@@ -86,7 +86,7 @@ function mainContainer(args: Replicated, claimMounts: readonly VolumeMount[]) {
 function otherContainer(args: Replicated, other: ListedContainer) {
     const { given, isSidecar } = other;
     const served = portsServedBy(other, args).find(({ protocol = "TCP" }) => protocol === "TCP");
-    const restricted = containerSecurity({ ...args.security, readOnlyRoot: false, capabilities: [] });
+    const restricted = containerSecurity({ ...args.security, capabilities: [] });
     return {
         ...(!isSidecar && { resources: resourceRequirements(args.resources) }),
         ...(served && { readinessProbe: { tcpSocket: { port: served.name }, periodSeconds: 2 } }),
@@ -131,26 +131,38 @@ export interface PodKind {
 
 /** The pod template: spread across nodes, with three probes and graceful termination. */
 export function replicatedPod(args: Replicated, { revisionLabels, labels = {}, volumeMounts = [] }: PodKind) {
-    const { containers: _, initContainers: _initContainers, affinity, securityContext, ...rest } = args.pod ?? {};
+    const { containers: _, initContainers: _initContainers, securityContext, ...rest } = args.pod ?? {};
     const basics = podBasics(args, { token: args.apiToken });
-    const spread = spreadRules(args.spread, selectorOf(args.name), revisionLabels);
-    const preferred = "preferredDuringSchedulingIgnoredDuringExecution";
-    const apart = [...spread.affinity.podAntiAffinity[preferred], ...(affinity?.podAntiAffinity?.[preferred] ?? [])];
     return {
         metadata: podMetadata(args, labels),
         spec: {
             ...basics,
-            ...spread,
             ...defined(rest),
+            ...placement(args, revisionLabels),
             securityContext: { ...basics.securityContext, ...defined(securityContext) },
-            affinity: {
-                ...defined(affinity),
-                podAntiAffinity: { ...defined(affinity?.podAntiAffinity), [preferred]: apart },
-            },
             terminationGracePeriodSeconds: gracePeriod(args.drain).wholeSeconds,
             ...podContainers(args, volumeMounts),
         } as types.input.core.v1.PodSpec,
     } satisfies types.input.core.v1.PodTemplateSpec;
+}
+
+/** The rules of `spread`, merged with the pod's own affinity and spread constraints. */
+function placement({ name, spread, pod }: Replicated, revisionLabels: readonly string[]) {
+    const own = spreadRules(spread, selectorOf(name), revisionLabels);
+    const given = pod?.topologySpreadConstraints ?? [];
+    const [overNodes] = own.topologySpreadConstraints;
+    const apart: Record<string, unknown[]> = defined(pod?.affinity?.podAntiAffinity);
+    for (const [kind, terms] of Object.entries(own.affinity.podAntiAffinity))
+        apart[kind] = [...terms, ...(apart[kind] ?? [])];
+    return {
+        affinity: { ...defined(pod?.affinity), podAntiAffinity: apart },
+        topologySpreadConstraints: [
+            ...own.topologySpreadConstraints.filter(
+                (one) => !given.some((each) => each.topologyKey === one.topologyKey),
+            ),
+            ...given.map((constraint) => ({ ...overNodes, ...defined(constraint) })),
+        ],
+    };
 }
 
 /** The workload's ServiceAccount; undefined if its pods use another. */

@@ -1,6 +1,6 @@
 import type { ConfigProblem } from "../../model/configError";
 import { type Rule, problemIf } from "../../model/rules";
-import { budgetBelowReplicas, moreThanOneReplica } from "./disruptionBudget";
+import { budgetBelowReplicas } from "./disruptionBudget";
 import { graceOutlastsDrain } from "./drain";
 import { portsDiffer } from "./ports";
 import { priorityClassIsAllowed } from "./priority";
@@ -12,13 +12,13 @@ import { rootMatchesUser } from "./security";
 
 /** The cross-field rules of the arguments of workloads with several replicas. */
 export const REPLICATED_RULES: readonly Rule<Replicated>[] = [
-    moreThanOneReplica,
     budgetBelowReplicas,
     graceOutlastsDrain,
     livenessOutlastsReadiness,
     portsDiffer,
     probesFitPorts,
-    servingContainersKeepTheDelay,
+    serviceHasPorts,
+    delayIsInGracePeriod,
     portsAreDeclaredOnce,
     containerNamesDiffer,
     variablesDiffer,
@@ -36,15 +36,19 @@ function probesFitPorts(args: Replicated) {
     return probeProblems(args.probes, { names, serves: args.ports !== undefined, first: defaultProbePort(args) });
 }
 
-function servingContainersKeepTheDelay(args: Replicated) {
+function serviceHasPorts({ service, ports }: Replicated) {
+    return problemIf(service !== undefined && ports === undefined, "ports", "is missing; write the Service's ports");
+}
+
+/** The grace period is computed from `drain.preStop`, so a longer sleep would leave no time after SIGTERM. */
+function delayIsInGracePeriod(args: Replicated) {
     if (args.ports === undefined) return [];
     const serving = otherContainers(args).filter((other) => portsServedBy(other, args).length > 0);
     return [{ path: "container", given: args.container }, ...serving].flatMap(({ path, given }) =>
         problemIf(
-            given?.lifecycle?.preStop !== undefined,
-            `${path}.lifecycle.preStop`,
-            "is set by the component in a container that serves; use the argument drain.preStop, and clean up " +
-                "after SIGTERM",
+            given?.lifecycle?.preStop?.sleep !== undefined,
+            `${path}.lifecycle.preStop.sleep`,
+            "is set by the component in a container that serves; use the argument drain.preStop",
         ),
     );
 }

@@ -12,7 +12,7 @@ export const securitySchema = z
         user: wholeNumber(0).optional(),
         /** ID of the group that owns the volumes; defaults to the user ID. */
         group: wholeNumber(0).optional(),
-        /** Mounts the root filesystem read-only, so that only volumes are writable. */
+        /** Mounts the root filesystem of every container read-only, so that only volumes are writable. */
         readOnlyRoot: z.boolean().default(false),
         /** Linux capabilities to add after all are dropped, for example NET_BIND_SERVICE. */
         capabilities: z.array(z.string().regex(/^[A-Z_]+$/, { error: "write it as NET_BIND_SERVICE" })).default([]),

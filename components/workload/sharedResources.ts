@@ -1,6 +1,8 @@
 import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { selectorOf } from "./labels";
 import type { Pending } from "./objectsFor";
+import type { HaWorkloadArgs } from "./workloadArgs";
 import type { workloadObjects } from "./workloadObjects";
 
 type Prerequisites = Pick<Pending<ReturnType<typeof workloadObjects>>, "serviceAccount" | "budget" | "priorityClass">;
@@ -16,9 +18,28 @@ export function podPrerequisites(
 ): pulumi.Resource[] {
     return [
         serviceAccount && new kubernetes.core.v1.ServiceAccount(`${name}-account`, serviceAccount, below),
-        new kubernetes.policy.v1.PodDisruptionBudget(`${name}-budget`, budget, below),
-        priorityClass && new kubernetes.scheduling.v1.PriorityClass(`${name}-priority`, priorityClass, below),
+        budget && new kubernetes.policy.v1.PodDisruptionBudget(`${name}-budget`, budget, below),
+        priorityClass &&
+            new kubernetes.scheduling.v1.PriorityClass(`${name}-priority`, priorityClass, {
+                ...below,
+                ...replacedOn("value", "preemptionPolicy"),
+            }),
     ].filter((resource) => resource !== undefined);
+}
+
+/** Options for immutable fields that Pulumi's provider would try to update. The new object needs the old one's name. */
+export function replacedOn(...fields: string[]): pulumi.CustomResourceOptions {
+    return { replaceOnChanges: fields, deleteBeforeReplace: true };
+}
+
+/**
+ * The outputs that identify a workload's pods. They do not wait for the pods, which may need a RoleBinding or a
+ * NetworkPolicy to become ready.
+ */
+export function podIdentity(componentName: string, args: Pick<HaWorkloadArgs, "name" | "pod">) {
+    const name = pulumi.output(args.name).apply((given) => given ?? componentName);
+    const account = pulumi.all([args.pod?.serviceAccountName, name]).apply(([given, own]) => given ?? own);
+    return { selector: name.apply(selectorOf), serviceAccountName: account };
 }
 
 /** The output `serviceName`. For a worker it throws when it is read, so that nothing routes to a missing Service. */

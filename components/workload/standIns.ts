@@ -16,6 +16,7 @@ const SCALARS: readonly unknown[] = [
     ...["1s", "24h"],
     ...["1m", "2m"],
     ...["1Gi", "2Gi"],
+    ...["1%", "2%"],
     ...["0 1 * * *", "0 2 * * *"],
     ...["https://first.example", "https://s3.amazonaws.com"],
     ...rootCertificates.slice(0, 2),

@@ -8,7 +8,7 @@ import { type Rule, withRules } from "../../model/rules";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import { requiredBecause, objectName, otherObject, type WithoutName } from "./fields";
 import { type KubernetesArgs, misplacedKeyAdvice } from "./kubernetesFields";
-import { PLAIN_IF_OMITTED, replicatedFields } from "./replicated";
+import { replicatedFields } from "./replicated";
 import { REPLICATED_RULES, volumeProblems } from "./replicatedRules";
 
 const volumeSchema = z.strictObject({
@@ -24,7 +24,7 @@ const volumeSchema = z.strictObject({
     accessMode: z.enum(["ReadWriteOnce", "ReadWriteOncePod"]).default("ReadWriteOnce"),
 });
 
-const NO_VOLUMES = "write at least one volume, or use HaWorkload for a stateless application";
+const NO_VOLUMES = "list the volumes, write [] for none, or use HaWorkload for a stateless application";
 
 const fields = z.strictObject({
     /** Kubernetes labels each pod with the name plus 11 characters, and a label has at most 63. */
@@ -36,12 +36,17 @@ const fields = z.strictObject({
      */
     spread: spreadSchema("preferred"),
     /** Volumes that each replica gets. They are retained when replicas or the whole workload are deleted. */
-    volumes: z.array(volumeSchema, { error: requiredBecause(NO_VOLUMES) }).min(1, { error: `is empty; ${NO_VOLUMES}` }),
+    volumes: z.array(volumeSchema, { error: requiredBecause(NO_VOLUMES) }),
     /**
      * `OrderedReady` starts replicas one at a time. `Parallel` starts them concurrently, for applications that need a
      * quorum to start.
      */
     podManagement: z.enum(["OrderedReady", "Parallel"]).default("OrderedReady"),
+    /**
+     * Whether three replicas or more need a majority to work. A preview then warns if `maxUnavailable`, or too few nodes
+     * in the program's HaCluster, let a drain evict it.
+     */
+    quorum: z.boolean().default(true),
 });
 
 const RULES: readonly Rule<StatefulWorkload>[] = [
@@ -59,7 +64,7 @@ export interface PlainStatefulArgs extends WithoutName<z.input<typeof fields>> {
     readonly name?: string;
 }
 
-const PLAIN = ["pod", "priorityClass"] as const;
+const PLAIN = ["pod", "priorityClass", "service"] as const;
 
 /** The arguments of {@link HaStatefulWorkload}. Each may be an Output, unless it decides which resources are created. */
 export type HaStatefulWorkloadArgs = ArgsWithInputs<
@@ -74,7 +79,6 @@ export const STATEFUL_READER: ArgsReader<PlainStatefulArgs, StatefulWorkload> = 
     fields,
     rules: RULES,
     plain: PLAIN,
-    plainIfOmitted: PLAIN_IF_OMITTED,
     parse: parseStatefulWorkload,
 };
 

@@ -1,10 +1,11 @@
 import type { types } from "@pulumi/kubernetes";
 import { DRAIN_LABEL, STORAGE_FIRST } from "../../model/drainLabel";
-import { DEFAULT_REPLICAS, disruptionBudget } from "./disruptionBudget";
+import { disruptionBudget, mostReplicas } from "./disruptionBudget";
 import { metadataOf, selectorOf } from "./labels";
-import { clientService, servicePorts } from "./ports";
+import { clientService, servicePortOf } from "./ports";
 import { ownPriorityClass } from "./priority";
 import { ownServiceAccount, replicatedPod } from "./replicatedPod";
+import { rolloutMetadata } from "./slowStart";
 import type { StatefulWorkload } from "./statefulArgs";
 
 /** The Kubernetes manifests of a stateful workload. Optional ones are undefined unless requested. */
@@ -29,7 +30,7 @@ function peers(args: StatefulWorkload) {
             clusterIP: "None",
             publishNotReadyAddresses: true,
             selector: selectorOf(args.name),
-            ...(args.ports && { ports: servicePorts(args.ports) }),
+            ...(args.ports && { ports: args.ports.map(servicePortOf) }),
         },
     } satisfies types.input.core.v1.Service;
 }
@@ -37,9 +38,9 @@ function peers(args: StatefulWorkload) {
 /** No revision labels: pods are bound to the nodes of their volumes, whichever revision they have. */
 function statefulSet(args: StatefulWorkload) {
     return {
-        metadata: metadataOf(args),
+        metadata: rolloutMetadata(args, mostReplicas(args)),
         spec: {
-            replicas: args.replicas ?? DEFAULT_REPLICAS,
+            replicas: mostReplicas(args),
             serviceName: peersName(args.name),
             podManagementPolicy: args.podManagement,
             updateStrategy: { type: "RollingUpdate" },

@@ -1,3 +1,5 @@
+import type { types } from "@pulumi/kubernetes";
+import type { Input, Unwrap } from "@pulumi/pulumi";
 import { z } from "zod";
 import { httpPathSchema, servedNameSchema } from "../../model/fields";
 import { parseConfig } from "../../model/parseConfig";
@@ -7,8 +9,15 @@ import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import { type AutoscalingArgs, autoscalingSchema, metricsHaveSources, needsRequests } from "./autoscaling";
 import { annotationsSchema, requiredBecause, objectName, otherObject, portName, type WithoutName } from "./fields";
 import { type KubernetesArgs, misplacedKeyAdvice } from "./kubernetesFields";
-import { PLAIN_IF_OMITTED, replicatedFields } from "./replicated";
+import { replicatedFields } from "./replicated";
 import { REPLICATED_RULES, volumeProblems } from "./replicatedRules";
+
+type Strategy = types.input.apps.v1.DeploymentStrategy;
+
+const strategySchema = z.strictObject({
+    type: z.enum(["RollingUpdate", "Recreate"]).optional(),
+    rollingUpdate: z.unknown().optional(),
+}) as z.ZodType as z.ZodType<Unwrap<Strategy>, Strategy>;
 
 const ingressSchema = z.strictObject({
     /** Host name, or a wildcard: `*.` and a domain. */
@@ -17,6 +26,8 @@ const ingressSchema = z.strictObject({
             error: requiredBecause("set the host name; without one, the Ingress would match all hosts"),
         })
         .pipe(servedNameSchema),
+    /** More host names, with the same route and certificate. */
+    aliases: z.array(servedNameSchema).default([]),
     /** Path prefix that is routed to this workload. */
     path: httpPathSchema.default("/"),
     /** The IngressClass; defaults to the cluster's default class. */
@@ -44,6 +55,11 @@ const fields = z.strictObject({
      * you switch from `replicas`, so switch while one replica can handle the load.
      */
     autoscaling: autoscalingSchema.optional(),
+    /**
+     * The Deployment's `strategy`. By default, new pods start before old ones stop; a worker with one replica has
+     * `Recreate`. With `Recreate`, drains start no replacement first either.
+     */
+    strategy: strategySchema.optional(),
     /** An Ingress that routes to the Service; none if omitted. */
     ingress: ingressSchema.optional(),
 });
@@ -66,15 +82,16 @@ export interface PlainWorkloadArgs extends WithoutName<z.input<typeof fields>> {
     readonly name?: string;
 }
 
-const PLAIN = ["autoscaling", "ingress", "pod", "priorityClass"] as const;
+const PLAIN = ["autoscaling", "ingress", "pod", "priorityClass", "service"] as const;
 
 /** The arguments of {@link HaWorkload}. Each may be an Output, unless it decides which resources are created. */
 export type HaWorkloadArgs = ArgsWithInputs<
-    Omit<PlainWorkloadArgs, "autoscaling" | keyof KubernetesArgs>,
+    Omit<PlainWorkloadArgs, "autoscaling" | "strategy" | keyof KubernetesArgs>,
     (typeof PLAIN)[number]
 > &
     KubernetesArgs & {
         autoscaling?: AutoscalingArgs | undefined;
+        strategy?: Input<Strategy | undefined>;
     };
 
 /** How {@link HaWorkload} reads its arguments. */
@@ -83,7 +100,6 @@ export const WORKLOAD_READER: ArgsReader<PlainWorkloadArgs, ParsedWorkloadArgs> 
     fields,
     rules: RULES,
     plain: PLAIN,
-    plainIfOmitted: PLAIN_IF_OMITTED,
     parse: parseWorkload,
 };
 

@@ -1,14 +1,19 @@
 import type { types } from "@pulumi/kubernetes";
+import { defined } from "../../model/records";
 import { metricsOf } from "./autoscaling";
-import { DEFAULT_REPLICAS, disruptionBudget } from "./disruptionBudget";
+import { DEFAULT_REPLICAS, disruptionBudget, mostReplicas } from "./disruptionBudget";
 import { metadataOf, selectorOf } from "./labels";
 import { clientService } from "./ports";
 import { ownPriorityClass } from "./priority";
 import { ownServiceAccount, replicatedPod } from "./replicatedPod";
+import { rolloutMetadata, startDeadline } from "./slowStart";
 import type { ParsedWorkloadArgs } from "./workloadArgs";
 
 /** The label that Kubernetes sets to tell the pods of ReplicaSets apart. */
 const REVISION_LABEL = "pod-template-hash";
+
+/** The steps of a rollout with a surge of 25%. */
+const SURGE_STEPS = 4;
 
 /** The Kubernetes manifests of a workload. Optional ones are undefined unless requested. */
 export function workloadObjects(args: ParsedWorkloadArgs) {
@@ -23,18 +28,25 @@ export function workloadObjects(args: ParsedWorkloadArgs) {
     };
 }
 
-/** A rollout never goes below the desired replicas. With an autoscaler, `replicas` is omitted. */
+/** With an autoscaler, `replicas` is omitted. */
 function deployment(args: ParsedWorkloadArgs) {
     return {
-        metadata: metadataOf(args),
+        metadata: rolloutMetadata(args, Math.min(mostReplicas(args), args.strategy ? Infinity : SURGE_STEPS)),
         spec: {
             ...(args.autoscaling === undefined && { replicas: args.replicas ?? DEFAULT_REPLICAS }),
             minReadySeconds: args.minReady.wholeSeconds,
-            strategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 0, maxSurge: "25%" } },
+            progressDeadlineSeconds: startDeadline(args) as number,
+            strategy: args.strategy ?? defaultStrategy(args),
             selector: { matchLabels: selectorOf(args.name) },
             template: replicatedPod(args, { revisionLabels: [REVISION_LABEL] }),
         },
     } satisfies types.input.apps.v1.Deployment;
+}
+
+/** A rollout never goes below the desired replicas, except for a single worker: it may be a scheduler. */
+function defaultStrategy(args: ParsedWorkloadArgs) {
+    if (args.ports === undefined && mostReplicas(args) < 2) return { type: "Recreate" };
+    return { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 0, maxSurge: "25%" } };
 }
 
 function autoscaler(args: ParsedWorkloadArgs) {
@@ -59,22 +71,15 @@ function withoutUndefined<T extends object>(value: T): T {
 
 function ingress(args: ParsedWorkloadArgs) {
     if (args.ingress === undefined) return undefined;
-    const { host, path, className, port, tlsSecret, annotations, awaitAddress } = args.ingress;
-    const metadata = metadataOf(args);
+    const { host, aliases, path, className, port, tlsSecret, annotations, awaitAddress } = args.ingress;
+    const hosts = [host, ...aliases];
     const backend = { service: { name: args.name, port: { name: port ?? args.ports?.[0]?.name ?? "" } } };
     return {
-        metadata: {
-            ...metadata,
-            annotations: {
-                ...metadata.annotations,
-                ...annotations,
-                ...(!awaitAddress && { "pulumi.com/skipAwait": "true" }),
-            },
-        },
+        metadata: metadataOf(args, { ...annotations, ...(!awaitAddress && { "pulumi.com/skipAwait": "true" }) }),
         spec: {
-            ...(className !== undefined && { ingressClassName: className }),
-            ...(tlsSecret !== undefined && { tls: [{ hosts: [host], secretName: tlsSecret }] }),
-            rules: [{ host, http: { paths: [{ path, pathType: "Prefix", backend }] } }],
+            ...defined({ ingressClassName: className }),
+            ...(tlsSecret !== undefined && { tls: [{ hosts, secretName: tlsSecret }] }),
+            rules: hosts.map((name) => ({ host: name, http: { paths: [{ path, pathType: "Prefix", backend }] } })),
         },
     } satisfies types.input.networking.v1.Ingress;
 }

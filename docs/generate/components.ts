@@ -21,6 +21,8 @@ const FLAGS = ts.NodeBuilderFlags.NoTruncation | ts.NodeBuilderFlags.InTypeAlias
 const KUBERNETES_TYPES: Readonly<Record<string, string>> = {
     container: "types.input.core.v1.Container",
     pod: "types.input.core.v1.PodSpec",
+    service: "types.input.core.v1.ServiceSpec",
+    strategy: "types.input.apps.v1.DeploymentStrategy",
 };
 
 /** Loads only the arguments' types, without Kubernetes' large ones. */

@@ -1,8 +1,9 @@
 import type { V1Namespace, V1Pod } from "@kubernetes/client-node";
+import { tolerates } from "../../model/tolerates";
 import { OUT_OF_SERVICE_TAINT, type StrandedPods } from "../ports/nodes";
 import type { PodObstacle } from "../ports/pods";
 import { localPodKey } from "./nodeWork";
-import { belongsToNode, claimsOf, isFinished, qualifiedName, tolerates } from "./objects/podView";
+import { belongsToNode, claimsOf, isFinished, qualifiedName } from "./objects/podView";
 
 /** A pod that is this far past its grace period is stuck. The margin allows for kubelet's delay and for clock skew. */
 const OVERDUE_MILLISECONDS = 60_000;

@@ -27,13 +27,14 @@ export function renderNodes(config: ClusterConfig): HostScript {
     const outOfService = outOfServiceNames(config);
     const labelsFile = `${SETTINGS_DIRECTORY}/nodes.yaml`;
     const taintsFile = `${SETTINGS_DIRECTORY}/taints`;
+    const taints = (host: HostConfig) => taintsOf(config, host).map(taintText).join(" ");
     const objects = nodes.map((host) => ({
         apiVersion: "v1",
         kind: "Node",
         metadata: {
             name: host.name,
             labels: labelsOf(config, host),
-            annotations: { "quorate.dev/taints": taintsOf(config, host).join(" ") },
+            annotations: { "quorate.dev/taints": taints(host) },
         },
     }));
     return {
@@ -54,7 +55,7 @@ export function renderNodes(config: ClusterConfig): HostScript {
             {
                 path: taintsFile,
                 mode: "0600",
-                content: nodes.map((host) => `${host.name} ${taintsOf(config, host).join(" ")}\n`).join(""),
+                content: nodes.map((host) => `${host.name} ${taints(host)}\n`).join(""),
             },
         ],
         body: [
@@ -65,7 +66,8 @@ export function renderNodes(config: ClusterConfig): HostScript {
     };
 }
 
-function labelsOf(config: ClusterConfig, host: HostConfig): Record<string, string> {
+/** The labels that quorate gives a node. */
+export function labelsOf(config: ClusterConfig, host: HostConfig): Record<string, string> {
     const pool = poolOf(config, host);
     return {
         ...(host.role === "control-plane"
@@ -76,7 +78,7 @@ function labelsOf(config: ClusterConfig, host: HostConfig): Record<string, strin
     };
 }
 
-function taintsOf(config: ClusterConfig, host: HostConfig): string[] {
-    const taints = host.role === "control-plane" ? controlPlaneTaints(config) : poolOf(config, host).taints;
-    return taints.map(taintText);
+/** The taints that quorate gives a node. */
+export function taintsOf(config: ClusterConfig, host: HostConfig) {
+    return host.role === "control-plane" ? controlPlaneTaints(config) : poolOf(config, host).taints;
 }

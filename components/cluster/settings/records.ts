@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { ClusterConfig } from "../../../model/clusterConfig";
 import { ConfigError } from "../../../model/configError";
 import { type StackInventory, parseInventory } from "../../../model/inventory";
 
@@ -13,12 +14,15 @@ type Outputs = Readonly<Record<"inventory" | "kubeconfig", unknown>>;
 interface Run {
     outputs?: Promise<Outputs>;
     readonly names: Map<string, string>;
+    /** The configuration of the program's HaCluster; undefined if it is invalid, or not known yet. */
+    cluster?: Promise<ClusterConfig | undefined>;
 }
 
 /** By resource monitor: a process may run several programs, under mocks or the Automation API. */
 const runs = new WeakMap<object, Run>();
 
-function thisRun(): Run {
+/** What the running program has declared so far. */
+export function thisRun(): Run {
     const monitor: object = pulumi.runtime.getMonitor() ?? {};
     return runs.getOrInsert(monitor, { names: new Map() });
 }

@@ -5,10 +5,9 @@ import type {
     V1Pod,
     V1Node,
     V1PodSpec,
-    V1Toleration,
-    V1Taint,
 } from "@kubernetes/client-node";
 import { parseQuantity } from "../../../model/quantity";
+import { tolerates } from "../../../model/tolerates";
 import type { ClusterReads, MetadataOnly } from "../../ports/clusterReads";
 import type { Resources } from "../../ports/nodes";
 import type { PodIdentity } from "../../ports/pods";
@@ -187,18 +186,6 @@ function combine(one: Resources, other: Resources, of: (a: number, b: number) =>
 /** How long the pod's containers have between SIGTERM and SIGKILL. */
 export function graceSeconds({ spec }: V1Pod): number {
     return spec?.terminationGracePeriodSeconds ?? 30;
-}
-
-/** Whether a toleration matches a taint. An empty key or effect matches all. */
-export function tolerates(
-    { key = "", operator = "Equal", value = "", effect = "" }: V1Toleration,
-    taint: V1Taint,
-): boolean {
-    return (
-        ["", taint.key].includes(key) &&
-        ["", taint.effect].includes(effect) &&
-        (operator === "Exists" || (operator === "Equal" && value === (taint.value ?? "")))
-    );
 }
 
 /** Marks the pods of the network check. Its value identifies the node that is verified. */

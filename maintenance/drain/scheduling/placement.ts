@@ -6,8 +6,8 @@ import type {
     V1Taint,
     V1Pod,
 } from "@kubernetes/client-node";
+import { tolerates } from "../../../model/tolerates";
 import type { PodObstacle } from "../../ports/pods";
-import { tolerates } from "../objects/podView";
 import { isMet } from "../objects/labelSelector";
 
 /** Why the scheduler could place a pod's replacement on no other node, and what to do. */

@@ -86,7 +86,7 @@ describe("a worker", () => {
             const program = () => new HaWorkload("jobs", { ...APPLICATIONS.grpc, [key]: given });
             const { objects, errors } = await registrations(program);
             assert.deepEqual(objects, []);
-            assert.match(errors[0].message, /is an Output of undefined, .* omit it instead/);
+            assert.match(errors[0].message, new RegExp(`1 problem\\n  ${key}\\S*: is an Output .* omit it instead`));
         }
     });
 });

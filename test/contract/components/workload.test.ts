@@ -150,8 +150,8 @@ describe("the order of a workload's resources", () => {
 
 describe("invalid arguments", () => {
     const wrong: Readonly<Record<string, Build>> = {
-        HaWorkload: (options) => new HaWorkload("shop", { ...workloadArgs(), replicas: 1 }, options),
-        HaStatefulWorkload: (options) => new HaStatefulWorkload("store", { ...statefulArgs(), replicas: 1 }, options),
+        HaWorkload: (options) => new HaWorkload("shop", { ...workloadArgs(), replicas: -1 }, options),
+        HaStatefulWorkload: (options) => new HaStatefulWorkload("store", { ...statefulArgs(), replicas: -1 }, options),
         HaIngress: (options) => new HaIngress("proxy", { ...ingressArgs(), ports: [] }, options),
     };
     for (const [kind, build] of Object.entries(wrong)) {

@@ -5,6 +5,7 @@ import { HaIngress } from "../../../components/workload/haIngress";
 import { HaWorkload } from "../../../components/workload/haWorkload";
 import { VeleroBackups } from "../../../components/workload/veleroBackups";
 import { keyPath } from "../../../model/configError";
+import { defined } from "../../../model/records";
 import {
     backupsArgs,
     type Changeable,
@@ -42,12 +43,12 @@ function hiddenIn(value: unknown, path = ""): string[] {
     return Object.entries(value).flatMap(([key, item]) => hiddenIn(item, path === "" ? key : `${path}.${key}`));
 }
 
-/** A preview with the values of the update in place of its unknown ones. */
+/** A preview with the values of the update in place of its unknown ones, which the update may also leave out. */
 function completed(previewed: Changeable, updated: Changeable): unknown {
     if (previewed === UNKNOWN) return updated;
     if (!isNested(previewed)) return previewed;
     const entries = Object.entries(previewed).map(([key, item]) => [key, completed(item, updated?.[key])]);
-    return Array.isArray(previewed) ? entries.map(([, item]) => item) : Object.fromEntries(entries);
+    return Array.isArray(previewed) ? entries.map(([, item]) => item) : defined(Object.fromEntries(entries));
 }
 
 const inputsOf = (objects: Registration[]) => Object.fromEntries(objects.map(({ name, inputs }) => [name, inputs]));
@@ -185,7 +186,7 @@ describe("a workload component with Outputs", () => {
     });
 
     it("reports all invalid plain values together", () => {
-        const wrong = { replicas: 1, minReady: "soon", priorityClassName: "system-node-critical", imag: unknown() };
+        const wrong = { replicas: -1, minReady: "soon", priorityClassName: "system-node-critical", imag: unknown() };
         const resources = { qos: unknown(), requests: { cpu: "1", memory: "1Gi" }, limits: { memory: "2Gi" } };
         const problems = problemsOf(() => shop({ ...wrong, resources, namespace: unknown(), ingress: unknown() }));
         assert.deepEqual(problems.map(({ path }) => path).sort(), [
@@ -205,8 +206,8 @@ describe("a workload component with Outputs", () => {
     });
 
     it("reports invalid Outputs when they resolve, before any object is created", async () => {
-        const invalidOutputs = () => ({ image: pulumi.output("shop:latest"), replicas: pulumi.output(1) });
-        const message = /HaWorkload shop: 2 problems\n {2}image: "shop:latest" has the mutable.*\n {2}replicas: 1 rep/;
+        const invalidOutputs = () => ({ image: pulumi.output("shop:latest"), replicas: pulumi.output(-1) });
+        const message = /HaWorkload shop: 2 problems\n {2}image: "shop:latest" has the mutable.*\n {2}replicas: -1 is/;
         assert.match(await refusal(() => shop(invalidOutputs())), message);
         assert.match(await refusal(() => shop({ ...invalidOutputs(), namespace: unknown() }), true), message);
     });

@@ -39,8 +39,8 @@ describe("the guides show the real output", () => {
         assert.ok(documentedOutput("guide/policies", "violation").endsWith(`\n${line}`), line);
     });
 
-    it("of a workload with one replica", () => {
-        const { message } = errorOf(() => parseWorkload("shop", { ...workloadArgs(), replicas: 1 }));
+    it("of a workload whose PDB protects nothing", () => {
+        const { message } = errorOf(() => parseWorkload("shop", { ...workloadArgs(), maxUnavailable: 3 }));
         assert.equal(documentedOutput("guide/workloads", "refused"), message);
     });
 

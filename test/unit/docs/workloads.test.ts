@@ -4,12 +4,13 @@ import path from "node:path";
 import ts from "typescript";
 import { DEFAULT_REPLICAS } from "../../../components/workload/disruptionBudget";
 import { gracePeriod } from "../../../components/workload/drain";
+import { parseStatefulWorkload } from "../../../components/workload/statefulArgs";
 import { type PlainWorkloadArgs, parseWorkload } from "../../../components/workload/workloadArgs";
 import { Duration } from "../../../model/duration";
 import { parse } from "yaml";
 import { parseBackups } from "../../../components/workload/veleroArgs";
 import { parseWorkloadsConfig } from "../../../model/workloadsConfig";
-import { backupsArgs, workloadArgs } from "../components/workload/sampleArgs";
+import { backupsArgs, statefulArgs, workloadArgs } from "../components/workload/sampleArgs";
 import { codeRows, fenced, read, root } from "./manualText";
 
 const PAGE = "docs/guide/workloads.md";
@@ -51,6 +52,18 @@ describe("the guide to workloads", () => {
     it("shows Kubernetes' own fields that are accepted", () => {
         const shown = new Function(`return {${fenced(PAGE, "kubernetes-fields")}}`)();
         assert.deepEqual(parseWorkload("shop", { ...workloadArgs(), ...shown }).pod, shown.pod);
+    });
+
+    it("shows a user, a Service and a quorum that are accepted", () => {
+        const shown = (marker: string) => new Function(`return {${fenced(PAGE, marker)}}`)();
+        const { security, service } = parseWorkload("shop", {
+            ...workloadArgs(),
+            ...shown("user"),
+            ...shown("exposed"),
+        });
+        assert.deepEqual([security.user, service], [1000, shown("exposed").service]);
+        const { container } = parseStatefulWorkload("nats", { ...statefulArgs(), ...shown("quorum") });
+        assert.deepEqual(container, shown("quorum").container);
     });
 
     for (const page of [PAGE, "README.md"])

@@ -59,6 +59,7 @@ export const RICH: readonly { Component: Changeable; args: Changeable; plain: re
             },
             ingress: {
                 host: "store.example.org",
+                aliases: ["www.boutique.example"],
                 path: "/basket",
                 className: "public-class",
                 port: "web",
@@ -76,6 +77,7 @@ export const RICH: readonly { Component: Changeable; args: Changeable; plain: re
             replicas: 5,
             priorityClassName: "important",
             resources: { qos: "guaranteed", cpu: "120m", memory: "66Mi" },
+            maxUnavailable: "35%",
             podManagement: "Parallel",
             volumes: [
                 { name: "ledger", mountPath: "/srv", size: "7Gi", storageClass: "fast", accessMode: "ReadWriteOnce" },
@@ -84,16 +86,26 @@ export const RICH: readonly { Component: Changeable; args: Changeable; plain: re
     },
     {
         Component: HaWorkload,
-        plain: ["pod"],
+        plain: ["pod", "service"],
         args: {
             namespace: "retail",
             image: pod.image,
             resources: pod.resources,
             ports: [
-                { name: "rpc", containerPort: 8080, protocol: "TCP", appProtocol: "kubernetes.io/h2c" },
+                {
+                    name: "rpc",
+                    containerPort: 8080,
+                    protocol: "TCP",
+                    appProtocol: "kubernetes.io/h2c",
+                    nodePort: 30051,
+                },
                 { name: "front", containerPort: 8443 },
             ],
+            service: { type: "NodePort", annotations: { zone: "perimeter" } },
+            strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: "60%" } },
+            spread: { nodes: "onePerNode" },
             probes: {
+                startup: { limit: "1200s" },
                 readiness: { grpc: { service: "checkout" } },
                 liveness: { exec: { command: ["/bin/is-alive"] } },
             },
@@ -107,6 +119,7 @@ export const RICH: readonly { Component: Changeable; args: Changeable; plain: re
             },
             pod: {
                 serviceAccountName: "shared-identity",
+                topologySpreadConstraints: [{ topologyKey: "example.org/rack", maxSkew: 2 }],
                 nodeSelector: { pool: "accelerated" },
                 volumes: [{ name: "keys", secret: { secretName: "signing" } }],
                 securityContext: { supplementalGroups: [1004] },

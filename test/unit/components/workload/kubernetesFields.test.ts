@@ -32,7 +32,11 @@ describe("a workload with Kubernetes' own fields", () => {
     it("gives an init container the application's resources, restricted rights and no hook", () => {
         const { pod, main } = render("rails");
         assert.deepEqual(pod.initContainers, [
-            { ...APPLICATIONS.rails.pod.initContainers[0], resources: main.resources, securityContext: RESTRICTED },
+            {
+                ...APPLICATIONS.rails.pod.initContainers[0],
+                resources: main.resources,
+                securityContext: { ...RESTRICTED, readOnlyRootFilesystem: true },
+            },
         ]);
     });
 
@@ -160,17 +164,16 @@ const owned = (path: string, argument: string): Refusal => [
 const REFUSALS: readonly Refusal[] = [
     owned("container.image", "image"),
     owned("container.readinessProbe", "probes.readiness"),
-    owned("container.lifecycle.preStop", "drain.preStop"),
+    owned("container.lifecycle.preStop.sleep", "drain.preStop"),
     owned("container.resources.limits.memory", "resources"),
     owned("container.securityContext.runAsUser", "security.user"),
     owned("pod.terminationGracePeriodSeconds", "drain.grace"),
-    owned("pod.topologySpreadConstraints", "spread"),
     owned("pod.nodeName", "pod.nodeSelector"),
     owned("pod.securityContext.fsGroup", "security.group"),
     [
-        "a hook in a sidecar that serves",
-        withSidecar({ ports: [{ name: "http", containerPort: 8080 }], lifecycle: HOOK }),
-        "pod.containers[0].lifecycle.preStop",
+        "a delay in a sidecar that serves",
+        withSidecar({ ports: [{ name: "http", containerPort: 8080 }], lifecycle: PAUSE }),
+        "pod.containers[0].lifecycle.preStop.sleep",
         /use the argument drain.preStop/,
     ],
     [

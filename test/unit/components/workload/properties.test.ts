@@ -46,10 +46,10 @@ function isValid({
     const fewest = autoscaling === undefined ? (replicas ?? 3) : autoscaling.min;
     const most = autoscaling === undefined ? fewest : autoscaling.max;
     return (
-        fewest >= 2 &&
+        (autoscaling === undefined || fewest >= 1) &&
         most >= fewest &&
         maxUnavailable >= 1 &&
-        maxUnavailable < fewest &&
+        (most < 2 || maxUnavailable < Math.max(2, fewest)) &&
         (grace === undefined || preStop + app < grace) &&
         liveness.period > readiness.period &&
         liveness.period * liveness.failures > readiness.period * readiness.failures
@@ -97,11 +97,12 @@ describe("for any accepted arguments, a workload", () => {
         );
     const podOf = (objects: Changeable) => objects.deployment.spec.template.spec;
 
-    it("lets drains evict at least one pod, and keeps at least one", async () => {
+    it("lets drains evict at least one pod, and keeps one of several", async () => {
         await assertInvariant(({ deployment, autoscaler, budget }) => {
             const fewest: number = deployment.spec.replicas ?? autoscaler.spec.minReplicas;
+            if ((deployment.spec.replicas ?? autoscaler.spec.maxReplicas) < 2) return assert.equal(budget, undefined);
             assert.ok(budget.spec.maxUnavailable >= 1);
-            assert.ok(fewest - budget.spec.maxUnavailable >= 1);
+            assert.ok(Math.max(2, fewest) - budget.spec.maxUnavailable >= 1);
         });
     });
 
@@ -133,7 +134,7 @@ describe("for any accepted arguments, a workload", () => {
             for (const selector of [
                 deployment.spec.selector.matchLabels,
                 service.spec.selector,
-                budget.spec.selector.matchLabels,
+                ...(budget ? [budget.spec.selector.matchLabels] : []),
             ]) {
                 assert.ok(Object.keys(selector).length > 0);
                 for (const [key, value] of Object.entries(selector)) assert.equal(labels[key], value);

@@ -2,8 +2,7 @@ import type { Refusal } from "./sampleArgs";
 
 /** The refusals that stateless and stateful workloads share. */
 export const REPLICATED_REFUSALS: readonly Refusal[] = [
-    ["a single replica with a PDB", (a) => (a.replicas = 1), "replicas", /blocks every drain.*write 2 or more/],
-    ["no replicas", (a) => (a.replicas = 0), "replicas", /0 is out of range/],
+    ["a negative replica count", (a) => (a.replicas = -1), "replicas", /-1 is out of range/],
     ["a fractional replica count", (a) => (a.replicas = 2.5), "replicas", /2.5 is out of range/],
     [
         "a PDB that equals the replicas",

@@ -16,7 +16,6 @@ describe("a stateful workload refuses", () => {
     refuses(statefulArgs, parse, [
         ...REPLICATED_REFUSALS,
         ["no volumes", (a) => delete a.volumes, "volumes", /is missing.*or use HaWorkload/],
-        ["an empty list of volumes", (a) => (a.volumes = []), "volumes", /is empty.*or use HaWorkload/],
         ["a volume without a size", (a) => delete a.volumes[0].size, "volumes[0].size", /is missing/],
         ["an invalid size", (a) => (a.volumes[0].size = "big"), "volumes[0].size", /"big" is not a quantity/],
         [

@@ -11,12 +11,6 @@ describe("a workload refuses", () => {
     refuses(workloadArgs, parse, [
         ...REPLICATED_REFUSALS,
         [
-            "an autoscaler that may leave one replica",
-            (a) => (a.autoscaling = { min: 1, max: 5 }),
-            "autoscaling.min",
-            /1 lets the autoscaler leave a single replica/,
-        ],
-        [
             "an autoscaler whose maximum is below its minimum",
             (a) => (a.autoscaling = { min: 4, max: 3 }),
             "autoscaling.max",
