@@ -202,6 +202,9 @@ describe("a surge, with the real controllers and scheduler", function () {
             replicas: 2,
             maxUnavailable: 1,
         });
+        // Creation times have whole seconds, and these stand-ins for kubelets start a pod at once.
+        const created = Math.max(...(await pods()).map(({ metadata }) => +new Date(metadata.creationTimestamp)));
+        await eventually("a later second", async () => Date.now() >= created + 1000);
         await killed();
         const isWhole = async () =>
             (await pods()).filter(serves).length === 3 && (await deployment()).status.readyReplicas === 2;
