@@ -83,12 +83,22 @@ export interface RestoredState {
     readonly nodes: readonly string[];
     /** UIDs of namespaces by their names. */
     readonly uids: Readonly<Record<string, string>>;
-    /** The users of the snapshot, if the API was down before, so that any of them may have been revoked since. */
-    readonly uncheckedUsers?: readonly string[];
     /** The API server's response to a watch from a revision before the restore. */
     readonly watch: string;
     /** The API server's error if it cannot decrypt a Secret. */
     readonly undecryptable?: string;
+}
+
+/** What a restore has kept from going back in time. */
+export interface CarriedOver {
+    /** Whether the state of the snapshot's cluster was saved before the restore. */
+    readonly isKnown: boolean;
+    /** The snapshot's users that did not exist any more, and are deleted. If that is not known: all, and they are kept. */
+    readonly users: readonly string[];
+    /** The Jobs that are suspended, as `namespace/name`. */
+    readonly jobs: readonly string[];
+    /** Directories of etcd with objects that could not be checked. */
+    readonly unreadable: readonly string[];
 }
 
 export interface RestoreReadings {
@@ -135,8 +145,15 @@ export interface RestoreChanges extends AdoptionChanges {
     release(host: string, claim: RestoreLock): Promise<void>;
     /** Sets `isDrained`, which lasts until the lock is released. */
     markDrained(host: string, isDrained: boolean): Promise<void>;
-    /** Saves the labels and taints of all nodes before the restore `id`. */
+    /** Saves the state of all nodes, users and Jobs, and quorate's records, before the restore `id`. */
     keepNodes(host: string, id: string): Promise<void>;
+    /** Keeps a stopped API server from starting until `start` or `rollBackData`. */
+    holdServer(host: string): Promise<void>;
+    /**
+     * Applies the users and Jobs that `keepNodes` has saved to the restored data, and needs no API server.
+     * @param hosts control planes; the first that has saved anything counts
+     */
+    carryOver(hosts: readonly string[], id: string, revision: number): Promise<CarriedOver>;
     /** Takes a snapshot of the data that the host's member had before the restore `id`, and returns its name. */
     snapshotOfFormer(host: string, id: string, report: Report): Promise<string>;
     /**

@@ -1,4 +1,4 @@
-import type { NewerObjects, OtherCluster } from "../ports/restore";
+import type { CarriedOver, NewerObjects, OtherCluster } from "../ports/restore";
 import { resourceName, type SnapshotManifest } from "../ports/snapshots";
 
 /** What a restore would do, as `-o json` prints it. */
@@ -28,8 +28,20 @@ export interface ObjectCount {
 /** Kinds whose loss does not matter: Leases are renewed constantly, and Events expire after an hour. */
 const EPHEMERAL_KINDS = ["leases", "events", "masterleases", "peerserverleases"];
 
-const REVOKED_USERS =
-    "Personal kubeconfigs from after the snapshot stop working. Revoked ones stay revoked, unless the API is down: then the restore lists the users.";
+const JOBS_UNKNOWN =
+    "Every Job that was running in the snapshot comes back suspended, and is named. CronJobs skip their missed runs.";
+/** By the state of the API before the restore. */
+const CARRIED_OVER = {
+    up: [
+        "Personal kubeconfigs from after the snapshot stop working. Revoked users stay revoked, and a pause of the timers stays.",
+        "Running Jobs of the snapshot that have since finished, advanced or been deleted come back suspended, and are named. CronJobs repeat no run.",
+    ],
+    down: [
+        "The API is down, so what has happened since the snapshot is not known.",
+        "Users who were revoked since get their access back; the restore lists all users. A pause of the timers is as in the snapshot.",
+        JOBS_UNKNOWN,
+    ],
+};
 
 /**
  * Compares a snapshot with the cluster. Pure.
@@ -61,10 +73,15 @@ export function restorePlan(
     };
 }
 
-/** The plan as text. @param now for the snapshot's age */
+/**
+ * The plan as text.
+ * @param now for the snapshot's age
+ * @param api missing for an interrupted restore, which may have stopped the API itself
+ */
 export function restorePlanText(
     { snapshot, hosts, changesLost, objects: counts, other }: RestorePlan,
     now: Date,
+    api?: keyof typeof CARRIED_OVER,
 ): string {
     const objects = counts
         .flatMap((count) => {
@@ -80,7 +97,7 @@ export function restorePlanText(
         `  ${kind.padEnd(width)} ${cells.map((count) => String(count).padStart(12)).join("")}`;
     return [
         `Would restore ${name} on ${hosts.join(", ")}: taken at ${takenAt}, ${age} ago, at revision ${database.revision}.`,
-        ...(other === undefined ? [lostText(changesLost), REVOKED_USERS] : otherText(other)),
+        ...(other === undefined ? [lostText(changesLost), ...(api ? CARRIED_OVER[api] : [])] : otherText(other)),
         ...(objects.length === 0 ? [] : [line("kind", "snapshot", "now", ...(other === undefined ? ["newer"] : []))]),
         ...objects.map(({ kind, before, now: today, newer }) =>
             line(kind, before, today, ...(newer === undefined ? [] : [newer])),
@@ -105,6 +122,23 @@ function otherText({ cluster, sameNodes, lostNodes }: OtherCluster): readonly st
             ? []
             : [`${lostNodes.join(", ")} are gone; their pods are recreated on other nodes.`]),
         "Tokens in Secrets are reissued: clients outside the cluster need the new ones, and users need new personal kubeconfigs.",
+        JOBS_UNKNOWN,
+    ];
+}
+
+/** What the operator must know about the users and Jobs of a restored cluster. */
+export function carriedOverLines({ isKnown, users, jobs, unreadable }: CarriedOver): string[] {
+    const line = (names: readonly string[], text: string, next = "") =>
+        names.length === 0 ? [] : [`${text}: ${names.join(", ")}${next}`];
+    const unknown = "what has happened since the snapshot is not known";
+    const why = isKnown ? "these Jobs would repeat their work" : `${unknown}, so these Jobs may have finished`;
+    const risk = "; their Jobs may run again, and revoked users may be back";
+    return [
+        ...(isKnown
+            ? line(users, "these users of the snapshot stay revoked")
+            : line(users, `${unknown}, so all its users are back`, "; check them with `quorate users list`")),
+        ...line(jobs, `${why}, and are suspended`, "; delete each, or set its spec.suspend to false to run it"),
+        ...line(unreadable, "objects that are encrypted in etcd were not checked", risk),
     ];
 }
 

@@ -14,11 +14,3 @@ drained_nodes() {
         if [[ $by =~ ^[[:alnum:]-]+$ && $record == *"\"$node\":{"* ]]; then echo "drained $node $by"; fi
     done <<<"$cordons"
 }
-
-# current_users: one line with the UID of kube-system, which identifies the cluster, and NAME=UID of each account of `quorate users`.
-current_users() {
-    local cluster users
-    cluster=$(api get namespace kube-system -o 'jsonpath={.metadata.uid}') &&
-        users=$(api -n quorate-users get serviceaccounts -l quorate.dev/users=true -o 'jsonpath={range .items[*]}{.metadata.name}={.metadata.uid} {end}') &&
-        printf '%s %s' "$cluster" "$users"
-}

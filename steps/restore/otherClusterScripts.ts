@@ -7,9 +7,8 @@ import {
 } from "../apiServer/apiServerScripts";
 import { loadScript } from "../hostScript";
 import { maintenanceScript, RETRY } from "../maintenanceScript";
-import { WRITE_MANIFESTS } from "../manifests/manifestScripts";
 import { type EtcdTopology, type MemberProcess, memberProcess } from "../members/memberProcess";
-import { ADDONS, CLIENTS, clientsOf, KEYS, ownOf, stagedKeysOf, storeOf } from "./restoreFiles";
+import { ADDONS, CLIENTS, clientsOf, KEYS, manifestFunctions, ownOf, stagedKeysOf, storeOf } from "./restoreFiles";
 import { REENCRYPT } from "../keys/keyFunctions";
 
 /** The extra scripts for restoring the snapshot of another cluster, which had other CAs, keys and hosts. */
@@ -94,7 +93,7 @@ export function startControlPlaneScript(host?: ApiServerHost, unit?: MemberProce
     return maintenanceScript(
         "start-control-plane",
         unit?.settings ?? {},
-        WRITE_MANIFESTS,
+        manifestFunctions(host),
         `timeout 120 systemctl stop ${STOP_CONTROL_PLANE_UNIT}.service 2>/dev/null`,
         ...(unit === undefined ? [] : [...unit.functions, "start_member || exit 1"]),
         "release_manifest kube-apiserver",

@@ -3,7 +3,9 @@ import type { ClusterInventory } from "../../model/inventory";
 import type { ApiServerHost } from "../apiServer/apiServerScripts";
 import { profileOf } from "../hostProfile";
 import { loadScript, type ShellSettings } from "../hostScript";
+import { WRITE_MANIFESTS } from "../manifests/manifestScripts";
 import { layoutClients } from "../members/layoutClients";
+import type { MemberHost } from "../members/memberProcess";
 
 /** What the scripts of a restore share. */
 
@@ -13,6 +15,15 @@ export const CLIENTS = loadScript(__dirname, "clients.sh");
 /** The shell functions `api` and `store` for a control plane; by default, for one that quorate has created. */
 export function clientsOf(host: ApiServerHost | undefined): string {
     return host === undefined || profileOf(host).hasEtcdctl ? CLIENTS : layoutClients(host);
+}
+
+/**
+ * The functions `hold_manifest` and `release_manifest`. Another installer's manifest becomes a hidden file, which kubelet
+ * ignores: its host has no directory of quorate's in /etc, and a move to another file system is not atomic.
+ */
+export function manifestFunctions(host: MemberHost | undefined): string {
+    if (profileOf(host).hasManagedMember) return WRITE_MANIFESTS;
+    return `${WRITE_MANIFESTS}\nheld_manifest() { printf '%s/.%s.yaml.held' "$manifests" "$1"; }`;
 }
 
 /** The function `install_keys`. */

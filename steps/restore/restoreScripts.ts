@@ -12,7 +12,6 @@ import { profileOf } from "../hostProfile";
 import { loadScript } from "../hostScript";
 import { PROXY_SERVER } from "../localBalancer/localBalancerScripts";
 import { maintenanceScript, RETRY } from "../maintenanceScript";
-import { WRITE_MANIFESTS } from "../manifests/manifestScripts";
 import {
     type EtcdTopology,
     HOLD_MEMBER,
@@ -28,6 +27,7 @@ import {
     clientsOf,
     databaseOf,
     KEYS,
+    manifestFunctions,
     nodesOf,
     OTHER_KEYS,
     ownOf,
@@ -116,7 +116,7 @@ function dataOf(topology: EtcdTopology, run: string, host?: MemberHost): MemberP
     const { settings, functions } = memberProcess(topology, host);
     return {
         settings: { ...settings, ...KEYS, run },
-        functions: [...functions, HOLD_MEMBER, WRITE_MANIFESTS],
+        functions: [...functions, HOLD_MEMBER, manifestFunctions(host)],
     };
 }
 
@@ -132,7 +132,28 @@ export function rollBackDataScript(topology: EtcdTopology, run: string, host?: M
     return maintenanceScript("give-data-back", settings, ...functions, load("giveDataBack.sh"));
 }
 
-/** Saves the labels, taints, cordons and pod subnets of all nodes, while the API still responds. */
+/** Keeps a stopped API server from starting, also after a boot, until the start of its control plane or a rollback. */
+export function holdApiServerScript(host?: MemberHost): string {
+    const hold = 'hold_manifest kube-apiserver && sync -f "$manifests"';
+    return maintenanceScript("hold-api-server", {}, manifestFunctions(host), hold);
+}
+
+/** Prints what {@link keepNodesScript} has saved, if anything. */
+export function showSavedScript(run: string): string {
+    return maintenanceScript("show-saved", nodesOf(run), '[ ! -e "$nodes_file" ] || cat "$nodes_file"');
+}
+
+/** Prints the API's objects from etcd. @param prefixes relative to the API server's own, such as `jobs/` */
+export function readKeysScript(topology: EtcdTopology, prefixes: readonly string[], host?: ApiServerHost): string {
+    return maintenanceScript("read-keys", { ...storeOf(topology), prefixes }, clientsOf(host), load("readKeys.sh"));
+}
+
+/** Changes the keys that its standard input lists. */
+export function writeKeysScript(topology: EtcdTopology, host?: ApiServerHost): string {
+    return maintenanceScript("write-keys", storeOf(topology), clientsOf(host), load("writeKeys.sh"));
+}
+
+/** Saves the state of all nodes, users and Jobs, and quorate's records, while the API still responds. */
 export function keepNodesScript(run: string, host?: ApiServerHost): string {
     const settings = { ...nodesOf(run), data: layoutOf(host ?? {}).etcdDataDirectory, run };
     return maintenanceScript(

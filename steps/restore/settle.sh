@@ -2,18 +2,6 @@
 # of each node that there is, `uid` with each namespace's, and `watch` with what a watch from before the restore is told. Needs clients.sh,
 # drains.sh, masterLeases.sh, retry.sh.
 
-# A token works as long as its account exists, so a user who was revoked since is revoked again. Prints `user` with the name of each user
-# of whom that is not known. Another cluster's tokens do not work here.
-restored_users=$(retry "$seconds" 2 current_users) || exit 1
-saved_users=$(grep -s '^users ' "$nodes_file")
-for user in ${restored_users#* }; do
-    if [ -z "$saved_users" ]; then
-        echo "user ${user%=*}"
-    elif [[ $saved_users == "users ${restored_users%% *} "* && $saved_users != *" $user "* ]]; then
-        retry "$seconds" 2 api -n quorate-users delete serviceaccount "${user%=*}" --ignore-not-found >/dev/null || exit 1
-    fi
-done
-
 # Those that were there when the snapshot was taken.
 forget_api_servers
 # The lock and the notes of a run of back then. What was written since stays: it may be this restore's own lock. Webhooks of then may have to
@@ -33,7 +21,7 @@ restore_record() {
 }
 while read -r name record; do
     retry "$seconds" 2 restore_record "${name/drains/drained}" "$record" >/dev/null </dev/null || exit 1
-done < <(grep -sE '^(drains|unattended|faults|power) ' "$nodes_file")
+done < <(grep -sE '^(drains|unattended|faults|power|aborted) ' "$nodes_file")
 drained=$(drained_nodes) || exit 1
 
 # Nothing else would uncordon the nodes of a run of back then. Controllers may leave a cordon's taint when others write to the node.

@@ -6,7 +6,6 @@ import type { V1Node } from "@kubernetes/client-node";
 import { ensureArtifact } from "../../lab/artifacts/artifact";
 import { clusterArtifacts } from "../../lab/artifacts/catalogue";
 import { Progress } from "../../lab/progress";
-import { parseRestored } from "../../maintenance/adapters/host/restoreOutput";
 import { REMEDIATION_EXCLUSION } from "../../maintenance/ports/nodes";
 import {
     keepNodesScript,
@@ -150,28 +149,17 @@ describe("nodes after a restore, on a real API server", function () {
             assert.deepEqual(state(), before);
         });
 
-    for (const isSaved of [true, false])
-        it(`${isSaved ? "keep a pause, and a revocation" : "name the users if the API was down"}`, () => {
-            const users = () => kubectl("-n quorate-users get serviceaccounts -o jsonpath={.items[*].metadata.name}");
-            const add = (name) => {
-                const metadata = { namespace: "quorate-users", name, labels: { "quorate.dev/users": "true" } };
-                kubectl("apply -f -", { apiVersion: "v1", kind: "ServiceAccount", metadata });
-            };
-            const pause = "configmap quorate-unattended -n kube-system";
+    for (const name of ["unattended", "aborted"])
+        it(`keep the record quorate-${name}`, () => {
+            const record = `configmap quorate-${name} -n kube-system`;
             setNodes({ metadata: { name: "w1" } });
-            kubectl("apply -f -", { apiVersion: "v1", kind: "Namespace", metadata: { name: "quorate-users" } });
-            add("ann");
-            kubectl(`create ${pause} --from-literal pause={}`);
-            if (isSaved) run(keepNodesScript("0a"));
-            add("lost-laptop");
-            kubectl(`delete ${pause}`);
+            kubectl(`create ${record} --from-literal since=snapshot`);
+            run(keepNodesScript("0a"));
+            kubectl(`delete ${record}`);
             host().fake("etcdctl");
-            const { uncheckedUsers } = parseRestored(run(settleScript(sampleInventory(), "0a", 1)));
-            assert.deepEqual(
-                [users(), uncheckedUsers],
-                isSaved ? ["ann", []] : ["ann lost-laptop", ["ann", "lost-laptop"]],
-            );
-            assert.equal(kubectl(`delete ${pause} --ignore-not-found`) !== "", isSaved);
+            run(settleScript(sampleInventory(), "0a", 1));
+            assert.equal(kubectl(`get ${record} -o jsonpath={.data.since}`), "snapshot");
+            kubectl(`delete ${record}`);
         });
 
     for (const isSaved of [true, false])

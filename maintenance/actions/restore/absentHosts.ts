@@ -1,6 +1,7 @@
 import { type ClusterInventory, hasMember, inventoryHosts } from "../../../model/inventory";
 import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { errorLine, RefusedError } from "../../base/errors";
+import { onAllHosts } from "../../base/concurrently";
 import type { Phase } from "../../base/phase";
 import { isHealthyVoter } from "../../ports/etcd";
 import { fenceCommandFor } from "../../ports/power";
@@ -9,6 +10,7 @@ import { absentHostsOf, type RestoreLock } from "../../ports/restore";
 import { remediesFor } from "../../ports/distributions/distribution";
 import type { LockState } from "../../engine/lock/hostLock";
 import type { SshCluster } from "../../engine/session";
+import { restartMember, type SwapSettings } from "../../phases/etcd/swapData";
 import type { RecoveryContext, Scope } from "../../phases/hostScope";
 
 // A restore without some control planes or etcd hosts, which are off. Their members are first removed from the current
@@ -66,13 +68,19 @@ function canSpare(inventory: ClusterInventory, hosts: readonly string[]): boolea
 }
 
 /** Has no rollback: a host that has missed a restore gets a new member in any case. */
-export const removeAbsentMembers: Phase<Scope<RecoveryContext<AbsentHosts>>> = {
+export const removeAbsentMembers: Phase<
+    Scope<RecoveryContext<AbsentHosts & SwapSettings & { readonly isResumed: boolean }>>
+> = {
     name: "remove-absent",
     purpose: "change",
     title: () => "remove the etcd members of hosts that are off",
     shouldRun: ({ inventory, settings }) =>
         !settings.hasStaged && settings.absent.some((host) => hasMember(inventory, host)),
-    async run({ settings, ports }) {
+    async run(scope) {
+        const { settings, ports } = scope;
+        // An interrupted rollback may have left the members stopped, with their previous data.
+        if (settings.isResumed && !(await ports.etcd.view().catch(() => undefined)))
+            await onAllHosts(settings.members, (host) => restartMember(scope, host));
         const members = (await ports.etcd.view()).members.filter(({ host }) => settings.absent.includes(host));
         const running = members.filter(isHealthyVoter).map(({ host }) => `the etcd member of ${host} is running`);
         const next = "no member was touched; start a new restore once SSH reaches that host, or it is off";

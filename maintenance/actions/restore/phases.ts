@@ -17,10 +17,12 @@ import {
     type SwapSettings,
 } from "../../phases/etcd/swapData";
 import type { RecoveryContext, Scope } from "../../phases/hostScope";
+import { carriedOverLines } from "../../report/restoreText";
 import { type AbsentHosts, removeAbsentMembers, returnAdvice } from "./absentHosts";
 
 // The phases of `quorate restore`. Each finishes on all hosts before the next starts: stage the snapshot's data, stop
-// the API servers and etcd, swap the data directories, start everything again, and verify.
+// the API servers and etcd, swap the data directories, start etcd, edit what must not go back in time, start the API
+// servers, and verify.
 
 export interface RestoreSettings extends SwapSettings, AbsentHosts {
     /** The snapshot to restore. Missing if every member has already staged its data. */
@@ -90,11 +92,13 @@ function deleteDatabases({ settings, ports, progress }: RestoreScope): Promise<v
 const saveNodes: Phase<RestoreScope> = {
     name: "save-nodes",
     purpose: "check",
-    title: () => "save the state of the nodes, the users and quorate's records, if an API server responds",
-    async run({ inventory, settings: { id, seen, absent }, ports, progress }) {
+    title: () => "save the state of the nodes, users and Jobs, and quorate's records, if an API server responds",
+    async run({ inventory, settings: { id, seen, absent, members, stopping }, ports, progress }) {
         seen.serving = (await servingHosts(inventory, ports)).filter((host) => !absent.includes(host));
-        await onAllHosts(seen.serving, (host) => ports.restore.keepNodes(host, id)).catch((error: unknown) =>
-            progress.warn(`labels, taints and users will be as in the snapshot: ${errorLine(error)}`),
+        // Once most members have the new data, the API serves the snapshot's state.
+        const current = stopping.length === members.length ? seen.serving : [];
+        await onAllHosts(current, (host) => ports.restore.keepNodes(host, id)).catch((error: unknown) =>
+            progress.warn(`labels, taints, users and records may be as in the snapshot: ${errorLine(error)}`),
         );
         seen.stoppedAt = ports.clock.monotonic();
     },
@@ -114,6 +118,16 @@ const installKeys: Phase<RestoreScope> = {
     undo: ({ settings, ports }) => onAllHosts(settings.servers, (host) => ports.restore.removeKeys(host)),
 };
 
+/** Otherwise an API server starts with its etcd member, or when its kubelet returns. The rollbacks of the stops release it. */
+const holdApiServers: Phase<RestoreScope> = {
+    name: "hold-api-servers",
+    purpose: "control-plane",
+    title: () => "keep the API servers from starting with etcd",
+    shouldRun: ({ settings }) => settings.stopping.length > 0,
+    run: ({ settings: { servers, stopping }, ports }) =>
+        onAllHosts(controlPlanes({ servers, members: stopping }), (host) => ports.restore.holdServer(host)),
+};
+
 /**
  * Writes this cluster's nodes and add-ons into the restored data before any API server starts. Kubelets and controllers
  * must never see the data without them.
@@ -128,6 +142,19 @@ const adoptObjects: Phase<RestoreScope> = {
         const { adoptOn = "", id } = scope.settings;
         await startEtcd.run(scope);
         await scope.ports.restore.writeOwnObjects(adoptOn, id, revisionBefore(id));
+    },
+};
+
+/** Precedes the start of the API servers, so that no kubelet, controller or client ever sees the data without it. */
+const carryOver: Phase<RestoreScope> = {
+    name: "carry-over",
+    purpose: "change",
+    title: () => "revoke users again, and suspend the Jobs that would run a second time",
+    async run({ settings, ports, progress }) {
+        const { id, seen } = settings;
+        const hosts = [...new Set([...seen.serving, ...controlPlanes(settings)])];
+        const carried = await ports.restore.carryOver(hosts, id, revisionBefore(id));
+        for (const line of carriedOverLines(carried)) progress.warn(line);
     },
 };
 
@@ -167,12 +194,7 @@ async function reconcileAndVerify(scope: RestoreScope): Promise<string[]> {
     const { inventory, settings, ports, progress } = scope;
     const { id, seen, servers, members, absent } = settings;
     const [host = ""] = [...seen.serving, ...servers, ...members];
-    const restored = await ports.restore.settle(host, id, revisionBefore(id), absent);
-    const { nodes, uids, watch, undecryptable, uncheckedUsers = [] } = restored;
-    if (uncheckedUsers.length > 0)
-        progress.warn(
-            `the API was down, so revocations since the snapshot are lost; check these users: ${uncheckedUsers.join(", ")}`,
-        );
+    const { nodes, uids, watch, undecryptable } = await ports.restore.settle(host, id, revisionBefore(id), absent);
     const unknown = inventoryNodes(inventory).flatMap(({ name }) => (nodes.includes(name) ? [] : [name]));
     if (unknown.length > 0) progress.report(`${unknown.join(", ")} joined after the snapshot, and must register again`);
     await ports.restore.restoreNodes(host, id, unknown, (line) => progress.warn(line));
@@ -245,11 +267,12 @@ export const RESTORE: Action<RecoveryContext<RestoreSettings>> = {
                 [stopApiServers],
                 [installKeys],
                 [stopEtcd],
+                [holdApiServers],
                 [swapData],
                 [adoptObjects],
             ],
             change: startEtcd,
-            back: [[startServers], [reconcile], [dropOtherKeys]],
+            back: [[carryOver], [startServers], [reconcile], [dropOtherKeys]],
             rollback: "before-change",
         },
     },

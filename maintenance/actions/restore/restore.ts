@@ -122,7 +122,10 @@ function restorePlanner(cluster: SshCluster, name: string, { fromCluster, ...key
             seen: { serving: [], stoppedAt: 0, downtime: 0, problems: [], advice: [] },
         };
         const plan = inspected && { ...inspected.plan, hosts: members };
-        const text = plan ? restorePlanText(plan, ports.clock.now()) : `Would finish the interrupted ${subject}.`;
+        const api = (await servingHosts(inventory, ports)).length > 0 ? "up" : "down";
+        const text = plan
+            ? restorePlanText(plan, ports.clock.now(), resumed ? undefined : api)
+            : `Would finish the interrupted ${subject}.`;
         return {
             action: RESTORE,
             settings,

@@ -10,7 +10,7 @@ import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, tail, type ExecResult, type Remote } from "../ssh/remote";
 import { read } from "./etcdOutput";
 import { openEtcd } from "./etcdctl";
-import { leaseTime } from "./leaseTime";
+import { getSchema, leaseTime } from "./storedObject";
 
 /**
  * For operations that read or write a whole database. A slow disk reads 8 GiB, etcd's advised maximum, in this time.
@@ -28,9 +28,6 @@ const COMPACTED = /required revision has been compacted/;
 const LEASE = "/registry/leases/kube-system/kube-controller-manager";
 
 const hashListSchema = z.tuple([z.object({ HashKV: z.object({ hash: z.number(), compact_revision: z.number() }) })]);
-const getSchema = z.object({
-    kvs: z.array(z.object({ mod_revision: z.number(), value: z.string().default("") })).default([]),
-});
 
 /** etcd maintenance over SSH. Each member is queried on its own host. */
 export function openEtcdMaintenance(remote: Remote, inventory: ClusterInventory): EtcdMaintenance {

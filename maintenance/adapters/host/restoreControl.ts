@@ -8,17 +8,21 @@ import { DELETE_DATABASES } from "../../../steps/restore/databaseScripts";
 import {
     acquireLockScript,
     exchangeDataScript,
+    holdApiServerScript,
     rollBackDataScript,
     keepNodesScript,
     markDrainedScript,
     podNetworkScript,
+    readKeysScript,
     recreateNodesScript,
     REGISTER_DEADLINE,
     releaseScript,
     restoreNodesScript,
     settleScript,
     showRestoresScript,
+    showSavedScript,
     waitForLeadersScript,
+    writeKeysScript,
 } from "../../../steps/restore/restoreScripts";
 import { revisionBump } from "../../ports/recoveryPorts";
 import type { RestoreChanges, RestoreReadings, RestoreSource } from "../../ports/restore";
@@ -26,8 +30,9 @@ import type { Report } from "../../ports/report";
 import { errorLine } from "../../base/errors";
 import { distributionOf, remediesFor } from "../../ports/distributions/distribution";
 import { inventoryHost } from "../ssh/inventoryHost";
-import { RemoteError, type Remote } from "../ssh/remote";
+import { execOk, RemoteError, type Remote } from "../ssh/remote";
 import { adoptionControl } from "./adoptionControl";
+import { carryOver, type RestoredStore } from "./carryOver";
 import { decryptOnce, makeExternalData, previousData, snapshotExternalData } from "./externalEtcdData";
 import { openHostScripts, type HostScripts } from "./hostScripts";
 import { serverChanges } from "./serverChanges";
@@ -85,7 +90,26 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
             await run(host, markDrainedScript(isDrained), "recording the state of its load balancer backend");
         },
         async keepNodes(host, id) {
-            await run(host, keepNodesScript(id, at(host)), "saving node labels, taints and cordons");
+            await run(host, keepNodesScript(id, at(host)), "saving the state of nodes, users and Jobs", LONG);
+        },
+        async holdServer(host) {
+            await run(host, holdApiServerScript(at(host)), "holding the API server's manifest");
+        },
+        async carryOver(servers, id, revision) {
+            const files = await Promise.all(
+                servers.map((host) => run(host, showSavedScript(id), "reading the saved state")),
+            );
+            const host = at(servers[0] ?? "");
+            // The objects may have secrets in their environment variables.
+            const exec = (script: string, what: string, stdin = "") =>
+                execOk(remote, host, script, { what, stdin, timeout: LONG, isOutputSecret: true });
+            const store: RestoredStore = {
+                saved: files.find((text) => text !== "") ?? "",
+                revision,
+                read: (prefixes) => exec(readKeysScript(inventory, prefixes, host), "reading the restored objects"),
+                write: (lines) => exec(writeKeysScript(inventory, host), "changing the restored objects", lines),
+            };
+            return carryOver(store, id, options.clock.now());
         },
         makeData: (host, source, report) =>
             isExternal

@@ -68,7 +68,6 @@ export function parseRestored(stdout: string): RestoredState {
         ...(undecryptable !== undefined && { undecryptable }),
         nodes: [...stdout.matchAll(/^node (\S+)$/gm)].map(([, name = ""]) => name),
         uids: uidsIn(stdout),
-        uncheckedUsers: [...byNode(stdout, "user").keys()],
         watch: /^watch (.*)$/m.exec(stdout)?.[1] ?? "",
     };
 }

@@ -25,6 +25,7 @@ export class KubeApiServer {
         readonly api: ApiCaller,
         /** The path of the admin kubeconfig. */
         readonly kubeconfig: string,
+        readonly etcdUrl: string,
         private readonly folder: string,
         private readonly children: ChildProcess[],
         private readonly startWith: (flags: readonly string[]) => ChildProcess,
@@ -85,7 +86,7 @@ export class KubeApiServer {
         children.push(startWith(flags));
         const access = readKubeconfig({ subject: "test", text: readFileSync(kubeconfig, "utf8") });
         const api = openApiCaller(access, [access.server], Duration.seconds(30));
-        const server = new KubeApiServer(api, kubeconfig, directory, children, startWith);
+        const server = new KubeApiServer(api, kubeconfig, etcd, directory, children, startWith);
         await server.ready().catch(async (error: unknown) => {
             await server.stop();
             throw error;

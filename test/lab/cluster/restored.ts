@@ -57,22 +57,27 @@ export async function assertRestored(lab: ClusterLab, { secret }: MarkedSnapshot
     await assertControllersWork(lab);
 }
 
-/** Runs `quorate restore`, which must succeed. */
-export async function restore(lab: ClusterLab, snapshot: string): Promise<void> {
+/** Runs `quorate restore`, which must succeed. @returns all its output */
+export async function restore(lab: ClusterLab, snapshot: string): Promise<string> {
     const { status, stdout, stderr } = await lab.quorate("restore", snapshot, "--key", snapshotKey(lab), "--yes");
     assert.equal(status, 0, stderr + stdout);
     assert.match(stdout, /its API was down for \d+ s/);
     console.log(`      ${stdout.split("\n")[0]}`);
+    return stderr + stdout;
 }
 
 /**
  * Runs `quorate restore`, and asserts that no request to the application fails. The application's pods must be in the
  * snapshot.
+ * @returns the restore's output
  */
-export async function restoreUnderLoad(lab: ClusterLab, snapshot: string): Promise<void> {
+export async function restoreUnderLoad(lab: ClusterLab, snapshot: string): Promise<string> {
+    let printed = "";
+    const work = async () => void (printed = await restore(lab, snapshot));
     const load = [...APPLICATION, "--no-api", ...PATIENT];
-    const { report, output } = await probeDuring(lab, "restore", () => restore(lab, snapshot), load);
+    const { report, output } = await probeDuring(lab, "restore", work, load);
     assert.equal(report.verdict, "within budget", output);
+    return printed;
 }
 
 /** The cluster is healthy, and a rollout completes without a manual restart of any controller. */

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { runWithHangup } from "../cluster/heals";
+import { carriedOverCases, changeAfterSnapshot, startBeforeSnapshot } from "../cluster/carriedOver";
 import { healthy } from "../cluster/healthy";
 import { killedRestoreCases } from "../cluster/killedRestore";
 import { assertControllersWork, enableSnapshots, restoreUnderLoad, snapshotKey } from "../cluster/restored";
@@ -14,6 +15,7 @@ describe("a cluster that is restored from a snapshot", function () {
     this.timeout(30 * 60_000);
     const lab = suiteCluster();
     let snapshot: string;
+    let restoreOutput = "";
     const uids = () =>
         lab.on("cp1", `${KUBECTL} get configmaps -n bulk -o 'jsonpath={.items[*].metadata.uid}' | md5sum`);
 
@@ -25,16 +27,20 @@ describe("a cluster that is restored from a snapshot", function () {
     describe("with 10,000 objects", () => {
         it("has every object of the snapshot with its UID, and fails no request to its application", async () => {
             await lab.on("cp1", MAKE_OBJECTS);
+            await startBeforeSnapshot(lab);
             const before = await uids();
             const created = await lab.quorate("snapshot", "create", "--host", "cp2");
             assert.equal(created.status, 0, created.stderr);
             snapshot = created.stdout.trim();
+            await changeAfterSnapshot(lab);
             await lab.on("cp1", `${KUBECTL} create configmap later && ${KUBECTL} delete namespace bulk --wait=false`);
-            await restoreUnderLoad(lab, snapshot);
+            restoreOutput = await restoreUnderLoad(lab, snapshot);
             assert.equal(await uids(), before);
             assert.equal(await lab.on("cp1", `${KUBECTL} get configmap later --ignore-not-found`), "");
             await assertControllersWork(lab);
         });
+
+        carriedOverCases(lab, () => restoreOutput);
 
         it("is unchanged after a signal before the data swap, and is restored after a later signal", async () => {
             const args = ["restore", snapshot, "--key", snapshotKey(lab)];

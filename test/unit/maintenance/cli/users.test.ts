@@ -100,8 +100,8 @@ describe("personal kubeconfigs", function () {
 
     it("that were revoked are named in the plan of a restore", () => {
         const snapshot = { name: "s", takenAt: new Date().toISOString(), database: { revision: 1 } };
-        const text = restorePlanText({ snapshot, hosts: ["cp1"], objects: [] }, new Date());
-        assert.match(text, /stay revoked, unless the API is down/);
+        const text = restorePlanText({ snapshot, hosts: ["cp1"], objects: [] }, new Date(), "up");
+        assert.match(text, /Revoked users stay revoked/);
     });
 
     it("are refused by a run that could outlast them", async () => {

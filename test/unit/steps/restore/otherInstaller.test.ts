@@ -3,6 +3,8 @@ import { openRestoreControl } from "../../../../maintenance/adapters/host/restor
 import { inventoryHost } from "../../../../maintenance/adapters/ssh/inventoryHost";
 import { distributionOf } from "../../../../maintenance/ports/distributions/distribution";
 import { Duration } from "../../../../model/duration";
+import { API_FLAG } from "../../../../steps/apiServer/apiServerScripts";
+import { startControlPlaneScript } from "../../../../steps/restore/otherClusterScripts";
 import { exchangeDataScript, rollBackDataScript } from "../../../../steps/restore/restoreScripts";
 import { fakeClock } from "../../../fakes/fakeClock";
 import { kubeadmInventory } from "../../../fakes/kubeadmCluster";
@@ -50,6 +52,21 @@ describe("a restore on another installer's control plane", function () {
         for (const script of [exchange, giveBack])
             assertSameStateAfterKills(host(), script, { between, check: () => assert.deepEqual(etc(), before) });
         assert.equal(serves(), "today");
+    });
+
+    it("hides the API server's manifest from kubelet, but not its flags, until the start or the rollback", async () => {
+        const server = "/etc/kubernetes/manifests/kube-apiserver.yaml";
+        host().write(server, "    - --etcd-prefix=/prod\n", 0o600);
+        for (const program of ["systemctl", "etcdctl"]) host().fake(program);
+        host().fake("curl", "printf 200");
+        const before = etc();
+        for (const release of [startControlPlaneScript(cp1), giveBack]) {
+            for (let time = 0; time < 2; time++) await ports().holdServer("cp1");
+            assert.equal(host().run("ls /etc/kubernetes/manifests").stdout, "etcd.yaml\n");
+            assert.equal(host().run(`${API_FLAG}\napi_flag etcd-prefix`).stdout, "/prod\n");
+            assert.equal(host().run(release).code, 0);
+            assert.deepEqual(etc(), before);
+        }
     });
 
     it("keeps the parked manifest if the restored copy is truncated", () => {

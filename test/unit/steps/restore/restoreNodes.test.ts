@@ -56,6 +56,13 @@ describe("nodes of a restored cluster", function () {
         assert.deepEqual(changed, ["label node w9 --overwrite a=b"]);
     });
 
+    it("are saved again by a rerun, because the cluster may have kept running", () => {
+        host().write(KEPT, "label w1 from=yesterday\n");
+        serve(["w1"], "label w1 from=today\n");
+        assert.equal(host().run(keepNodesScript("0a")).code, 0);
+        assert.match(host().read(KEPT), /^label w1 from=today$/m);
+    });
+
     it("are not saved by a rerun once etcd has the snapshot's data", () => {
         host().write("/var/lib/quorate/owner", "");
         host().write("/var/lib/etcd/before-0a/snap/db", "");

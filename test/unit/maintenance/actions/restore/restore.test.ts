@@ -32,6 +32,25 @@ describe("a restore", () => {
         }
     });
 
+    for (const [isApiBroken, expected] of [
+        [false, /Revoked users stay revoked[^]*finished, advanced or been deleted come back suspended/],
+        [true, /The API is down, so[^]*get their access back[^]*Every Job that was running .* suspended/],
+    ] as const)
+        it(`says in its plan what happens to users and Jobs if the API is ${isApiBroken ? "down" : "up"}`, async () => {
+            world.isApiBroken = isApiBroken;
+            assert.match((await world.run(restore, { options: { dryRun: true } })).out, expected);
+            assert.deepEqual(world.changes, []);
+        });
+
+    for (const [isKnown, expected] of [
+        [true, /stay revoked: ann\n.*would repeat their work, and are suspended: shop\/a, shop\/b; /],
+        [false, /not known, so all its users are back: ann; .*\n.*may have finished, and are suspended: shop\/a, /],
+    ] as const)
+        it(`names the users and Jobs, whose fate is ${isKnown ? "known" : "not known"}`, async () => {
+            world.carried = { isKnown, users: ["ann"], jobs: ["shop/a", "shop/b"], unreadable: [] };
+            assert.match((await world.run(restore)).err, expected);
+        });
+
     it("is refused during a key rotation, unless the API is down", async () => {
         world.host("cp2").isRotating = true;
         assert.match((await world.run(restore)).error, /a key rotation is not finished/);

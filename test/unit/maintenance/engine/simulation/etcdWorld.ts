@@ -9,7 +9,7 @@ import { continueRun } from "../../../../../maintenance/cli/commands/runResume";
 import { sessionOf } from "../../../../../maintenance/cli/session";
 import { NEEDED_TO_SERVE } from "../../../../../maintenance/ports/certificates";
 import { type Drift, lockableHosts, type RecoveryPorts } from "../../../../../maintenance/ports/recoveryPorts";
-import { lockedCommand, type RestoreLock } from "../../../../../maintenance/ports/restore";
+import { type CarriedOver, lockedCommand, type RestoreLock } from "../../../../../maintenance/ports/restore";
 import { type Job, run } from "../../../../../maintenance/engine/run";
 import type { MaintenanceCluster, SshCluster } from "../../../../../maintenance/engine/session";
 import type { Context } from "../../../../../maintenance/phases/hostScope";
@@ -25,6 +25,7 @@ export interface Dataset {
     readonly name: string;
     readonly members: Map<string, { id: string; learner: boolean; started: boolean }>;
     alarms: { host: string; alarm: string }[];
+    isCarriedOver?: boolean;
 }
 
 /** A control plane or etcd host. */
@@ -44,6 +45,8 @@ export class EtcdHost {
     apiRuns: boolean;
     /** Whether the host's member is blocked from starting. */
     isHeld = false;
+    /** Whether a restore blocks its API server from starting. */
+    isServerHeld = false;
     /** Its new member runs from quorate's configuration, not from that of its installer. */
     isJoining = false;
     defragmentations = 0;
@@ -103,6 +106,7 @@ export class EtcdWorld {
     secretsWithoutToken = (): Promise<readonly string[]> => Promise.resolve([]);
     componentsWithoutLeader = (): Promise<readonly string[]> => Promise.resolve([]);
     isReconciled = false;
+    carried: CarriedOver = { isKnown: true, users: [], jobs: [], unreadable: [] };
     /** Whether a rotation has retired the encryption key of the snapshot. */
     hasRetiredKeys = false;
     /** Configuration drift on any host. A repair clears it, and starts the host's API server. */
@@ -183,8 +187,8 @@ export class EtcdWorld {
         assert.deepEqual(this.locks, []);
         for (const host of [...this.hosts.values()].filter(({ isReachable }) => isReachable)) {
             assert.equal(host.apiRuns, host.hasApi, `API server of ${host.name}`);
-            const left = [host.made.size, host.hasOtherKeys, host.isHeld, host.isJoining];
-            assert.deepEqual(left, [0, false, false, false], host.name);
+            const left = [host.made.size, host.hasOtherKeys, host.isHeld, host.isServerHeld, host.isJoining];
+            assert.deepEqual(left, [0, false, false, false, false], host.name);
             if (!this.members.includes(host.name)) continue;
             assert.ok(this.runs(host.name, this.serving), `member of ${host.name}`);
             assert.equal(this.serving.members.get(host.name)?.learner, false);
@@ -518,7 +522,14 @@ export class EtcdWorld {
                         });
                 }),
                 markDrained: change("markDrained", (host, isDrained) => (host.isMarkedDrained = isDrained)),
-                keepNodes: change("keepNodes"),
+                keepNodes: change("keepNodes", () =>
+                    this.forbid(this.serving?.name === "snapshot", "the snapshot's state is saved as the current one"),
+                ),
+                holdServer: change("holdServer", (host) => (host.isServerHeld = true)),
+                carryOver: change("carryOver", () => {
+                    this.quorate().isCarriedOver = true;
+                    return this.carried;
+                }),
                 saveOwnObjects: change("saveOwnObjects", (host, id, keysOnly) => {
                     this.forbid(
                         this.hasRetiredKeys && !keysOnly,
@@ -547,6 +558,15 @@ export class EtcdWorld {
                 exchangeData: change("exchangeData", (host, id) => {
                     stopped(host);
                     if (!host.made.has(id)) return this.forbid(!host.kept.has(id), `${host.name} has no staged data`);
+                    // A kubelet may return at any time.
+                    const { name, isCarriedOver } = host.made.get(id)!;
+                    const free = [...this.hosts.values()].find(
+                        (each) => each.hasApi && each.lock && !each.isServerHeld,
+                    );
+                    this.forbid(
+                        name === "snapshot" && !isCarriedOver && free !== undefined,
+                        `the API server of ${free?.name} may start with the snapshot's Jobs and users`,
+                    );
                     host.kept.set(id, host.data);
                     Object.assign(host, { data: host.made.get(id), isHeld: false, hasOtherKeys: host.adopting === id });
                     host.made.delete(id);
@@ -557,7 +577,7 @@ export class EtcdWorld {
                         host.data = host.kept.get(id);
                     }
                     for (const each of [host.kept, host.made]) each.delete(id);
-                    Object.assign(host, { isHeld: host.data === undefined, hasOtherKeys: false });
+                    Object.assign(host, { isHeld: host.data === undefined, hasOtherKeys: false, isServerHeld: false });
                 }),
                 startEtcd: (hosts) =>
                     onAllHosts(
@@ -566,7 +586,11 @@ export class EtcdWorld {
                     ),
                 start: change("start", (host) => {
                     this.startMember(host);
-                    host.apiRuns = host.hasApi;
+                    Object.assign(host, { apiRuns: host.hasApi, isServerHeld: false });
+                    this.forbid(
+                        this.serving?.name === "snapshot" && !this.serving.isCarriedOver,
+                        `${host.name} serves the snapshot's Jobs and users`,
+                    );
                     const isForeign =
                         this.serving?.name === "snapshot" &&
                         (this.hasRetiredKeys || this.founding !== (this.inventory.foundingId ?? ""));
