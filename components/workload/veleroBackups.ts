@@ -32,6 +32,10 @@ export class VeleroBackups extends pulumi.ComponentResource {
         const server = new kubernetes.apps.v1.Deployment(`${name}-server`, objects.server, {
             ...below,
             dependsOn: needed,
+            // Before 4.35, an update with the strategy Recreate can pass on the old pod (pulumi-kubernetes#4681), whereas
+            // a creation is awaited. The init containers have every argument that the server has.
+            replaceOnChanges: ["spec.template.spec.initContainers"],
+            deleteBeforeReplace: true,
         });
         // The server installs the CRDs of all the following objects.
         const served = { ...below, dependsOn: [server, credentials] };

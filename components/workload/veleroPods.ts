@@ -28,7 +28,14 @@ export function serverPod(backups: Backups) {
             { name: "definitions", ...definitions, ...restricted },
         ],
         containers: [
-            { name: "velero", ...velero(backups, ["server"]), volumeMounts: [PLUGINS, SCRATCH], ...restricted },
+            {
+                name: "velero",
+                ...velero(backups, ["server"]),
+                // It opens its port for metrics after its checks at startup. Until then, it may still exit.
+                readinessProbe: { tcpSocket: { port: 8085 } },
+                volumeMounts: [PLUGINS, SCRATCH],
+                ...restricted,
+            },
         ],
         volumes: [PLUGINS, SCRATCH].map(({ name }) => ({ name, emptyDir: {} })),
     } satisfies types.input.core.v1.PodSpec;

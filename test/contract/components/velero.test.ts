@@ -48,6 +48,21 @@ describe("the resources of VeleroBackups", () => {
         }
     });
 
+    it("replace the server when its arguments change, because Pulumi awaits no update with Recreate", async () => {
+        const { options, inputs } = (await built()).get("velero-server");
+        assert.equal(options.deleteBeforeReplace, true);
+        const watched = (from) =>
+            options.replaceOnChanges?.map((path) => path.split(".").reduce((value, key) => value[key], from));
+        for (const change of [
+            { image: "registry.example/velero:v1.18.9" },
+            { pluginImage: "registry.example/plugin:v1.14.9" },
+            { env: { https_proxy: "http://p:1" } },
+            { resources: { qos: "burstable", requests: { cpu: "1", memory: "1Gi" }, limits: { memory: "2Gi" } } },
+        ] as const) {
+            assert.notDeepEqual(watched((await built(change)).get("velero-server").inputs), watched(inputs));
+        }
+    });
+
     it("never show the store's secret key", async () => {
         const program = await built();
         assert.ok(isSecret(program.get("velero-credentials").inputs["stringData"]));

@@ -145,6 +145,11 @@ describe("Velero", () => {
         assert.deepEqual([replicas, strategy], [1, { type: "Recreate" }]);
     });
 
+    it("is ready only once its server has started", () => {
+        const [server] = objects().server.spec.template.spec.containers;
+        assert.deepEqual(server.readinessProbe?.tcpSocket, { port: 8085 });
+    });
+
     it("goes through the proxy that it was given", () => {
         const { containers } = objects((args) => (args.env = { https_proxy: "http://p:1" })).server.spec.template.spec;
         assert.deepEqual(containers[0].env.at(-1), { name: "https_proxy", value: "http://p:1" });
