@@ -28,20 +28,27 @@ function failed({ namespace, name, last }: BackupSchedule): Finding | undefined 
     });
 }
 
-function skipped({ namespace, name, skippedClaims }: BackupSchedule): Finding[] {
-    if (skippedClaims.length === 0) return [];
-    const claims = `${skippedClaims.length === 1 ? "claim" : "claims"} ${shortList(skippedClaims)}`;
+function skipped({ namespace, name, skippedClaims, idleClaims }: BackupSchedule): Finding[] {
     const move =
         "move the data to `local` volumes, which local-path-provisioner creates for a StorageClass with the annotation `defaultVolumeType: local`";
     const exclude = "`kubectl -n NAMESPACE label pvc NAME velero.io/exclude-from-backup=true`";
     return [
-        problem({
-            subject: `Velero's schedule ${namespace}/${name}`,
-            found: `its backups lack the files in the ${claims}, because Velero skips hostPath volumes`,
-            expected: "",
-            next: `${move}; or leave a claim out of all backups with ${exclude}`,
-        }),
-    ];
+        { claims: skippedClaims, why: "skips hostPath volumes", fix: move },
+        {
+            claims: idleClaims,
+            why: "reads only the volumes of running pods",
+            fix: "mount each in a pod that keeps running",
+        },
+    ]
+        .filter(({ claims }) => claims.length > 0)
+        .map(({ claims, why, fix }) =>
+            problem({
+                subject: `Velero's schedule ${namespace}/${name}`,
+                found: `its backups lack the files in the ${claims.length === 1 ? "claim" : "claims"} ${shortList(claims)}, because Velero ${why}`,
+                expected: "",
+                next: `${fix}; or leave a claim out of all backups with ${exclude}`,
+            }),
+        );
 }
 
 /**

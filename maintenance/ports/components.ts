@@ -59,6 +59,8 @@ export interface BackupSchedule {
     readonly completedAt: Date | undefined;
     /** The claims on `hostPath` volumes, whose files it is meant to back up and cannot, as `namespace/name`. */
     readonly skippedClaims: readonly string[];
+    /** The claims whose files the newest complete backup lacks, and that no running pod mounts. */
+    readonly idleClaims: readonly string[];
 }
 
 export interface EndedBackup {

@@ -95,6 +95,7 @@ export function sampleBackups(change: Partial<BackupSchedule> = {}): BackupSched
         last: { name: "velero-20261121010000", phase: "Completed", reason: "", startedAt },
         completedAt: startedAt,
         skippedClaims: [],
+        idleClaims: [],
         ...change,
     };
 }

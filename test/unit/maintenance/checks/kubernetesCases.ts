@@ -198,6 +198,13 @@ export const kubernetesCases: readonly Case[] = [
     },
     {
         check: "backups",
+        when: "completed backups lack the files of a claim without a running pod",
+        change: backups({ idleClaims: ["shop/db"] }),
+        severity: "problem",
+        expected: /lack the files in the claim shop\/db, because Velero reads only the volumes of running pods/,
+    },
+    {
+        check: "backups",
         when: "Velero's last backup is not whole",
         change: backups({
             last: { name: "velero-1", phase: "PartiallyFailed", reason: "", startedAt: NOW },

@@ -153,6 +153,7 @@ describe("the Kubernetes port", () => {
             createdAt: new Date("2026-12-22T10:36:25Z"),
             completedAt: new Date("2026-12-22T10:37:29Z"),
             skippedClaims: [],
+            idleClaims: [],
         });
         assert.deepEqual([last?.name, last?.phase], ["second", "Failed"]);
         assert.match(last?.reason ?? "", /^backup execution failed: .* connection refused$/);
@@ -192,6 +193,54 @@ describe("the Kubernetes port", () => {
             (await open().facts(server.url)).backupSchedules.map(({ skippedClaims }) => skippedClaims),
             [["shop/db", "test-1/db"], ["shop/db"], ["shop/db"], []],
         );
+    });
+
+    it("finds the claims that the newest complete backup lacks, and that no running pod mounts", async () => {
+        const claim = (name, metadata = {}, phase = "Bound") => ({
+            metadata: { namespace: "shop", name, uid: name, creationTimestamp: "2026-12-01T00:00:00Z", ...metadata },
+            status: { phase },
+        });
+        const claims = [
+            ...["idle", "of-a-job", "copied", "mounted"].map((name) => claim(name)),
+            claim("newer", { creationTimestamp: "2026-12-23T00:00:00Z" }),
+            claim("excluded", { labels: { "velero.io/exclude-from-backup": "true" } }),
+            claim("ephemeral", { ownerReferences: [{ kind: "Pod" }] }),
+            claim("unbound", {}, "Pending"),
+        ];
+        const pod = (claimName, phase) => ({
+            metadata: { namespace: "shop" },
+            spec: { volumes: [{ persistentVolumeClaim: { claimName } }] },
+            status: { phase },
+        });
+        const copy = (backup, pvc) => ({
+            metadata: { labels: { "velero.io/backup-uid": backup, "velero.io/pvc-uid": pvc } },
+        });
+        const idleClaims = async (spec, status = {}) => {
+            const items = veleroAnswers.backups.items.map((backup) => ({
+                metadata: { ...backup.metadata, uid: backup.metadata.name },
+                spec,
+                status: { ...backup.status, ...status },
+            }));
+            const copies = [copy("velero-20261222103729", "copied")];
+            const server = await start({
+                ...ANSWERS,
+                "/apis/velero.io/v1/schedules": { body: veleroAnswers.schedules },
+                "/apis/velero.io/v1/backups": { body: { items } },
+                "/apis/velero.io/v1/podvolumebackups": { body: { items: copies } },
+                "/api/v1/persistentvolumes": { body: { items: [] } },
+                "/api/v1/persistentvolumeclaims": { body: { items: claims } },
+                "/api/v1/namespaces/shop/pods": {
+                    body: { items: [pod("mounted", "Running"), pod("of-a-job", "Succeeded")] },
+                },
+            });
+            return (await open().facts(server.url)).backupSchedules[0]?.idleClaims;
+        };
+        const files = { defaultVolumesToFsBackup: true };
+        assert.deepEqual(await idleClaims(files), ["shop/idle", "shop/of-a-job"]);
+        assert.match(JSON.stringify(servers.at(-1)?.requests), /backup-uid(=|%3D)velero-20261222103729/);
+        assert.deepEqual(await idleClaims({ defaultVolumesToFsBackup: false }), []);
+        assert.deepEqual(await idleClaims(files, { volumeSnapshotsAttempted: 1 }), []);
+        assert.deepEqual(await idleClaims(files, { backupItemOperationsAttempted: 1 }), []);
     });
 
     it("reads an API server's version", async () => {
