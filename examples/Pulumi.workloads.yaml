@@ -65,5 +65,6 @@ config:
         host: admin.example.org
 
     # Velero backs up all namespaces every night to a store of the cluster's snapshots, here `offsite`, which the cluster's stack
-    # must have. It encrypts nothing, so Secrets are left out, or `inClear`. docs/guide/backups.md
-    # backups: { store: offsite, secrets: leftOut, volumes: true }
+    # must have. It encrypts no objects, so Secrets are left out, or `inClear`. The files in volumes need the secret
+    # `quorate:volumePassword`. docs/guide/backups.md
+    # backups: { store: offsite, secrets: leftOut }

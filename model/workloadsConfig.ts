@@ -143,8 +143,8 @@ const backupsSchema = z.strictObject({
         .optional()
         .meta({
             description:
-                "Whether backups contain the files in pod volumes, which an agent reads as root on each node. Anyone who " +
-                "can read the store can read them, so it defaults to `true` with `secrets: inClear`, and is required with `leftOut`.",
+                "Whether backups contain the files in pod volumes, which an agent reads as root on each node. Defaults " +
+                "to `true` with `quorate:volumePassword`. Without it, you must choose, because anyone who can read the store can read the files.",
         }),
     image: imageSchema.optional().meta({
         description: "Velero image, 1.18 or newer, in your own registry. Defaults to the upstream image.",

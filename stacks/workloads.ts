@@ -34,7 +34,9 @@ export async function workloadsStack() {
     if (backups !== undefined) {
         const { secretValue } = await cluster.getOutputDetails("snapshotStores");
         const stores = secretValue as Readonly<Record<string, S3Access>> | undefined;
-        new VeleroBackups("velero", backupsArgs({ ...config, backups }, inventory.clusterName, stores), on);
+        const args = backupsArgs({ ...config, backups }, inventory.clusterName, stores);
+        const volumePassword = new pulumi.Config("quorate").getSecret("volumePassword");
+        new VeleroBackups("velero", { ...args, volumePassword }, on);
     }
     return {
         ingressClass: pulumi.output(skipper?.ingressClassName ?? ingressClass),

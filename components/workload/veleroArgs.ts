@@ -66,10 +66,15 @@ const fields = z.strictObject({
     /** Days until a backup is deleted. */
     keepDays: wholeNumber(1).default(30),
     /**
-     * Whether backups contain the files in pod volumes, which an agent reads as root on each node. Anyone who can read
-     * the store can read them, so the default is true with `secrets: "inClear"`, and you must choose with `leftOut`.
+     * Whether backups contain the files in pod volumes, which an agent reads as root on each node. The default is true
+     * with a `volumePassword`. Without one, you must choose, because anyone who can read the store can read the files.
      */
     volumes: z.boolean().optional(),
+    /**
+     * The password that encrypts the files in volumes. Keep it outside the cluster, and never change it: no backup of
+     * the folder can be read without it. Omit it if the folder has volume backups that were made without one.
+     */
+    volumePassword: z.string().regex(/\S/, { error: "is empty; write a long random password" }).optional(),
     /** Velero image, 1.18 or newer. */
     image: imageSchema.default("docker.io/velero/velero:v1.18.3"),
     /** Image of Velero's S3 plugin. */
@@ -84,12 +89,15 @@ const fields = z.strictObject({
     }),
 });
 
-/** Neither default would be safe for a store that may not read Secrets: one loses the data, and the other exposes it. */
-const volumesChosen: Rule<Backups> = ({ secrets, volumes }) =>
+/**
+ * Without a password, neither default would be safe: one loses the data, and the other exposes it. A password that we
+ * generated would be lost with the state, and one derived from the store's key with that key's rotation.
+ */
+const volumesChosen: Rule<Backups> = ({ volumes, volumePassword }) =>
     problemIf(
-        secrets === "leftOut" && volumes === undefined,
+        volumes === undefined && volumePassword === undefined,
         "volumes",
-        'is required with secrets "leftOut"; write true if all readers of the store may read the files in every volume, or false to restore claims without their data',
+        "is required without a volumePassword; for new backups, run `openssl rand -hex 32 | pulumi config set --secret quorate:volumePassword`, and in your own program pass that as volumePassword; write true if the store already has volume backups, which need Velero's public password, or false to restore claims without their data",
     );
 
 const RULES: readonly Rule<Backups>[] = [burstableExceedsRequests, volumesChosen];
@@ -111,6 +119,7 @@ export const BACKUPS_READER: ArgsReader<PlainBackupsArgs, Backups> = {
     fields,
     rules: RULES,
     plain: PLAIN,
+    plainIfOmitted: ["volumePassword"],
     parse: parseBackups,
 };
 

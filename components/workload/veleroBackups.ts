@@ -20,10 +20,15 @@ export class VeleroBackups extends pulumi.ComponentResource {
         const objects = objectsFor(BACKUPS_READER, veleroObjects, name, args);
         super("quorate:index:VeleroBackups", name, {}, options);
         const below = { parent: this };
-        const needed = [
+        const needed: pulumi.Resource[] = [
             new kubernetes.core.v1.ServiceAccount(`${name}-account`, objects.serviceAccount, below),
             new kubernetes.rbac.v1.ClusterRoleBinding(`${name}-binding`, objects.binding, below),
         ];
+        if (objects.password !== undefined) {
+            // Creating it fails if Velero has made its own, so the password of earlier backups is never overwritten.
+            const password = { ...objects.password, data: pulumi.secret(objects.password.data) };
+            needed.push(new kubernetes.core.v1.Secret(`${name}-password`, password, below));
+        }
         const credentials = new kubernetes.core.v1.Secret(
             `${name}-credentials`,
             { ...objects.credentials, stringData: pulumi.secret(objects.credentials.stringData) },

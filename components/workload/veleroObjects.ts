@@ -32,6 +32,7 @@ export function veleroObjects(backups: Backups) {
             metadata,
             stringData: { [CREDENTIALS.key]: credentialsFile(backups) },
         } satisfies types.input.core.v1.Secret,
+        password: password(backups),
         server: server(backups),
         agent: backups.volumes === false ? undefined : agent(backups),
         location: location(backups),
@@ -48,6 +49,15 @@ function identity(name: string) {
 /** The credentials in the format of the AWS SDKs. Secret. */
 function credentialsFile({ store: { accessKeyId, secretAccessKey } }: Backups): string {
     return `[default]\naws_access_key_id=${accessKeyId}\naws_secret_access_key=${secretAccessKey.trim()}\n`;
+}
+
+/** Without this Secret, the server creates it with a password that is in its source (pkg/repository/keys). Secret. */
+function password({ volumePassword }: Backups) {
+    if (volumePassword === undefined) return undefined;
+    return {
+        metadata: metadataOf(identity("velero-repo-credentials")),
+        data: { "repository-password": Buffer.from(volumePassword).toString("base64") },
+    } satisfies types.input.core.v1.Secret;
 }
 
 /** Never two servers at once: a starting server fails the backups that another one has in progress. */

@@ -92,7 +92,9 @@ const INTRODUCTION =
     "| `quorate:secretFiles` | none | [files with credentials](../guide/settings.md#pass-a-secret-file) for control " +
     "plane components, by component and name; secrets |\n" +
     "| `quorate:snapshotSecrets` | none | credentials of the [snapshot](../guide/snapshots.md) stores, and the " +
-    "webhook URL; secrets |\n\n" +
+    "webhook URL; secrets |\n" +
+    "| `quorate:volumePassword` | none | with `quorate:layer: workloads`: the password of " +
+    "[volume backups](../guide/backups.md#back-up-namespaces-with-velero); a secret |\n\n" +
     "Durations are written like `500ms`, `1m30s`, `1.5h`, `7d` or `2 weeks`, here and on the command line. A key " +
     "that is left empty counts as omitted unless it takes text, and a number or boolean may be quoted. Unknown " +
     "keys are rejected: see [Fix configuration errors](hosts.md#fix-configuration-errors).\n\n" +

@@ -113,6 +113,10 @@ export function stackSchema(): object {
             additionalProperties: false,
             properties: { stores: { type: "object", additionalProperties: ENCRYPTED }, webhook: ENCRYPTED },
         },
+        "quorate:volumePassword": {
+            description: "Password of Velero's volume backups; set it with `pulumi config set --secret`.",
+            ...ENCRYPTED,
+        },
     };
     const ofWorkloads = { properties: { "quorate:layer": { const: "workloads" } }, required: ["quorate:layer"] };
     return {

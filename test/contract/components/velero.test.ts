@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { VeleroBackups, type VeleroBackupsArgs } from "../../../components/workload/veleroBackups";
 import { ConfigError } from "../../../model/configError";
 import { backupsArgs } from "../../unit/components/workload/sampleArgs";
-import { RecordedProgram, isSecret, publicText } from "./support/recordedProgram";
+import { RecordedProgram, isSecret, plain, publicText } from "./support/recordedProgram";
 
 const built = (change: Partial<VeleroBackupsArgs> = {}, preview = false) =>
     RecordedProgram.of(
@@ -60,6 +60,16 @@ describe("the resources of VeleroBackups", () => {
             { resources: { qos: "burstable", requests: { cpu: "1", memory: "1Gi" }, limits: { memory: "2Gi" } } },
         ] as const) {
             assert.notDeepEqual(watched((await built(change)).get("velero-server").inputs), watched(inputs));
+        }
+    });
+
+    it("have the volumes' password, as a secret, before the server would create its own", async () => {
+        for (const volumePassword of ["sesame", pulumi.secret("sesame")]) {
+            const program = await built({ volumes: true, volumePassword });
+            assert.ok(program.inTurn("velero-password", "velero-server"));
+            const { data } = program.get("velero-password").inputs;
+            assert.ok(isSecret(data));
+            assert.deepEqual(plain(data), { "repository-password": btoa("sesame") });
         }
     });
 

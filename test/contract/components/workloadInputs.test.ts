@@ -106,7 +106,11 @@ for (const { Component, args, plain: plainArgs } of RICH) {
                 assertIdentityIsVisible(inputs, path);
                 // These are validated, but are in no object.
                 if (!/^(balancerNotices|criticalAddon|drain(\.app)?|resources\.qos)$/.test(path))
-                    assert.ok(/^store\.\w*ccessKey/.test(path) || publicText(inputs) !== publicText(expected), path);
+                    assert.ok(
+                        /^store\.\w*ccessKey|^volumePassword$/.test(path) ||
+                            publicText(inputs) !== publicText(expected),
+                        path,
+                    );
                 const texts = partsOf([value]).flatMap((part) => (typeof part.value === "string" ? [part.value] : []));
                 const elsewhere = JSON.stringify(withPart(args, keys, null));
                 for (const text of texts.filter((one) => !elsewhere.includes(one) && !/^(required|\d+s)$/.test(one))) {

@@ -12,6 +12,7 @@ import { healthy } from "./healthy";
 
 const NODES = ["cp1", "cp2", "cp3", "w1", "w2", "w3"];
 const VELERO = ["-n", "kube-system"];
+const PASSWORD = "lab-volume-password";
 const BACKUPS: WorkloadsConfigInput["backups"] = { store: "offsite", secrets: "inClear" };
 
 /** A pod that stores files. Its image has a shell, and is on every node. */
@@ -54,6 +55,7 @@ export function veleroCases(lab: ClusterLab): void {
         await store.start();
         await store.configure();
         await applied(lab);
+        await succeeded(lab.pulumiWorkloads("config", "set", "--secret", "quorate:volumePassword", PASSWORD));
     });
     after(() => store.stop());
 
@@ -92,6 +94,8 @@ export function veleroCases(lab: ClusterLab): void {
         await untilPrinted("Velero to reach the store", 120_000, locations, /^default +Available/m);
         await succeeded(lab.pulumiWorkloads("preview", "--expect-no-changes"));
         assert.doesNotMatch(await succeeded(lab.pulumiWorkloads("stack", "export")), /lab-secret/);
+        const stored = await kubectl(...VELERO, "get", "secret", "velero-repo-credentials", "-o", "json");
+        assert.equal(JSON.parse(stored).data["repository-password"], btoa(PASSWORD));
     });
 
     it("restore a deleted namespace, with its pods and Secrets", async () => {

@@ -30,7 +30,7 @@ function args(store: string, stores: ReturnType<typeof clusterOutputs> | undefin
     const config = {
         cluster: "prod",
         ingress: { controller: "none" },
-        backups: { store, secrets: "inClear", ...more },
+        backups: { store, secrets: "inClear", volumes: true, ...more },
     };
     const { cluster, backups } = parseWorkloadsConfig(config);
     assert.ok(backups);
@@ -49,7 +49,8 @@ describe("backups in the stack of workloads", () => {
             veleroObjects(parseBackups("velero", args("offsite", clusterOutputs(), more))).schedule.spec.template
                 .defaultVolumesToFsBackup;
         assert.deepEqual([hasVolumes({}), hasVolumes({ volumes: false })], [true, false]);
-        assert.throws(() => hasVolumes({ secrets: "leftOut" }), /volumes: is required/);
+        for (const secrets of ["leftOut", "inClear"])
+            assert.throws(() => hasVolumes({ secrets, volumes: undefined }), /volumes: is required/);
     });
 
     it("trust the private CA of that store", () => {

@@ -160,6 +160,7 @@ export const RICH: readonly { Component: Changeable; args: Changeable; plain: re
             schedule: "7 3 * * *",
             keepDays: 11,
             volumes: true,
+            volumePassword: "open-sesame",
             image: "registry.example/velero:v1.18.9",
             pluginImage: "registry.example/plugin:v1.14.9",
             env,

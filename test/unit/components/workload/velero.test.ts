@@ -44,6 +44,13 @@ describe("backups refuse", () => {
             "volumes",
             /write true if .*, or false/,
         ],
+        [
+            "to encrypt volumes with Velero's public password by default",
+            (a) => ((a.secrets = "inClear"), delete a.volumes),
+            "volumes",
+            /quorate:volumePassword.* true .*Velero's public password/,
+        ],
+        ["an empty password", (a) => (a.volumePassword = "\n"), "volumePassword", /is empty/],
         ["a retention of zero", (a) => (a.keepDays = 0), "keepDays", /of at least 1/],
         ["a mutable image tag", (a) => (a.image = "velero/velero:latest"), "image", /the mutable tag "latest"/],
         ["an unknown key", (a) => (a.interval = "1h"), "(top level)", /unknown "interval"/],
@@ -114,7 +121,7 @@ describe("Velero", () => {
     });
 
     it("never backs up its own objects, which include the store's credentials", () => {
-        const { agent, ...others } = objects((args) => (args.volumes = true));
+        const { agent, ...others } = objects((args) => ((args.volumes = true), (args.volumePassword = "sesame")));
         for (const { metadata } of [agent, ...Object.values<Changeable>(others)]) {
             assert.equal(metadata.labels["velero.io/exclude-from-backup"], "true");
         }
@@ -150,6 +157,12 @@ describe("Velero", () => {
         assert.deepEqual(server.readinessProbe?.tcpSocket, { port: 8085 });
     });
 
+    it("has the volumes' password where it looks for it, and otherwise keeps the one of earlier backups", () => {
+        const { metadata } = objects((args) => (args.volumePassword = "sesame")).password;
+        assert.deepEqual([metadata.namespace, metadata.name], ["kube-system", "velero-repo-credentials"]);
+        assert.equal(objects((args) => (args.volumes = true)).password, undefined);
+    });
+
     it("goes through the proxy that it was given", () => {
         const { containers } = objects((args) => (args.env = { https_proxy: "http://p:1" })).server.spec.template.spec;
         assert.deepEqual(containers[0].env.at(-1), { name: "https_proxy", value: "http://p:1" });
@@ -157,7 +170,7 @@ describe("Velero", () => {
 
     it("backs up volumes with a node agent, unless they are declined", () => {
         assert.equal(objects((args) => (args.volumes = false)).agent, undefined);
-        const { agent, schedule } = objects((args) => ((args.secrets = "inClear"), delete args.volumes));
+        const { agent, schedule } = objects((args) => ((args.volumePassword = "sesame"), delete args.volumes));
         assert.equal(schedule.spec.template.defaultVolumesToFsBackup, true);
         const { metadata, spec } = agent.spec.template;
         assert.deepEqual([agent.metadata.name, metadata.labels.role], ["node-agent", "node-agent"]);
