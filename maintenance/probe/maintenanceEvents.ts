@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { z } from "zod";
 import { readTextFile } from "../base/textFile";
+import { parseJson } from "../base/attempt";
 import { type ServiceOutage, serviceOutageSchema } from "./services/outages";
 
 /** Milliseconds since 1970, or ISO 8601. */
@@ -49,7 +50,7 @@ export interface MaintenanceEvents {
 /** Reads NDJSON, one event a line, sorted by time. */
 export function parseEvents(text: string): MaintenanceEvents {
     const lines = text.split("\n").filter((line) => line.trim() !== "");
-    const events = lines.map(parseLine).filter((event) => event !== undefined);
+    const events = lines.map((line) => parseJson(eventSchema, line)).filter((event) => event !== undefined);
     const sorted = events.toSorted((left, right) => left.time - right.time);
     return {
         phases: sorted.filter((event): event is PhaseEvent => "phase" in event),
@@ -84,12 +85,4 @@ export function followEvents(readText: () => string): () => DowntimeEvents {
         parsed = end;
         return (known = { phases: [...known.phases, ...phases], outages: [...known.outages, ...outages] });
     };
-}
-
-function parseLine(line: string): MaintenanceEvent | undefined {
-    try {
-        return eventSchema.safeParse(JSON.parse(line)).data;
-    } catch {
-        return undefined;
-    }
 }
