@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { accessSync, constants, statSync } from "node:fs";
 import type { Duration } from "../../model/duration";
+import { attempt } from "./attempt";
 import { suspendSafeTimeout } from "./suspendSafeTimeout";
 
 /** Characters of each output stream that are read. */
@@ -42,7 +43,8 @@ export function runProgram(
                 if (output[name].length < LONGEST_OUTPUT) output[name] += text;
             });
         }
-        const kill = () => killGroup(child.pid);
+        // The program leads its own process group, which may be empty by now.
+        const kill = () => void attempt(() => child.pid !== undefined && process.kill(-child.pid, "SIGKILL"));
         const cancelTimeout = suspendSafeTimeout(() => {
             kill();
             reject(new Error(`timed out after ${timeout}`));
@@ -75,14 +77,5 @@ export function whyNotRunnable(program: string): string {
         return "";
     } catch (error) {
         return (error as NodeJS.ErrnoException).code === "EACCES" ? "is not executable" : "is missing";
-    }
-}
-
-/** The program leads its own process group. */
-function killGroup(pid: number | undefined): void {
-    try {
-        if (pid !== undefined) process.kill(-pid, "SIGKILL");
-    } catch {
-        // The group is empty.
     }
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { Measurement } from "./measurement";
+import { attempt } from "../base/attempt";
 
 /** Starts measuring the prober's own CPU time and memory, and how long it waits for a CPU. */
 export function watchCost(): () => Measurement["cost"] {
@@ -21,11 +22,7 @@ export function watchCost(): () => Measurement["cost"] {
  * Documentation/scheduler/sched-stats.rst). Null if the kernel does not report it.
  */
 function waitedSeconds(): number | null {
-    try {
-        return Number(readFileSync("/proc/self/schedstat", "utf8").split(" ")[1]) / 1e9;
-    } catch {
-        return null;
-    }
+    return attempt(() => Number(readFileSync("/proc/self/schedstat", "utf8").split(" ")[1]) / 1e9) ?? null;
 }
 
 function toHundredth(value: number): number {

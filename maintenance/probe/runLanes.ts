@@ -10,6 +10,7 @@ import type { Moment } from "./stallTracker";
 import type { HttpTarget, Target } from "./target";
 import { toSample } from "./toSample";
 import type { AcknowledgedWrite } from "./writeLedger";
+import { attempt } from "../base/attempt";
 
 /** A lane with open connections. */
 export interface OpenLane extends Lane {
@@ -110,10 +111,6 @@ function readFailure({ body, start }: Call, name: string, { kept, canary }: Api)
 }
 
 function stateIn(body: string, name: string): State | undefined {
-    try {
-        const object = JSON.parse(body) as { metadata?: { name?: string }; data?: State } | null;
-        return object?.metadata?.name === name ? (object.data ?? {}) : undefined;
-    } catch {
-        return undefined;
-    }
+    const object = attempt(() => JSON.parse(body) as { metadata?: { name?: string }; data?: State } | null);
+    return object?.metadata?.name === name ? (object.data ?? {}) : undefined;
 }

@@ -3,6 +3,7 @@ import type { ClientRequest } from "node:http";
 import type { ApiSession } from "./apiSession";
 import { preciseNow } from "./preciseClock";
 import type { Pause } from "./reportShape";
+import { attempt } from "../base/attempt";
 
 /** An event of a watch on existing ConfigMaps. */
 interface WatchEvent {
@@ -86,15 +87,6 @@ export function openWatchStream(target: WatchTarget): WatchStream {
     };
 }
 
-/** Ignores lines that are not JSON, such as a proxy's error page. */
-function parse(line: string): WatchEvent | undefined {
-    try {
-        return JSON.parse(line) as WatchEvent;
-    } catch {
-        return undefined;
-    }
-}
-
 interface Listener {
     opened(): void;
     event(event: WatchEvent): void;
@@ -116,7 +108,10 @@ function startWatch({ session, path }: WatchTarget, version: string | undefined,
         response.on("data", (chunk: string) => {
             const lines = (rest + chunk).split("\n");
             rest = lines.pop() ?? "";
-            if (open) lines.flatMap((line) => parse(line) ?? []).forEach((event) => listener.event(event));
+            if (!open) return;
+            // Ignores lines that are not JSON, such as a proxy's error page.
+            const events = lines.flatMap((line) => attempt(() => JSON.parse(line) as WatchEvent) ?? []);
+            for (const event of events) listener.event(event);
         });
         response.on("error", () => undefined);
     });
