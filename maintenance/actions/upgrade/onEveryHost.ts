@@ -1,14 +1,13 @@
 import pLimit from "p-limit";
 import { errorLine, LockLostError, RefusedError } from "../../base/errors";
 import { shortList } from "../../base/shortList";
+import { withoutName } from "../../base/withoutName";
 
 const PARALLEL = 20;
 
 /** Each distinct line once, starting with the names of its hosts. */
 export function withHosts(lines: readonly { readonly host: string; readonly line: string }[]): string[] {
-    const same = Map.groupBy(lines, ({ host, line }) =>
-        line.startsWith(`${host}: `) ? line.slice(host.length + 2) : line,
-    );
+    const same = Map.groupBy(lines, ({ host, line }) => withoutName(line, host));
     return [...same].map(([line, group]) => `${shortList(group.map(({ host }) => host))}: ${line}`);
 }
 
