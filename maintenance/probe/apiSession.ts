@@ -14,17 +14,17 @@ export type ApiSession = Credentials &
     Pick<HttpRequest, "secure" | "host" | "port" | "servername" | "rejectUnauthorized" | "lookup">;
 
 /**
- * A session with the kubeconfig's credentials for one API address. A host name is resolved only once.
+ * A session with the kubeconfig's address and credentials. A host name is resolved only once.
  * @throws ConfigError if the URL is not HTTPS, or its name cannot be resolved
  */
-export async function apiSession(access: ClusterAccess, server = access.server): Promise<ApiSession> {
+export async function apiSession(access: ClusterAccess): Promise<ApiSession> {
+    const { server, serverName: servername, skipsVerification } = access;
     const url = new URL(server);
     if (url.protocol !== "https:") {
         throw new ConfigError("kubeconfig", [
             { path: "clusters[].cluster.server", message: `${server} is not an https:// URL; use the endpoint's URL` },
         ]);
     }
-    const { serverName: servername, skipsVerification } = access;
     const host = url.hostname.replace(/^\[|\]$/g, "");
     return {
         secure: true,
