@@ -3,6 +3,7 @@ import { s3StoreSchema } from "../../model/cluster/snapshots";
 import { parseSchedule } from "../../model/cron";
 import { imageSchema } from "../../model/image";
 import { parseConfig } from "../../model/parseConfig";
+import { parsedWith } from "../../model/refinements";
 import { secretSchema } from "../../model/snapshotSecrets";
 import { problemIf, type Rule, withRules } from "../../model/rules";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
@@ -56,13 +57,7 @@ const fields = z.strictObject({
     schedule: z
         .string()
         .default("0 1 * * *")
-        .superRefine((text, context) => {
-            try {
-                parseSchedule(text);
-            } catch (error) {
-                context.addIssue({ code: "custom", message: (error as Error).message });
-            }
-        }),
+        .superRefine((text, context) => void parsedWith(parseSchedule)(text, context)),
     /** Days until a backup is deleted. */
     keepDays: wholeNumber(1).default(30),
     /**
