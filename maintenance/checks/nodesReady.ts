@@ -1,12 +1,12 @@
 import { inventoryNodes } from "../../model/inventory";
 import { remediesFor } from "../ports/distributions/distribution";
-import type { NodeFacts, SharedFacts } from "./facts/sharedFacts";
+import type { SharedNode, SharedFacts } from "./facts/sharedFacts";
 import type { DisruptionFacts } from "../ports/disruptionFacts";
 import { problem, staysUp, type Check, type Finding, type PlannedDisruption } from "../base/check";
 import { groupedOnce } from "../base/groupedOnce";
 
 const READ_LOG = "read `journalctl -u kubelet` on the host";
-const nodesByName = groupedOnce(({ name }: NodeFacts) => name);
+const nodesByName = groupedOnce(({ name }: SharedNode) => name);
 
 /**
  * The cluster has every declared node, and each is Ready. A node that goes down need not be Ready once it is cordoned,
@@ -67,7 +67,7 @@ function unknown(why: string): Finding {
     });
 }
 
-function nodeFindings(view: SharedFacts & PlannedDisruption, live: readonly NodeFacts[]): Finding[] {
+function nodeFindings(view: SharedFacts & PlannedDisruption, live: readonly SharedNode[]): Finding[] {
     return unfitNodes(view.inventory, live, view.bootIds)
         .filter(({ finding, cordoned }) => staysUp(view, finding.subject) || !cordoned)
         .map(({ finding }) => finding);
@@ -77,7 +77,7 @@ function nodeFindings(view: SharedFacts & PlannedDisruption, live: readonly Node
  * Nodes that are missing or not Ready. That does not depend on which hosts go down, so a plan computes it only once.
  */
 const unfitNodes = lastResult(
-    (inventory: SharedFacts["inventory"], live: readonly NodeFacts[], bootIds: SharedFacts["bootIds"]) =>
+    (inventory: SharedFacts["inventory"], live: readonly SharedNode[], bootIds: SharedFacts["bootIds"]) =>
         inventoryNodes(inventory).flatMap(({ name }) => {
             const node = nodesByName(live).get(name)?.[0];
             if (node === undefined) return [{ finding: missing(name, inventory), cordoned: false }];
@@ -95,7 +95,7 @@ function missing(name: string, inventory: SharedFacts["inventory"]): Finding {
 }
 
 /** A host that crashes and is back within 40 s keeps its stale Ready condition until its kubelet reports (TRAPS 42). */
-function notReady(node: NodeFacts, live: readonly NodeFacts[], hostBootId: string | undefined): Finding[] {
+function notReady(node: SharedNode, live: readonly SharedNode[], hostBootId: string | undefined): Finding[] {
     if (node.ready) return bootIdMismatch(node, live, hostBootId);
     const found = `the node is not Ready (${node.notReadyReason})`;
     const next = `run \`quorate doctor node ${node.name}\`, or ${READ_LOG}; \`quorate repair ${node.name}\` reboots it without a drain`;
@@ -104,8 +104,8 @@ function notReady(node: NodeFacts, live: readonly NodeFacts[], hostBootId: strin
 
 /** Reports a host whose boot ID differs from its Node's: it has just rebooted, or SSH reaches another machine. */
 export function bootIdMismatch(
-    { name, bootId = "" }: NodeFacts,
-    live: readonly NodeFacts[],
+    { name, bootId = "" }: SharedNode,
+    live: readonly SharedNode[],
     hostBootId = bootId,
 ): Finding[] {
     if (bootId === "" || bootId === hostBootId) return [];

@@ -17,7 +17,7 @@ import {
 import type { DisruptionFacts } from "../../ports/disruptionFacts";
 
 /** The fields of a node that status, plans and gates all evaluate. */
-export type NodeFacts = Pick<NodeView, "name" | "ready" | "notReadyReason" | "cordoned"> &
+export type SharedNode = Pick<NodeView, "name" | "ready" | "notReadyReason" | "cordoned"> &
     Partial<Pick<NodeView, "cordonedByRun" | "bootId">>;
 
 /** The facts that `quorate status`, a plan and a gate all have. `DisruptionFacts` include them. */
@@ -37,7 +37,7 @@ export interface SharedFacts extends Pick<
     | "health"
 > {
     /** A string is the error if no API server listed them. */
-    readonly nodes: readonly NodeFacts[] | string;
+    readonly nodes: readonly SharedNode[] | string;
 }
 
 /** etcd's observed and declared state. */
