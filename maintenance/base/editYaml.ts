@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Alias, type Document, isMap, isNode, isScalar, isSeq, parseDocument, visit } from "yaml";
 import type { Node, YAMLMap, YAMLSeq } from "yaml";
+import { isRecord } from "../../model/records";
 
 type Mapping = Readonly<Record<string, unknown>>;
 
@@ -53,19 +54,14 @@ function withSpacingOf(original: string, edited: string): string {
     return isDeepStrictEqual(dataOf(restored), dataOf(edited)) ? restored : edited;
 }
 
-/** Whether parsed YAML is a mapping. */
-export function isMapping(value: unknown): value is Mapping {
-    return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 /** What identifies an entry of a list: its name, its value, or else its position. */
 export function entryKey(entry: unknown, index: number): string {
-    return String(isMapping(entry) ? (entry["name"] ?? index) : entry);
+    return String(isRecord(entry) ? (entry["name"] ?? index) : entry);
 }
 
 function edit(editor: Editor, node: unknown, before: unknown, after: unknown, path: string): Node {
     if (isDeepStrictEqual(before, after)) return isNode(node) ? node : create(editor, after);
-    if (isMap(node) && isMapping(before) && isMapping(after)) return editMap(editor, node, before, after, path);
+    if (isMap(node) && isRecord(before) && isRecord(after)) return editMap(editor, node, before, after, path);
     if (isSeq(node) && Array.isArray(before) && Array.isArray(after))
         return editList(editor, node, before, after, path);
     const change = before === undefined ? "added" : `${JSON.stringify(before)} is now ${JSON.stringify(after)}`;

@@ -5,7 +5,8 @@ import { type ClusterFileInput, clusterFileSchema, parseClusterFile } from "../.
 import { parseConfig } from "../../model/parseConfig";
 import { refuseNewerFormat } from "../../model/storedFormat";
 import { parseClusterYaml, readClusterText } from "../adapters/readClusterFile";
-import { editYaml, entryKey, isMapping } from "../base/editYaml";
+import { isRecord } from "../../model/records";
+import { editYaml, entryKey } from "../base/editYaml";
 import { RefusedError } from "../base/errors";
 import { refuseUnwritable, replaceFile } from "../base/replaceFile";
 import { decodeText, encodeLike, readBytes } from "../base/textFile";
@@ -78,9 +79,9 @@ function withWrittenDefaults(found: unknown, written: unknown, effective: unknow
         const entries = new Map(written.map((entry, index) => [entryKey(entry, index), entry]));
         return found.map((entry, at) => withWrittenDefaults(entry, entries.get(entryKey(entry, at)), effective[at]));
     }
-    if (!isMapping(written) || !isMapping(effective))
+    if (!isRecord(written) || !isRecord(effective))
         return found === undefined && isDeepStrictEqual(written, effective) ? written : found;
-    const values = isMapping(found) ? found : {};
+    const values = isRecord(found) ? found : {};
     const kept = Object.keys(written).map((key) => [
         key,
         withWrittenDefaults(values[key], written[key], effective[key]),

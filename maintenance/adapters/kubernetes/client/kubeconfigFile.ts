@@ -4,7 +4,7 @@ import { parseDocument } from "yaml";
 import { ConfigError } from "../../../../model/configError";
 import { QUORATE_REMEDIES, type Remedies } from "../../../../model/remedies";
 import { attempt } from "../../../base/attempt";
-import { isMapping } from "../../../base/editYaml";
+import { isRecord } from "../../../../model/records";
 
 /** A kubeconfig's text, and the directory against which its relative file names are resolved. */
 export interface KubeconfigSource {
@@ -65,14 +65,14 @@ export function parseKubeconfig({ subject, text, remedies = QUORATE_REMEDIES }: 
     if (typeof data === "string" && Buffer.from(data, "base64").includes("clusters:")) {
         throw refuse("is base64-encoded; decode it with `base64 -d`");
     }
-    const keys = isMapping(data) ? Object.keys(data) : ["(no map)"];
+    const keys = isRecord(data) ? Object.keys(data) : ["(no map)"];
     if (keys.includes("inventory")) throw refuse("contains a stack's outputs; pass it with --outputs");
-    if (!isMapping(data) || (keys.length > 0 && !keys.some((key) => TOP_LEVEL.includes(key)))) {
+    if (!isRecord(data) || (keys.length > 0 && !keys.some((key) => TOP_LEVEL.includes(key)))) {
         throw refuse(`is not a kubeconfig; ${remedies.getKubeconfig}`);
     }
     for (const list of Object.keys(LISTS)) {
         const entries = data[list] ?? [];
-        if (!Array.isArray(entries) || !entries.every((entry) => entry === null || isMapping(entry)))
+        if (!Array.isArray(entries) || !entries.every((entry) => entry === null || isRecord(entry)))
             throw refuse(`has a malformed entry in ${list}; fix it`);
     }
     return data;
@@ -82,9 +82,9 @@ const TOP_LEVEL = ["apiVersion", "kind", "preferences", "current-context", ...Ob
 
 /** The entries of one list of what {@link parseKubeconfig} returned. */
 export function entriesOf(data: KubeconfigData, list: keyof typeof LISTS): readonly KubeconfigEntry[] {
-    return ((data[list] ?? []) as readonly unknown[]).filter(isMapping).map(({ name, [LISTS[list]]: settings }) => ({
+    return ((data[list] ?? []) as readonly unknown[]).filter(isRecord).map(({ name, [LISTS[list]]: settings }) => ({
         name: String(name),
-        settings: isMapping(settings) ? settings : {},
+        settings: isRecord(settings) ? settings : {},
     }));
 }
 
