@@ -20,10 +20,15 @@ export class VeleroBackups extends pulumi.ComponentResource {
         const objects = objectsFor(BACKUPS_READER, veleroObjects, name, args);
         super("quorate:index:VeleroBackups", name, {}, options);
         const below = { parent: this };
-        const needed = [
+        const needed: pulumi.Resource[] = [
             new kubernetes.core.v1.ServiceAccount(`${name}-account`, objects.serviceAccount, below),
             new kubernetes.rbac.v1.ClusterRoleBinding(`${name}-binding`, objects.binding, below),
         ];
+        if (objects.password !== undefined) {
+            // Creating it fails if Velero has made its own, so the password of earlier backups is never overwritten.
+            const password = { ...objects.password, data: pulumi.secret(objects.password.data) };
+            needed.push(new kubernetes.core.v1.Secret(`${name}-password`, password, below));
+        }
         const credentials = new kubernetes.core.v1.Secret(
             `${name}-credentials`,
             { ...objects.credentials, stringData: pulumi.secret(objects.credentials.stringData) },
@@ -32,6 +37,10 @@ export class VeleroBackups extends pulumi.ComponentResource {
         const server = new kubernetes.apps.v1.Deployment(`${name}-server`, objects.server, {
             ...below,
             dependsOn: needed,
+            // Before 4.35, an update with the strategy Recreate can pass on the old pod (pulumi-kubernetes#4681), whereas
+            // a creation is awaited. The init containers have every argument that the server has.
+            replaceOnChanges: ["spec.template.spec.initContainers"],
+            deleteBeforeReplace: true,
         });
         // The server installs the CRDs of all the following objects.
         const served = { ...below, dependsOn: [server, credentials] };
