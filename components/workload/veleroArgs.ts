@@ -114,7 +114,6 @@ export const BACKUPS_READER: ArgsReader<PlainBackupsArgs, Backups> = {
     fields,
     rules: RULES,
     plain: PLAIN,
-    plainIfOmitted: ["volumePassword"],
     parse: parseBackups,
 };
 
