@@ -6,8 +6,7 @@
 # changes no object, but the API server stores it again with its first key. Needs clients.sh and retry.sh.
 reencrypt() {
     local key_name=$1 resource left said prefix
-    prefix=$(api_flag etcd-prefix || true)
-    prefix=$(realpath -ms "/${prefix:-registry}")
+    prefix=$(etcd_prefix)
     for resource in "${@:2}"; do
         retry "$seconds" 2 rewrite_all && continue
         echo "$resource could not be re-encrypted${left:+, such as ${left%%$'\n'*}}: ${said##*$'\n'}" >&2
@@ -18,8 +17,8 @@ reencrypt() {
 # stale_objects: prints their namespaces and names. One namespace at a time, because etcd builds each response in memory.
 stale_objects() (
     set -o pipefail
-    store get "${prefix%/}/$resource/" --prefix --keys-only | awk -F/ 'NF > 1 && !seen[$(NF - 1)]++ { print $(NF - 1) }' | while read -r namespace; do
-        store get "${prefix%/}/$resource/$namespace/" --prefix -w fields | cut -b -1000 | awk -v name="$key_name" '
+    store get "$prefix/$resource/" --prefix --keys-only | awk -F/ 'NF > 1 && !seen[$(NF - 1)]++ { print $(NF - 1) }' | while read -r namespace; do
+        store get "$prefix/$resource/$namespace/" --prefix -w fields | cut -b -1000 | awk -v name="$key_name" '
             $1 == "\"Key\"" { last = split(substr($3, 2, length($3) - 2), key, "/") }
             $1 == "\"Value\"" && $3 !~ "^\"k8s:enc:[a-z]+:v1:" name ":" { print key[last - 1], key[last] }' || exit
     done
@@ -35,7 +34,7 @@ rewrite_all() {
     said="the API or etcd does not respond"
     # Objects that lie elsewhere would pass as re-encrypted, and then lose their key.
     listed=$(set -o pipefail; api get --raw "/api/v1/$resource?limit=1" | count_listed) || return
-    stored=$(set -o pipefail; store get "${prefix%/}/$resource/" --prefix --keys-only | sed '/^$/d' | wc -l) || return
+    stored=$(set -o pipefail; store get "$prefix/$resource/" --prefix --keys-only | sed '/^$/d' | wc -l) || return
     ((stored >= listed)) || { said="the API lists $listed, but etcd has $stored below $prefix"; return 1; }
     left=$(stale_objects) || return
     [ -n "$left" ] || return 0

@@ -8,7 +8,7 @@ forget_api_servers
 # start first.
 for object in leases/kube-system/quorate-maintenance configmaps/kube-system/quorate-run; do
     # etcdctl 3.5 cannot filter by revision.
-    found=$(store get "/registry/$object" --keys-only -w fields) || exit 1
+    found=$(store get "$(etcd_prefix)/$object" --keys-only -w fields) || exit 1
     found=$(awk -v revision="$revision" '$1 == "\"ModRevision\"" && $3 <= revision' <<<"$found")
     [ -z "$found" ] || retry "$seconds" 2 api -n kube-system delete "${object%%/*}/${object##*/}" --ignore-not-found >/dev/null || exit 1
 done

@@ -25,6 +25,24 @@ describe("a restored cluster", () => {
         assert.deepEqual(deletedWhen("quorate-run"), ["leases/quorate-maintenance", "configmaps/quorate-run"]);
     });
 
+    it("loses that lock, and the leases of former API servers, below an --etcd-prefix", () => {
+        host().write("/etc/kubernetes/manifests/kube-apiserver.yaml", "    - --etcd-prefix=/site/\n");
+        host().fake("kubectl");
+        host().fake(
+            "etcdctl",
+            `case "$*" in
+                *" get /site/leases/"*) echo '"ModRevision" : 7' ;;
+                *" get /site/masterleases/"*) echo /site/masterleases/192.0.2.9 ;;
+            esac`,
+        );
+        const { code, stderr } = host().run(settleScript(sampleInventory(), "0a", 7));
+        assert.equal(code, 0, stderr);
+        assert.match(
+            host().read("/calls"),
+            / del \/site\/masterleases\/192.0.2.9$[^]* delete leases\/quorate-maintenance /m,
+        );
+    });
+
     it("loses nodes that were removed since, but none of the inventory", () => {
         host().write("/var/lib/quorate/nodes-before-0a", "label cp1 a=b\n");
         host().fake("etcdctl");
