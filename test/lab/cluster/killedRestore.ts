@@ -7,7 +7,16 @@ import { snapshotKey } from "./restored";
 
 const NODES = ["cp1", "cp2", "cp3", "w1", "w2", "w3"];
 /** The phases of a restore of the cluster's own snapshot, with stacked etcd. */
-const PHASES = ["stage-data", "save-nodes", "stop-etcd", "swap-data", "start-etcd", "start-api-servers", "reconcile"];
+const PHASES = [
+    "stage-data",
+    "save-nodes",
+    "stop-etcd",
+    "swap-data",
+    "start-etcd",
+    "carry-over",
+    "start-api-servers",
+    "reconcile",
+];
 
 /** For a default cluster with snapshots. Deletes all its snapshots and run directories, and leaves it healthy. */
 export function killedRestoreCases(lab: ClusterLab): void {
