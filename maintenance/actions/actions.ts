@@ -9,9 +9,15 @@ import type { RollingAction } from "../rolling/rolling";
 import { hostJob, type Job } from "../engine/run";
 import type { SshCluster } from "../engine/session";
 import type { Context } from "../phases/hostScope";
-import { CERTS, CERTS_IN_PLACE, type CertsRequest, renewalPlanner, renewalSettings } from "./certs/certs";
+import {
+    CERTS,
+    CERTS_DRAINED,
+    CERTS_IN_PLACE,
+    type CertsRequest,
+    renewalPlanner,
+    renewalSettings,
+} from "./certs/certs";
 import { onlyControlPlane } from "./certs/planCerts";
-import { CERTS_DRAINED } from "./certs/renewDrained";
 import { expiredCertificatesJob, RENEW_EXPIRED } from "./certs/renewExpired";
 import { DRAIN_HOST } from "./outOfService/drain";
 import { UNDRAIN_HOST } from "./outOfService/undrain";

@@ -1,7 +1,7 @@
 import * as actions from "../actions/actions";
 import { Duration } from "../../model/duration";
 import type { CertsRequest } from "../actions/certs/certs";
-import { CERTS_DRAINED } from "../actions/certs/renewDrained";
+import { CERTS_DRAINED } from "../actions/certs/certs";
 import type { RebootRequest } from "../actions/reboot/reboot";
 import type { UpgradeRequest } from "../actions/upgrade/upgrade";
 import { type ClusterAccess, logIn } from "../adapters/kubernetes/client/kubeconfig";

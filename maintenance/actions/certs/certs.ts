@@ -1,12 +1,14 @@
 import { Duration } from "../../../model/duration";
 import { layoutOf } from "../../../model/hostLayout";
 import { type InventoryHost, inventoryHosts } from "../../../model/inventory";
+import { RefusedError } from "../../base/errors";
 import type { Io } from "../../base/io";
+import type { Phase } from "../../base/phase";
 import type { BatchLimit } from "../../ports/batchLimit";
 import { expiresBy } from "../../ports/certificates";
 import { type ClusterPorts, withCachedReads } from "../../ports/clusterPorts";
 import { type HostPart, outagesOf } from "../../ports/outages";
-import type { Sequence } from "../../engine/action";
+import type { HostSequence, Steps } from "../../engine/action";
 import { rollingDowntime } from "../../rolling/rollingDowntime";
 import { declaredGates } from "../../rolling/preflight/gates";
 import type { DownWorker, Tolerance } from "../../rolling/outOfService";
@@ -30,10 +32,10 @@ import {
     renewInPlace,
     verifyCertificates,
 } from "../../phases/certificates/renewal";
-import { awaitMember } from "../../phases/etcd/awaitMember";
+import { awaitMember, startMember } from "../../phases/etcd/awaitMember";
 import { moveLeaderAway } from "../../phases/etcd/moveLeaderAway";
 import { gate } from "../../phases/gate/gate";
-import type { RollingContext } from "../../phases/hostScope";
+import type { HostScope, RollingContext } from "../../phases/hostScope";
 import { cordon, uncordon } from "../../phases/node/cordon";
 import { awaitNode } from "../../phases/node/awaitNode";
 import { awaitBalancer } from "../../phases/traffic/awaitBalancer";
@@ -45,24 +47,6 @@ import { certifiedHosts } from "../../checks/facts/topology";
 const before = gate("gate", { repairsNode: true });
 const again = gate("gate-again", { repairsNode: true });
 const IN_PLACE = { repairsNode: true, staysInPlace: true };
-
-const worker: Sequence = {
-    away: [[before], [prepareCertificates], [again]],
-    change: renewCertificates,
-    back: [[awaitNode], [verifyCertificates]],
-};
-
-const etcd: Sequence = {
-    away: [[before], [prepareCertificates], [moveLeaderAway], [again]],
-    change: renewCertificates,
-    back: [[awaitMember], [verifyCertificates]],
-};
-
-const loadBalancer: Sequence = {
-    away: [[before], [prepareCertificates], [handOverAddress], [again]],
-    change: renewBalancer,
-    back: [[awaitBalancer], [verifyCertificates], [releaseAddress]],
-};
 
 /**
  * The parts of a host that a renewal restarts. An etcd unit from another installer, or a member on a worker, keeps its
@@ -92,9 +76,21 @@ export const CERTS = rollingAction({
     gates: (run) =>
         declaredGates(run, ({ labels }) => /certificate/i.test(`${labels?.["alertname"]} ${labels?.["check"]}`)),
     sequences: {
-        worker,
-        etcd,
-        "load-balancer": loadBalancer,
+        worker: {
+            away: [[before], [prepareCertificates], [again]],
+            change: renewCertificates,
+            back: [[awaitNode], [verifyCertificates]],
+        },
+        etcd: {
+            away: [[before], [prepareCertificates], [moveLeaderAway], [again]],
+            change: renewCertificates,
+            back: [[awaitMember], [verifyCertificates]],
+        },
+        "load-balancer": {
+            away: [[before], [prepareCertificates], [handOverAddress], [again]],
+            change: renewBalancer,
+            back: [[awaitBalancer], [verifyCertificates], [releaseAddress]],
+        },
         "control-plane": {
             away: [
                 [before],
@@ -137,14 +133,60 @@ export const CERTS_IN_PLACE: RollingAction = {
         },
     },
     sequences: {
-        worker,
-        etcd,
-        "load-balancer": loadBalancer,
+        ...CERTS.sequences,
         "control-plane": {
             away: [[gate("gate", IN_PLACE)], [prepareCertificates], [gate("gate-again", IN_PLACE)]],
             change: renewInPlace,
             back: [[awaitNode], [verifyCertificates]],
         },
+    },
+};
+
+/**
+ * Refuses a host that is no longer drained. Otherwise a run that is resumed after `quorate undrain` would leave it out
+ * of service.
+ */
+const requireDrained: Phase<HostScope> = {
+    name: "require-drained",
+    purpose: "check",
+    title: ({ host }) => `check that ${host.name} is still drained`,
+    async run({ host: { name }, ports, action }) {
+        if (Object.hasOwn(await ports.drains.read(), name)) return;
+        throw new RefusedError(action.noun, [`${name} is no longer drained`], `run \`${action.command}\` again`);
+    },
+};
+
+/**
+ * A renewal sequence that leaves the host drained. The usual phases still take it out of service, because it may have
+ * booted since the drain, but they have no rollback. A failure releases the cluster lock.
+ */
+function stayingDrained(role: string, away: Steps, change: Phase<HostScope>): HostSequence {
+    return {
+        away: [[requireDrained], ...away.map((group) => group.map(({ undo, ...phase }) => phase))],
+        change,
+        back: [...(role === "control-plane" ? [[startMember], [startApiServer]] : []), [verifyCertificates]],
+        rollback: "always",
+    };
+}
+
+/** `quorate certs renew HOST` for a drained host, whose certificates may have expired while it was off. */
+export const CERTS_DRAINED: RollingAction = {
+    ...CERTS,
+    name: "certs-drained",
+    where: "on a drained host",
+    takesDrainedHosts: true,
+    sequences: Object.fromEntries(
+        Object.entries(CERTS.sequences).map(([role, { away, change }]) => [role, stayingDrained(role, away, change)]),
+    ),
+    // No alert gates and no final health check: alerts about the drained host must not block its repair, and `quorate
+    // undrain` verifies it.
+    gates: () => [],
+    verify: () => Promise.resolve(""),
+    words: {
+        ...CERTS.words,
+        sequences: Object.fromEntries(
+            Object.keys(CERTS.sequences).map((role) => [role, ["renew its certificates; it stays drained"]]),
+        ),
     },
 };
 
