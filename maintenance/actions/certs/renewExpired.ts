@@ -2,7 +2,8 @@ import { Duration } from "../../../model/duration";
 import { StoredFormatError } from "../../../model/storedFormat";
 import { ApiError } from "../../ports/apiErrors";
 import { RemoteError } from "../../adapters/ssh/remote";
-import { errorLine, LockLostError, RefusedError } from "../../base/errors";
+import { errorLine, RefusedError, unlessLockLost } from "../../base/errors";
+import type { Phase } from "../../base/phase";
 import { onAllHosts } from "../../base/concurrently";
 import { until } from "../../base/until";
 import { parseWindow } from "../../base/window";
@@ -40,6 +41,40 @@ async function renewHost(scope: Scope<RenewalContext>, host: string): Promise<vo
     });
 }
 
+const prepare: Phase<Scope<RenewalContext>> = {
+    name: "prepare-certificates",
+    purpose: "check",
+    title: () => "check the CAs, and sign the kubelets' certificates",
+    run: ({ batch, ports }) =>
+        onAllHosts(batch, (host) => ports.certificates.prepare(host)).catch((error: unknown) => {
+            throw new RefusedError(SUBJECT, [unlessLockLost(error)], "nothing was stopped; fix this and run again");
+        }),
+};
+
+const renew: Phase<Scope<RenewalContext>> = {
+    name: "renew-in-place",
+    purpose: "change",
+    title: () => "renew the certificates, and restart etcd, the API servers and the kubelets",
+    run: (scope) => onAllHosts(scope.batch, (host) => renewHost(scope, host)),
+};
+
+const awaitApi: Phase<Scope<RenewalContext>> = {
+    name: "api-ready",
+    purpose: "proof",
+    title: () => "wait for an API server",
+    shouldRun: ({ settings }) => !settings.lacksQuorum,
+    async run({ inventory, ports }) {
+        await until({
+            what: "an API server to be ready",
+            deadline: Duration.seconds(60),
+            clock: ports.clock,
+            observe: () => servingHosts(inventory, ports),
+            satisfied: (hosts) => hosts.length > 0,
+            describe: () => "none is ready",
+        });
+    },
+};
+
 /**
  * `quorate certs renew` when no API server responds. All hosts with expired certificates are renewed at once, since
  * they serve no clients.
@@ -51,54 +86,7 @@ export const RENEW_EXPIRED: Action<RenewalContext> = {
     where: "after certificates have expired",
     resumeCommand: RESUME,
     sequences: {
-        renew: {
-            lockstep: true,
-            rollback: "always",
-            away: [
-                [
-                    {
-                        name: "prepare-certificates",
-                        purpose: "check",
-                        title: () => "check the CAs, and sign the kubelets' certificates",
-                        run: ({ batch, ports }) =>
-                            onAllHosts(batch, (host) => ports.certificates.prepare(host)).catch((error: unknown) => {
-                                if (error instanceof LockLostError) throw error;
-                                throw new RefusedError(
-                                    SUBJECT,
-                                    [errorLine(error)],
-                                    "nothing was stopped; fix this and run again",
-                                );
-                            }),
-                    },
-                ],
-            ],
-            change: {
-                name: "renew-in-place",
-                purpose: "change",
-                title: () => "renew the certificates, and restart etcd, the API servers and the kubelets",
-                run: (scope) => onAllHosts(scope.batch, (host) => renewHost(scope, host)),
-            },
-            back: [
-                [
-                    {
-                        name: "api-ready",
-                        purpose: "proof",
-                        title: () => "wait for an API server",
-                        shouldRun: ({ settings }) => !settings.lacksQuorum,
-                        async run({ inventory, ports }) {
-                            await until({
-                                what: "an API server to be ready",
-                                deadline: Duration.seconds(60),
-                                clock: ports.clock,
-                                observe: () => servingHosts(inventory, ports),
-                                satisfied: (hosts) => hosts.length > 0,
-                                describe: () => "none is ready",
-                            });
-                        },
-                    },
-                ],
-            ],
-        },
+        renew: { lockstep: true, rollback: "always", away: [[prepare]], change: renew, back: [[awaitApi]] },
     },
 };
 

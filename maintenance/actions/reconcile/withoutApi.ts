@@ -49,6 +49,13 @@ export async function needsRepairWithoutApi(cluster: SshCluster): Promise<boolea
     return [...storedState.values()].some(({ claim }) => isOwn(claim)) || !(await awaitApi(cluster, OUTAGE));
 }
 
+const verify: typeof repair = {
+    name: "verify",
+    purpose: "proof",
+    title: ({ host }) => `check that the planned drift of ${host.name} is gone`,
+    run: async (scope) => void (await requireRepaired(scope)),
+};
+
 /** `quorate reconcile` over SSH alone. It has no health gate, which would need the API. */
 export const RECONCILE_WITHOUT_API: Action<Context> = {
     name: "reconcile-without-api",
@@ -60,16 +67,7 @@ export const RECONCILE_WITHOUT_API: Action<Context> = {
         host: {
             away: [[checkPlan]],
             change: repair,
-            back: [
-                [
-                    {
-                        name: "verify",
-                        purpose: "proof",
-                        title: ({ host }) => `check that the planned drift of ${host.name} is gone`,
-                        run: async (scope) => void (await requireRepaired(scope)),
-                    },
-                ],
-            ],
+            back: [[verify]],
             // Releases the host lock after a failure, which leaves nothing to resume.
             rollback: "always",
         },
