@@ -1,6 +1,6 @@
 import { hasMember, inventoryNodes } from "../../../model/inventory";
 import { RemoteError } from "../../adapters/ssh/remote";
-import { errorLine, LockLostError, RefusedError } from "../../base/errors";
+import { errorLine, RefusedError, unlessLockLost } from "../../base/errors";
 import { onAllHosts } from "../../base/concurrently";
 import type { Phase } from "../../base/phase";
 import { shortList } from "../../base/shortList";
@@ -68,10 +68,9 @@ const stageData: Phase<RestoreScope> = {
             }
             await onAllHosts(members, (host) => restore.makeData(host, staged, reportFor(scope, host)));
         } catch (error) {
-            if (error instanceof LockLostError) throw error;
             const removed = absent.filter((host) => hasMember(scope.inventory, host)).join(", ");
             const touched = removed ? `only the member of ${removed} was removed` : "no member was touched";
-            throw new RefusedError(`restore of ${source.snapshot.name}`, [errorLine(error)], touched);
+            throw new RefusedError(`restore of ${source.snapshot.name}`, [unlessLockLost(error)], touched);
         } finally {
             await deleteDatabases(scope);
         }

@@ -1,5 +1,5 @@
 import pLimit from "p-limit";
-import { errorLine, LockLostError, RefusedError } from "../../base/errors";
+import { RefusedError, unlessLockLost } from "../../base/errors";
 import { shortList } from "../../base/shortList";
 import { withoutName } from "../../base/withoutName";
 
@@ -35,7 +35,6 @@ export async function onEveryHost<T>(
     for (const [index, result] of results.entries()) {
         const host = hosts[index] ?? "";
         if (result.status === "fulfilled") answers.set(host, result.value);
-        else if (result.reason instanceof LockLostError) throw result.reason;
         else failures.push({ host, line: reasonOf(result.reason) });
     }
     refuseIfAny(withHosts(failures));
@@ -43,5 +42,5 @@ export async function onEveryHost<T>(
 }
 
 function reasonOf(error: unknown): string {
-    return error instanceof RefusedError ? `${error.seen.join("; ")}: ${error.next}` : errorLine(error);
+    return error instanceof RefusedError ? `${error.seen.join("; ")}: ${error.next}` : unlessLockLost(error);
 }
