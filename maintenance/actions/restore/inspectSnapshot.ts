@@ -8,7 +8,7 @@ import { distributionOf } from "../../ports/distributions/distribution";
 import { findSnapshot, type SnapshotCluster, snapshotProblems } from "../../ports/findSnapshot";
 import type { Report } from "../../ports/report";
 import type { NewerObjects, OtherCluster, RestoreReadings } from "../../ports/restore";
-import type { OpenedSnapshot, SnapshotManifest, SnapshotPlace } from "../../ports/snapshots";
+import type { SnapshotManifest, SnapshotPlace } from "../../ports/snapshots";
 import { restorePlan, type RestorePlan } from "../../report/restoreText";
 
 /** Settings that a cluster's objects or clients depend on, and that a restore cannot change. */
@@ -74,43 +74,39 @@ export async function inspectSnapshot(
     const running = await runningVersion(inventory, ports);
     const taken = parses(() => Version.parse(snapshot.kubernetes)) ? Version.parse(snapshot.kubernetes).bare : running;
     const damaged: string[] = [];
-    for (const place of places) {
+    let place: SnapshotPlace | undefined;
+    for (place of places) {
         const found = await snapshots.checksum(place, snapshot, report).catch(errorLine);
-        if (found === snapshot.sha256) {
-            const { opened, today } = await open(
-                { inventory, snapshots },
-                ports,
-                { snapshot, place, identities, hosts },
-                report,
-            ).catch((error: unknown) => {
-                throw refuse(errorLine(error));
-            });
-            const theirs = isOther ? parseInventory(JSON.parse(opened.inventory), `inventory in ${name}`) : undefined;
-            const wrong = [
-                ...snapshotProblems(opened, snapshot),
-                ...(theirs ? otherClusterProblems(theirs, inventory) : []),
-                ...(theirs ? distributionOf(theirs).restore.otherClusterBlockers : []),
-                ...snapshotVersionProblems(taken, running),
-            ];
-            if (wrong.length > 0) throw refuse(...wrong);
-            const other = theirs && otherCluster(theirs, inventory);
-            const plan = restorePlan(snapshot, hosts, opened.objects, today, other);
-            const revision = Math.max(snapshot.database.revision, today?.revision ?? 0);
-            return {
-                snapshot,
-                place,
-                identities,
-                plan,
-                other,
-                hasRetiredKeys: opened.hasRetiredKeys === true,
-                revision,
-                uids: opened.uids,
-                hasOtherVersion: taken !== running,
-            };
-        }
+        if (found === snapshot.sha256) break;
         damaged.push(`${place.name} has no intact copy: ${found}, expected sha256 ${snapshot.sha256}`);
     }
-    throw refuse(...damaged);
+    if (place === undefined || damaged.length === places.length) throw refuse(...damaged);
+    const { host, today } = await newerObjects(inventory, ports, snapshot, place, hosts);
+    const opened = await snapshots
+        .open({ ...place, host }, snapshot, { identities, deep: today !== undefined }, report)
+        .catch((error: unknown) => {
+            throw refuse(errorLine(error));
+        });
+    const theirs = isOther ? parseInventory(JSON.parse(opened.inventory), `inventory in ${name}`) : undefined;
+    const wrong = [
+        ...snapshotProblems(opened, snapshot),
+        ...(theirs ? otherClusterProblems(theirs, inventory) : []),
+        ...(theirs ? distributionOf(theirs).restore.otherClusterBlockers : []),
+        ...snapshotVersionProblems(taken, running),
+    ];
+    if (wrong.length > 0) throw refuse(...wrong);
+    const other = theirs && otherCluster(theirs, inventory);
+    return {
+        snapshot,
+        place,
+        identities,
+        plan: restorePlan(snapshot, hosts, opened.objects, today, other),
+        other,
+        hasRetiredKeys: opened.hasRetiredKeys === true,
+        revision: Math.max(snapshot.database.revision, today?.revision ?? 0),
+        uids: opened.uids,
+        hasOtherVersion: taken !== running,
+    };
 }
 
 /** The newest Kubernetes version on a control plane; the declared one if none reports any. */
@@ -139,30 +135,22 @@ function describeOrigin({ cluster }: SnapshotManifest, isOther: boolean): string
         : "it is a snapshot of this cluster; leave --from-cluster out";
 }
 
-interface LocatedSnapshot {
-    readonly snapshot: SnapshotManifest;
-    readonly place: SnapshotPlace;
-    readonly identities: string;
-    readonly hosts: readonly string[];
-}
-
-/** If an etcd member responds, also counts the snapshot's objects, and reports what has changed since. */
-async function open(
-    { inventory, snapshots }: SnapshotCluster,
+/** The host on which to open the snapshot and, if an etcd member responds there, what has changed since. */
+async function newerObjects(
+    inventory: ClusterInventory,
     ports: Pick<RestoreReadings, "newerThan">,
-    { snapshot, place, identities, hosts }: LocatedSnapshot,
-    report: Report,
-): Promise<{ readonly opened: OpenedSnapshot; readonly today: NewerObjects | undefined }> {
+    snapshot: SnapshotManifest,
+    place: SnapshotPlace,
+    hosts: readonly string[],
+): Promise<{ readonly host: string; readonly today?: NewerObjects }> {
     const hasStores = (inventory.snapshotPolicy?.stores ?? []).length > 0;
     const isExternal = inventory.etcd.topology === "external";
     // With external etcd, any control plane can query the members.
     for (const host of hasStores && !isExternal ? hosts : [place.host]) {
         const today = await ports.newerThan(host, snapshot.database.revision).catch(() => undefined);
-        if (today === undefined) continue;
-        const where = { ...place, host };
-        return { opened: await snapshots.open(where, snapshot, { identities, deep: true }, report), today };
+        if (today !== undefined) return { host, today };
     }
-    return { opened: await snapshots.open(place, snapshot, { identities, deep: false }, report), today: undefined };
+    return { host: place.host };
 }
 
 /** Every reason why another cluster's snapshot cannot be restored on this one. */
