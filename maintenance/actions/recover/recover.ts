@@ -1,8 +1,10 @@
 import { isIP } from "node:net";
-import { inventoryMembers } from "../../../model/inventory";
+import { layoutOf } from "../../../model/hostLayout";
+import { type ClusterInventory, hasApiServer, inventoryMembers } from "../../../model/inventory";
 import { hostOfUrl } from "../../../model/ipFamily";
 import { memberUnit } from "../../../steps/host/hostUnits";
 import { refuseMissingHook } from "../../adapters/loadBalancers/hook/refuseMissingHook";
+import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { HostKeyError, OtherMachineError, UnreachableError } from "../../adapters/ssh/remote";
 import { errorLine, RefusedError } from "../../base/errors";
 import { withoutName } from "../../base/withoutName";
@@ -10,14 +12,14 @@ import { readMemberLog } from "../../checks/memberWords";
 import { type RecoveryPorts, restoreId, restoreIdsOf, type Survey } from "../../ports/recoveryPorts";
 import type { Report } from "../../ports/report";
 import { lockedCommand } from "../../ports/restore";
+import { remediesFor } from "../../ports/distributions/distribution";
 import { RESUME } from "../../engine/action";
-import { hostJob, type Job } from "../../engine/run";
+import { hostJob, type Job, type Proposal } from "../../engine/run";
 import type { SshCluster } from "../../engine/session";
 import { alarmAdvice, refuseExpired, refuseProblems, requireMember } from "../../phases/etcd/preflight";
 import { hasNewData } from "../../phases/etcd/swapData";
-import { RECOVER, type RecoverContext } from "./phases";
+import { drainable, RECOVER, type RecoverContext } from "./phases";
 import { planWithSurvivor, planRecovery, type RecoveryPlan, type SurvivingData } from "./planRecovery";
-import { recoveryTexts } from "./recoveryTexts";
 
 // `quorate recover` restores etcd's quorum after most members are permanently lost. This file inspects the members, and
 // plans the job. A rerun continues an interrupted recovery from the state on the hosts.
@@ -53,73 +55,70 @@ export function recoverJob(cluster: SshCluster, { gone, abort = false, report }:
         return hasQuorum(all, ports, wait);
     };
     // Takes over an interrupted member replacement too, which cannot continue without quorum.
-    return hostJob(
-        cluster,
-        { command, needsConsent: true, takesOver: /^quorate (recover|etcd replace)/ },
-        async (found) => {
-            const { interrupted, storedState } = found;
-            await refuseExpired(SUBJECT, { inventory, ports });
-            const members = await readSurvivingData(cluster, found, gone);
-            const surviving = members.filter(({ isGone }) => !isGone).map(({ host }) => host);
-            const all = members.map(({ host }) => host);
-            const servers = [...storedState.keys()].filter((host) => !all.includes(host));
-            const own = interrupted && lockedCommand(interrupted).startsWith(RECOVER.command) ? interrupted : undefined;
-            const ids = [...storedState.values()].flatMap(restoreIdsOf);
-            const id = own?.id ?? restoreId(ports.clock.now(), { ids, revision: 0 });
-            // Once a member's data is being swapped, that member is the survivor: the others may have less by now, or have joined it.
-            const [swapping, swapStates] = [...storedState].find(([, { kept }]) => kept.includes(id)) ?? [];
-            const settings = { id, servers, members: surviving, stopping: [], endpoints: all, gone: [] };
-            const base = { action: RECOVER, settings, hostLock: { hosts: [...surviving, ...servers], id } };
+    const takesOver = /^quorate (recover|etcd replace)/;
+    return hostJob(cluster, { command, needsConsent: true, takesOver }, async (found) => {
+        const { interrupted, storedState } = found;
+        await refuseExpired(SUBJECT, { inventory, ports });
+        const members = await readSurvivingData(cluster, found, gone);
+        const surviving = members.filter(({ isGone }) => !isGone).map(({ host }) => host);
+        const all = members.map(({ host }) => host);
+        const servers = [...storedState.keys()].filter((host) => !all.includes(host));
+        const own = interrupted && lockedCommand(interrupted).startsWith(RECOVER.command) ? interrupted : undefined;
+        const ids = [...storedState.values()].flatMap(restoreIdsOf);
+        const id = own?.id ?? restoreId(ports.clock.now(), { ids, revision: 0 });
+        // Once a member's data is being swapped, that member is the survivor: the others may have less by now, or have joined it.
+        const [swapping, swapStates] = [...storedState].find(([, { kept }]) => kept.includes(id)) ?? [];
+        const settings = { id, servers, members: surviving, stopping: [], endpoints: all, gone: [] };
+        const base = { action: RECOVER, settings, hostLock: { hosts: [...surviving, ...servers], id } };
 
-            // First restart the members that an interrupted command may have stopped. A stopped member reports no state,
-            // and may complete a quorum with hosts that have come back.
-            if (interrupted !== undefined && swapping === undefined && mayBeStopped) {
-                const hostLock = { ...base.hostLock, id: interrupted.id, command: lockedCommand(interrupted) };
-                const steps = [{ sequence: "after an interruption", hosts: surviving, mode: "finish" as const }];
-                const text = `An interrupted command may have stopped etcd on ${surviving.join(", ")}. Would start it there, then roll back if it has quorum again, or else recover from the member with the newest log.`;
-                return { ...base, hostLock, steps, text, replan: () => void (mayBeStopped = false) };
-            }
-            const isSwapped = swapStates !== undefined && hasNewData(swapStates, id);
-            if (!isSwapped && (await isQuorate(all, surviving))) {
-                if (own === undefined) throw await refusalWithQuorum(ports);
-                const steps = [{ sequence: "quorum is back", hosts: surviving, mode: "finish" as const }];
-                const text = "etcd has quorum again. Would roll back the interrupted recovery.";
-                return {
-                    ...base,
-                    steps,
-                    text,
-                    result: () => ({ text: "the recovery is rolled back; etcd runs with its previous data" }),
-                };
-            }
-            if (abort && swapping === undefined)
-                throw new RefusedError(
-                    "rollback of the recovery",
-                    ["the old etcd cluster has no quorum"],
-                    `bring its hosts back first, or finish with \`${RESUME}\``,
-                );
-            const plan = swapping === undefined ? await planNew(cluster, members) : planWithSurvivor(swapping, members);
-            const { survivor, others } = plan;
-            const endpoints = [survivor, ...others];
+        // First restart the members that an interrupted command may have stopped. A stopped member reports no state,
+        // and may complete a quorum with hosts that have come back.
+        if (interrupted !== undefined && swapping === undefined && mayBeStopped) {
+            const hostLock = { ...base.hostLock, id: interrupted.id, command: lockedCommand(interrupted) };
+            const steps = [{ sequence: "after an interruption", hosts: surviving, mode: "finish" as const }];
+            const text = `An interrupted command may have stopped etcd on ${surviving.join(", ")}. Would start it there, then roll back if it has quorum again, or else recover from the member with the newest log.`;
+            return { ...base, hostLock, steps, text, replan: () => void (mayBeStopped = false) };
+        }
+        const isSwapped = swapStates !== undefined && hasNewData(swapStates, id);
+        if (!isSwapped && (await isQuorate(all, surviving))) {
+            if (own === undefined) throw await refusalWithQuorum(ports);
+            const steps = [{ sequence: "quorum is back", hosts: surviving, mode: "finish" as const }];
+            const text = "etcd has quorum again. Would roll back the interrupted recovery.";
             return {
                 ...base,
-                settings: {
-                    id,
-                    servers,
-                    members: [survivor],
-                    stopping: isSwapped ? [] : endpoints,
-                    endpoints,
-                    gone: plan.gone,
-                    alternative: plan.hasAlternative && commandOf([...gone, survivor]),
-                },
-                steps: endpoints.map((host) => ({
-                    sequence: host === survivor ? "survivor" : "other survivor",
-                    hosts: [host],
-                    mode: "finish",
-                })),
-                ...recoveryTexts(inventory, plan, { id, members }),
+                steps,
+                text,
+                result: () => ({ text: "the recovery is rolled back; etcd runs with its previous data" }),
             };
-        },
-    );
+        }
+        if (abort && swapping === undefined)
+            throw new RefusedError(
+                "rollback of the recovery",
+                ["the old etcd cluster has no quorum"],
+                `bring its hosts back first, or finish with \`${RESUME}\``,
+            );
+        const plan = swapping === undefined ? await planNew(cluster, members) : planWithSurvivor(swapping, members);
+        const { survivor, others } = plan;
+        const endpoints = [survivor, ...others];
+        return {
+            ...base,
+            settings: {
+                id,
+                servers,
+                members: [survivor],
+                stopping: isSwapped ? [] : endpoints,
+                endpoints,
+                gone: plan.gone,
+                alternative: plan.hasAlternative && commandOf([...gone, survivor]),
+            },
+            steps: endpoints.map((host) => ({
+                sequence: host === survivor ? "survivor" : "other survivor",
+                hosts: [host],
+                mode: "finish",
+            })),
+            ...recoveryTexts(inventory, plan, id, members),
+        };
+    });
 }
 
 /** Chooses the survivor. @throws RefusedError, also if a later step could not handle a member's configuration */
@@ -216,4 +215,46 @@ async function refusalWithQuorum({ etcd }: RecoveryPorts): Promise<RefusedError>
         (await etcd.view().then(alarmAdvice, () => undefined)) ??
         "for a single member, use `quorate etcd replace` or `quorate etcd remove`; to return to an earlier state, use `quorate restore`";
     return new RefusedError(SUBJECT, ["it has quorum"], `nothing was changed; ${advice}`);
+}
+
+/** A recovery's plan in words, and its last message with the steps that replace the lost hosts. */
+function recoveryTexts(
+    inventory: ClusterInventory,
+    plan: RecoveryPlan,
+    id: string,
+    members: readonly SurvivingData[],
+): Pick<Proposal<RecoverContext>, "text" | "result"> {
+    const { survivor, others, gone, isCorrupt } = plan;
+    const corrupt = `${survivor} has the alarm CORRUPT, and no intact member survives: the recovered data may be wrong. Once the lost hosts are replaced, restore a snapshot with \`quorate restore\`.`;
+    const warnings = isCorrupt ? [corrupt] : [];
+    const givenUp = `${gone.join(", ")} would be given up permanently. Writes that only they had are lost, and they must never start again with their disks.`;
+    // The member of a host that misses a restore is removed while the host is off, so nothing on its disk shows that.
+    const isAlone = members.every(({ host, data }) => host === survivor || data === undefined);
+    const outdated = `No other member's data is left to compare. If ${survivor} has been out of service, as during a restore, its data is from before that: then restore a newer snapshot afterwards with \`quorate restore\`.`;
+    const text = [
+        `Would create a new etcd cluster from the data of ${survivor}.`,
+        ...(others.length === 0 ? [] : [`${others.join(", ")} would join it as new members.`]),
+        ...(gone.length === 0 ? [] : [givenUp]),
+        ...members.flatMap(({ host, whyGone }) => (gone.includes(host) ? `  ${host}: ${whyGone}` : [])),
+        ...(isAlone ? [outdated] : []),
+        ...warnings,
+    ].join("\n");
+    const directory = layoutOf(inventoryHost(inventory, survivor)).etcdDataDirectory;
+    const next = gone.length === 0 ? "" : `; next, ${nextSteps(inventory, plan)}`;
+    const done = `etcd is recovered from ${survivor}, which keeps its previous data as ${directory}/before-${id}${next}`;
+    return { text, result: () => ({ text: [done, ...warnings].join("\n") }) };
+}
+
+function nextSteps(inventory: ClusterInventory, { survivor, gone }: RecoveryPlan): string {
+    const { replaceLostControlPlanes, replaceLostMembers } = remediesFor(inventory);
+    const remedy = gone.every((host) => hasApiServer(inventory, host)) ? replaceLostControlPlanes : replaceLostMembers;
+    return remedy({
+        survivor: inventoryHost(inventory, survivor),
+        // The inventory's address is IPv4 even if the cluster's first family is IPv6.
+        lost: inventory.etcd.members
+            .filter(({ host }) => gone.includes(host))
+            .map(({ host, peerUrl }) => ({ ...inventoryHost(inventory, host), address: hostOfUrl(peerUrl) })),
+        drained: drainable(inventory, gone),
+        knowsBalancers: inventory.foundingId !== undefined || inventory.loadBalancers.length > 0,
+    });
 }

@@ -7,6 +7,7 @@ import { RefusedError } from "../../base/errors";
 import type { EtcdReadings, EtcdView } from "../../ports/etcd";
 import { lockableHosts, restoreId, restoreIdsOf, servingHosts } from "../../ports/recoveryPorts";
 import { lockedCommand, type RestoreLock, type StoredRestoreState, withAbsentHosts } from "../../ports/restore";
+import { FINISH_ROTATION } from "../../ports/rotation";
 import { distributionOf, remediesFor } from "../../ports/distributions/distribution";
 import type { LockState } from "../../engine/lock/hostLock";
 import { RESUME } from "../../engine/action";
@@ -19,7 +20,6 @@ import { restorePlanText, workloadStacksText } from "../../report/restoreText";
 import { absentPlanLines, findAbsentHosts } from "./absentHosts";
 import { inspectSnapshot, type SnapshotInspection } from "./inspectSnapshot";
 import { controlPlanes, RESTORE, type RestoreSettings } from "./phases";
-import { refuseDuringRotation } from "./duringRotation";
 
 // Plans the jobs of `quorate restore`. A restore keeps its progress on the hosts instead of in a journal, so any
 // machine can finish it or roll it back.
@@ -80,6 +80,7 @@ function restorePlanner(cluster: SshCluster, name: string, { fromCluster, ...key
     return async (found: LockState): Promise<HostProposal<RestoreSettings>> => {
         const resumed =
             found.interrupted && lockedCommand(found.interrupted) === command ? found.interrupted : undefined;
+        const isResumed = resumed !== undefined;
         const absent = await findAbsentHosts(subject, cluster, found, resumed);
         const { members, servers } = hostsOf(inventory, absent);
         await refuseExpired(subject, { inventory, ports });
@@ -90,21 +91,11 @@ function restorePlanner(cluster: SshCluster, name: string, { fromCluster, ...key
         const ids = (host: string) => restoreIdsOf(storedStateOf(found, host));
         const isStaged = resumed !== undefined && members.every((host) => ids(host).includes(resumed.id));
         const identities = keys.identities ?? (isStaged ? undefined : await keys.defaultIdentities?.());
-        if (identities === undefined && !isStaged) throw missingKey(resumed !== undefined);
+        if (identities === undefined && !isStaged) throw missingKey(isResumed);
         if (identities !== undefined) {
-            const wanted = {
-                name,
-                identities,
-                hosts: members,
-                options: { fromCluster },
-                isResumed: resumed !== undefined,
-            };
-            inspected ??= await inspectSnapshot(
-                { inventory, snapshots: ports.snapshots },
-                ports.restore,
-                wanted,
-                () => undefined,
-            );
+            const wanted = { name, identities, hosts: members, options: { fromCluster }, isResumed };
+            const source = { inventory, snapshots: ports.snapshots };
+            inspected ??= await inspectSnapshot(source, ports.restore, wanted, () => undefined);
         }
         const id =
             resumed?.id ??
@@ -112,7 +103,7 @@ function restorePlanner(cluster: SshCluster, name: string, { fromCluster, ...key
         const behind = members.filter((host) => !hasNewData(storedStateOf(found, host), id));
         const bringsKeys = inspected?.other !== undefined || inspected?.hasRetiredKeys === true;
         const settings: RestoreSettings = {
-            ...{ id, members, servers, absent, isResumed: resumed !== undefined, uids: inspected?.uids ?? {} },
+            ...{ id, members, servers, absent, isResumed, uids: inspected?.uids ?? {} },
             hasStaged: members.some((host) => ids(host).includes(id)),
             // If most members already have the new data, the restored cluster may have served clients, so they keep
             // running.
@@ -266,6 +257,21 @@ export async function refuseUnknownMembers(subject: string, etcd: EtcdReadings, 
     const seen = unknown.map((id) => `etcd member ${id} is on no host of the inventory, and would keep the old data`);
     const next = `${remedies.finishJoin}, or remove a dead member: ${remedies.removeMember(unknown[0])}`;
     throw new RefusedError(subject, seen, `nothing was changed; ${next}`);
+}
+
+/**
+ * Refuses a restore while a key rotation is unfinished, unless the API is down: a rotation cannot continue without it.
+ * Each stage then repeats what the restored data lacks.
+ * @throws RefusedError
+ */
+async function refuseDuringRotation(
+    subject: string,
+    { inventory, recovery }: SshCluster,
+    { storedState }: LockState,
+): Promise<void> {
+    if (![...storedState.values()].some(({ isRotating }) => isRotating)) return;
+    if ((await servingHosts(inventory, recovery)).length === 0) return;
+    throw new RefusedError(subject, ["a key rotation is not finished"], `nothing was changed; ${FINISH_ROTATION}`);
 }
 
 function missingKey(isResumed: boolean): ConfigError {

@@ -2,9 +2,11 @@ import pLimit from "p-limit";
 import { type ClusterInventory, inventoryHosts } from "../../../model/inventory";
 import { StoredFormatError } from "../../../model/storedFormat";
 import type { RotationScope } from "../../../steps/rotation/rotationScripts";
+import { NAME_ANNOTATION, USERS_NAMESPACE } from "../../adapters/users/userObjects";
 import { errorLine } from "../../base/errors";
 import type { Io } from "../../base/io";
 import { type Finding, findingsOf } from "../../base/check";
+import { qualifiedName } from "../../drain/objects/podView";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import type { HostKeys, RotationProgress } from "../../ports/rotation";
 import type { Job } from "../../engine/run";
@@ -14,7 +16,6 @@ import { type RunSettings, writeSettings } from "../../phases/runSettings";
 import { leaseJob, type RolePlanner } from "../../rolling/jobs";
 import { type RollingAction, rollingAction } from "../../rolling/rolling";
 import { nextStage, type Pass, readRotationSettings, type RotatedHost, rotatedHosts } from "./settings";
-import { dependentLines } from "./dependents";
 import { rotationSequences } from "./phases";
 import {
     absentProblems,
@@ -101,25 +102,14 @@ export interface PlannedStage extends Pick<HostKeys, "newKeyId"> {
 }
 
 /** A stage, and the reasons against it. */
-interface Choice extends PlannedStage {
-    readonly due: readonly string[];
-    readonly problems: readonly string[];
-    readonly intermediates: readonly string[];
-}
-
-async function choosePass(
-    declared: ClusterInventory,
-    context: RollingContext,
-    request: RotateRequest,
-    runId: string,
-): Promise<Choice> {
+async function choosePass(declared: ClusterInventory, context: RollingContext, request: RotateRequest, runId: string) {
     const { inventory, ports } = context;
     const current = await currentRotation(inventory, ports);
     const wanted = wantedScope(request);
     const { id, scope } = current ?? ({ id: runId, scope: wanted } as const);
     const { found, problems, isComplete } = await inspectHosts(inventory, ports, scope);
     if (request.finish && current === undefined && isComplete)
-        return { due: [], problems: [], intermediates: [], issuers: [] };
+        return { due: [] as readonly string[], problems: [], intermediates: [], issuers: [] };
     problems.push(...absentProblems(declared, inventory, scope), ...(isComplete ? strayProblems(found, id) : []));
     const next = nextStage(found);
     const isSecondHalf = next.stage === "retire" || next.stage === "clean";
@@ -184,4 +174,41 @@ export function rotateJob(
         };
     });
     return { ...job, needsConsent: true };
+}
+
+/** A line of the plan. Without names and without `none`, it is left out. */
+async function planLine(heading: string, found: Promise<readonly string[]>, none?: string): Promise<string[]> {
+    const text = await found.then(
+        (names) => (names.length > 0 ? names.join(", ") : none),
+        (error: unknown) => `not checked (${errorLine(error)})`,
+    );
+    return text === undefined ? [] : [`${heading}: ${text}`];
+}
+
+/** What a rotation affects besides the hosts, and what would block it, for the plans that ask for consent. */
+async function dependentLines({ reads, rotation }: ClusterPorts, { stage, scope }: Pass): Promise<string[]> {
+    if (stage !== "trust" && stage !== "retire") return [];
+    const blockers = planLine("Updates of Secrets, which --finish needs, are blocked by", rotation.secretBlockers());
+    if (scope !== "all") return blockers;
+    const secrets = reads.listMetadata("v1/secrets", { fields: { type: "kubernetes.io/service-account-token" } });
+    const users = reads.listMetadata("v1/serviceaccounts", { namespace: USERS_NAMESPACE });
+    const managed = stage === "trust" ? (["namespaces", "persistentvolumeclaims"] as const) : [];
+    const lines = await Promise.all([
+        ...managed.map((resource) => planLine(`Pulumi manages these ${resource}`, rotation.pulumiObjects(resource))),
+        planLine(
+            "Token Secrets whose copies outside the cluster stop working at --finish",
+            secrets.then((found) => found.map(qualifiedName)),
+        ),
+        planLine(
+            "Users who need `quorate users add` again after the switch",
+            users.then((found) => found.flatMap(({ metadata }) => metadata?.annotations?.[NAME_ANNOTATION] ?? [])),
+        ),
+        planLine(
+            "Other clients of etcd, which need the new etcd/ca.crt and a new certificate before --finish",
+            rotation.etcdClients(),
+            "none is connected now, but a backup job may be one",
+        ),
+        blockers,
+    ]);
+    return lines.flat();
 }

@@ -74,9 +74,8 @@ import {
 } from "./planUpgrade";
 import { readUpgradeSettings, type RebootMode, type UpgradeContext, type UpgradeSettings } from "./settings";
 import { deleteDownloads, stageRelease } from "./staging";
-import { gatherPackageFacts, gatherUpgradeFacts, type UpgradeFacts } from "./upgradeFacts";
+import { gatherPackageFacts, gatherUpgradeFacts, rotationFindings, type UpgradeFacts } from "./upgradeFacts";
 import { editLines, upgradeText, WORDS } from "./upgradeText";
-import { rotationFindings } from "./duringRotation";
 import { withCachedReads } from "../../ports/clusterPorts";
 
 /** The options of `quorate upgrade`. */
@@ -223,25 +222,23 @@ const STOPPED_IN_PLACE: Readonly<Record<string, readonly HostPart[]>> = {
 };
 
 /** `quorate upgrade`: activates the staged release, installs package updates and reboots, with at most one drain for each host. */
-export const UPGRADE: RollingAction = {
-    ...rollingAction({
-        ...DRAINING,
-        afterHosts: restoreSpread,
-        name: "upgrade",
-        noun: "upgrade",
-        command: "quorate upgrade",
-        sequences: SEQUENCES,
-        words: WORDS,
-        gates: declaredGates,
-        isOrdered: ({ plan, settings }: PlanRun<UpgradeContext>) =>
-            plan.steps.some(({ role }) => role === undefined) ||
-            Object.values(settings.upgrade.hosts).some(({ from }) => from !== undefined),
-        downtime: rollingDowntime(({ inventory, settings }, { sequence = "" }, host) =>
-            outagesOf(inventory, host, STOPPED_IN_PLACE[sequence], settings.baseline?.downServers),
-        ),
-    }),
+export const UPGRADE: RollingAction = rollingAction({
+    ...DRAINING,
+    afterHosts: restoreSpread,
+    name: "upgrade",
+    noun: "upgrade",
+    command: "quorate upgrade",
+    sequences: SEQUENCES,
+    words: WORDS,
+    gates: declaredGates,
+    isOrdered: ({ plan, settings }: PlanRun<UpgradeContext>) =>
+        plan.steps.some(({ role }) => role === undefined) ||
+        Object.values(settings.upgrade.hosts).some(({ from }) => from !== undefined),
+    downtime: rollingDowntime(({ inventory, settings }, { sequence = "" }, host) =>
+        outagesOf(inventory, host, STOPPED_IN_PLACE[sequence], settings.baseline?.downServers),
+    ),
     journal: { write: writeSettings, read: readUpgradeSettings },
-};
+});
 
 /** @throws ConfigError for an unknown host */
 export function upgradeJob(cluster: MaintenanceCluster, request: UpgradeRequest, io: Io): Job<RollingContext> {

@@ -7,14 +7,15 @@ import { inventoryHost } from "../../adapters/ssh/inventoryHost";
 import { errorLine } from "../../base/errors";
 import { isOwnMachine, ownMachineAdvice } from "../../base/machineName";
 import { withoutName } from "../../base/withoutName";
-import { type Finding, findingsOf, hostFindings } from "../../base/check";
+import { blocker, type Finding, findingsOf, hostFindings } from "../../base/check";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import type { PackageState } from "../../ports/hosts";
 import type { ManualEdit, NodePreview } from "../../ports/kubeadm";
 import type { ClusterRelease, HostReleases, PackageOffer } from "../../ports/releases";
 import type { Report } from "../../ports/report";
+import { FINISH_ROTATION } from "../../ports/rotation";
 import { queryEach } from "../../base/concurrently";
-import type { KubeadmWork, RebootMode } from "./settings";
+import type { KubeadmWork, RebootMode, UpgradeSettings } from "./settings";
 
 /** How many hosts are queried concurrently. */
 const PARALLEL = 20;
@@ -166,4 +167,20 @@ async function queryHost(
         ...Object.fromEntries(stale.map(({ key, version }) => [key, version])),
     };
     return { ...facts, releases, ...(from && { from }) };
+}
+
+/**
+ * A new release is refused while a key rotation is unfinished: kubeadm would undo the rotation's flag and kubeconfigs.
+ * Package updates continue.
+ */
+export async function rotationFindings(
+    { inventory, ports }: { readonly inventory: ClusterInventory; readonly ports: ClusterPorts },
+    { hosts, kubeadm }: UpgradeSettings["upgrade"],
+): Promise<Finding[]> {
+    if (kubeadm === undefined && Object.values(hosts).every(({ from }) => from === undefined)) return [];
+    const controlPlanes = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
+    // The health checks report a control plane that is unreachable.
+    const { answers } = await queryEach(controlPlanes, (host) => ports.rotation.progress(host));
+    const isRotating = Object.values(answers).some((progress) => progress !== undefined);
+    return isRotating ? [blocker("a key rotation is not finished", FINISH_ROTATION)] : [];
 }
