@@ -3,7 +3,6 @@ import { inventoryHosts } from "../../../model/inventory";
 import type { Stage } from "../../../steps/rotation/rotationScripts";
 import { onAllHosts } from "../../base/concurrently";
 import type { Phase } from "../../base/phase";
-import type { Milestone } from "../../ports/rotation";
 import type { LockstepSequence, Sequence, Sequences } from "../../engine/action";
 import { prepareCertificates } from "../../phases/certificates/renewal";
 import { isRenewed } from "../../phases/certificates/renewedNotes";
@@ -22,10 +21,6 @@ const TOKEN_REREAD = Duration.seconds(60);
 
 const controlPlanes = ({ inventory }: Scope): string[] =>
     inventoryHosts(inventory, "control-plane").map(({ name }) => name);
-const reportTo =
-    ({ progress }: Scope) =>
-    (line: string) =>
-        progress.report(line);
 const isAt = ({ settings }: Scope, stage: Stage): boolean => settings.rotation.stage === stage;
 const hasAuthorities = ({ settings }: Scope): boolean => settings.rotation.scope === "all";
 
@@ -42,11 +37,6 @@ async function requireKeeper(scope: Scope): Promise<string> {
     return keeper;
 }
 
-async function markControlPlanes(scope: Scope, milestone: Milestone): Promise<void> {
-    const { ports, settings } = scope;
-    await onAllHosts(controlPlanes(scope), (host) => ports.rotation.mark(host, settings.rotation.id, milestone));
-}
-
 const snapshot: Phase<Scope> = {
     name: "snapshot",
     purpose: "check",
@@ -55,7 +45,7 @@ const snapshot: Phase<Scope> = {
     async run(scope) {
         const { id, stage } = scope.settings.rotation;
         const label = `${stage === "clean" ? "after" : "before"} rotation ${id}`;
-        const name = await scope.ports.releases.snapshot(label, reportTo(scope), (line) => scope.progress.warn(line));
+        const name = await scope.ports.releases.snapshot(label, scope.progress.report, scope.progress.warn);
         scope.progress.report(`the snapshot is ${name}`);
     },
 };
@@ -88,7 +78,7 @@ function publishAuthorities(restartsMetrics: boolean): Phase<Scope> {
         async run(scope) {
             const { ports, settings } = scope;
             const host = await requireKeeper(scope);
-            await ports.rotation.publish(host, settings.rotation.id, restartsMetrics, reportTo(scope));
+            await ports.rotation.publish(host, settings.rotation.id, restartsMetrics, scope.progress.report);
         },
     };
 }
@@ -102,7 +92,7 @@ const leaveOldKeys: Phase<OnHost> = {
     shouldRun: (scope) => isAt(scope, "retire") && !scope.hasFinished(leaveOldKeys.name),
     async run(scope) {
         const { host, ports, settings, progress } = scope;
-        const reissued = await ports.rotation.leaveOldKeys(host.name, settings.rotation.id, reportTo(scope));
+        const reissued = await ports.rotation.leaveOldKeys(host.name, settings.rotation.id, scope.progress.report);
         if (reissued.length > 0)
             progress.warn(
                 `these Secrets have new tokens; replace their copies outside the cluster: ${reissued.join(", ")}`,
@@ -121,7 +111,7 @@ const renewKubelets: Phase<Scope> = {
         const { certificates, clock } = scope.ports;
         for (const host of inventoryHosts(scope.inventory, "control-plane")) {
             await certificates.prepare(host.name);
-            await certificates.renewKubelet(host.name, reportTo(scope));
+            await certificates.renewKubelet(host.name, scope.progress.report);
             await awaitNode.run({ ...scope, host });
         }
         await clock.pause(TOKEN_REREAD.milliseconds);
@@ -132,7 +122,10 @@ const recordSwitch: Phase<Scope> = {
     name: "record-switch",
     purpose: "proof",
     title: () => "record that every host uses the new keys",
-    run: (scope) => markControlPlanes(scope, "switched"),
+    async run(scope) {
+        const { ports, settings } = scope;
+        await onAllHosts(controlPlanes(scope), (host) => ports.rotation.mark(host, settings.rotation.id, "switched"));
+    },
 };
 
 const forgetKeys: Phase<Scope> = {
@@ -169,7 +162,7 @@ const prepareWithWholeKeys: Phase<OnHost> = {
     async run(scope) {
         const { host, ports, settings } = scope;
         if (host.role === "control-plane" && (await ports.rotation.progress(host.name))?.applied === stageOf(scope))
-            await ports.rotation.apply(host.name, settings.rotation.id, stageOf(scope), reportTo(scope));
+            await ports.rotation.apply(host.name, settings.rotation.id, stageOf(scope), scope.progress.report);
         await prepareCertificates.run(scope);
     },
 };
@@ -184,7 +177,7 @@ function withKeys(role: string, { away, change, back }: Sequence): Sequence<Rota
             const { host, ports, settings } = scope;
             if (!isRenewed(scope)) {
                 await scope.confirmOut();
-                await ports.rotation.apply(host.name, settings.rotation.id, stageOf(scope), reportTo(scope));
+                await ports.rotation.apply(host.name, settings.rotation.id, stageOf(scope), scope.progress.report);
             }
             await change.run(scope);
         },

@@ -18,19 +18,13 @@ export function rotationWords(renewal: ActionWords): ActionWords {
     };
 }
 
-const BEFORE: Readonly<Record<Pass["stage"], readonly string[]>> = {
-    trust: ["prepare"],
-    switch: ["prepare"],
-    retire: ["prepare"],
-    clean: ["publish"],
-};
-const AFTER: typeof BEFORE = { trust: [], switch: ["kubelets"], retire: ["publish"], clean: ["clean"] };
+const AFTER = { trust: [], switch: ["kubelets"], retire: ["publish"], clean: ["clean"] } as const;
 
 /** The steps of a stage, around those that restart the hosts. A journal needs each to name its sequence. */
 export function passSteps({ stage }: Pass, hosts: readonly Step[]): Step[] {
     const forCluster = (sequence: string): Step => ({ sequence, hosts: [] });
     const named = hosts.map((step) => ({ ...step, sequence: step.role ?? "" }));
-    return [...BEFORE[stage].map(forCluster), ...named, ...AFTER[stage].map(forCluster)];
+    return [forCluster(stage === "clean" ? "publish" : "prepare"), ...named, ...AFTER[stage].map(forCluster)];
 }
 
 const STAGE_TEXT: Readonly<Record<Pass["stage"], string>> = {
