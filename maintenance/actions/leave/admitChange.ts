@@ -1,13 +1,11 @@
 import { type ClusterInventory, inventoryBalancers } from "../../../model/inventory";
 import type { ChangeRequest, LeavingHost } from "../../../model/leaveRequest";
 import { HostKeyError, type RemoteHost, UnreachableError } from "../../adapters/ssh/remote";
-import type { Clock } from "../../base/clock";
 import { RefusedError } from "../../base/errors";
 import type { Io } from "../../base/io";
 import { StopRequest } from "../../base/stopRequest";
 import { ClusterLock } from "../../engine/lock/clusterLock";
 import { refuseHostLock } from "../../engine/lock/hostLock";
-import type { HostProgress } from "../../phases/hostScope";
 import type { AddressChanges } from "../../ports/address";
 import { drainedText, type DrainRecord, type DrainStore } from "../../ports/drains";
 import { CHANGE_RUN, type RunLease } from "../../ports/runStore";
@@ -15,7 +13,7 @@ import type { NodeReadings } from "../../ports/nodes";
 import type { StoredRestoreState } from "../../ports/restore";
 import type { ReadStoredState } from "./hostState";
 import { ownership } from "./ownership";
-import { type Serving, type ServingReadings, awaitServing } from "./servingControlPlanes";
+import { type Serving, type ServingReadings, awaitServing, type WaitContext } from "./servingControlPlanes";
 
 /** Access to a cluster through its control planes. */
 export interface ChangedCluster {
@@ -44,7 +42,7 @@ export interface ChangeReadings extends ServingReadings {
 export async function admitChange(
     request: ChangeRequest,
     readings: ChangeReadings,
-    { clock, stop, progress }: { readonly clock: Clock; readonly stop: StopRequest; readonly progress: HostProgress },
+    { clock, stop, progress }: WaitContext & { readonly stop: StopRequest },
     io: Io,
 ): Promise<void> {
     const hosts = [...request.controlPlanes, ...request.etcdHosts];
@@ -103,7 +101,12 @@ async function leavingBalancers(
 ): Promise<readonly string[]> {
     const before = inventoryBalancers(recorded);
     const removed = before.filter(({ name }) => !loadBalancers.includes(name));
-    const serve = await Promise.all(removed.map((host) => isOurs(host, cluster, storedState)));
+    const isOurs = async (host: RemoteHost) => ownership(host, await storedState(host), cluster).kind === "ours";
+    const ifLost = (error: unknown): false => {
+        if (error instanceof UnreachableError || error instanceof HostKeyError) return false;
+        throw error;
+    };
+    const serve = await Promise.all(removed.map((host) => isOurs(host).catch(ifLost)));
     const leaving = removed.filter((_, index) => serve[index]).map(({ name }) => name);
     if (leaving.length === 0 || removed.length < before.length) return leaving;
     throw new RefusedError(
@@ -111,17 +114,4 @@ async function leavingBalancers(
         [`${leaving.join(" and ")} would keep the VIP until the new ones are there, and these would take it, too`],
         "keep one of them in `hosts`, and replace it with the next `pulumi up`",
     );
-}
-
-async function isOurs(
-    host: RemoteHost,
-    cluster: ChangeRequest["cluster"],
-    storedState: ReadStoredState,
-): Promise<boolean> {
-    try {
-        return ownership(host, await storedState(host), cluster).kind === "ours";
-    } catch (error) {
-        if (error instanceof UnreachableError || error instanceof HostKeyError) return false;
-        throw error;
-    }
 }

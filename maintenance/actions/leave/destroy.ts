@@ -149,16 +149,8 @@ function giveUpAdvice({ hosts, outOfService, lost, failures }: DestroySettings):
     return `these hosts may still run with the cluster's keys: fix them and run again, or give them up by running the same command with \`${LOST_HOSTS}=${names.join(",")}\` before it`;
 }
 
-async function onEach(
-    scope: DestroyScope,
-    hosts: readonly LeavingHost[],
-    work: (host: LeavingHost) => Promise<unknown>,
-) {
-    await pLimit(PARALLEL_HOSTS).map(hosts, async (host) => {
-        try {
-            await work(host);
-        } catch (error) {
-            notReset(scope, host.name, (error as Error).message);
-        }
-    });
+async function onEach(scope: DestroyScope, hosts: readonly LeavingHost[], work: (host: LeavingHost) => Promise<void>) {
+    await pLimit(PARALLEL_HOSTS).map(hosts, (host) =>
+        Promise.try(work, host).catch((error: unknown) => notReset(scope, host.name, (error as Error).message)),
+    );
 }

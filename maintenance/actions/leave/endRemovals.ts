@@ -1,13 +1,12 @@
 import pLimit from "p-limit";
 import { isNode } from "../../../model/hosts";
-import type { EndRemovalsRequest, HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
+import type { EndRemovalsRequest, HostLeaveRequest } from "../../../model/leaveRequest";
 import { NoAnswerError } from "../../ports/apiErrors";
 import { EXIT } from "../../base/exitCodes";
 import { CHANGE_RUN, departureRun, isUpRun, parseHolder, type RunLease } from "../../ports/runStore";
 import { ClusterLock } from "../../engine/lock/clusterLock";
 import type { Session } from "../../engine/session";
 import type { ChangeReadings } from "./admitChange";
-import type { ReadStoredState } from "./hostState";
 import { ownership } from "./ownership";
 import { awaitServing, type Serving, type WaitContext } from "./servingControlPlanes";
 
@@ -54,8 +53,10 @@ export async function endRemovals(
         const hasStarted = [holder, ...cordons].includes(departureRun(host.name));
         // At another address it is the successor, and the replacement continues.
         if (before !== undefined && (before.address !== host.address || !hasStarted)) return [];
-        const state = await removalState(host, cluster, readings.storedState);
-        return state === undefined ? [] : [{ host, isRecorded: before !== undefined, hasStarted, ...state }];
+        const state = await readings.storedState(host).catch(() => undefined);
+        // The preflight checks report a host that is not this cluster's, or cannot be read.
+        if (state === undefined || ownership(host, state, cluster).kind !== "ours") return [];
+        return [{ host, isRecorded: before !== undefined, hasStarted, isIrreversible: state.isBeingRemoved === true }];
     });
     for (const { host, isRecorded, hasStarted, isIrreversible } of found.flat()) {
         const removal = { purpose: "leave", cluster, controlPlanes, host, gone: false } as const;
@@ -76,17 +77,6 @@ export async function endRemovals(
 
 async function runOf(lease: RunLease): Promise<string> {
     return parseHolder((await lease.read())?.holder ?? "")?.runId ?? "";
-}
-
-/** Undefined for a host that is not this cluster's, or cannot be read. Its preflight checks report why. */
-async function removalState(
-    host: LeavingHost,
-    cluster: EndRemovalsRequest["cluster"],
-    storedState: ReadStoredState,
-): Promise<{ readonly isIrreversible: boolean } | undefined> {
-    const state = await storedState(host).catch(() => undefined);
-    if (state === undefined || ownership(host, state, cluster).kind !== "ours") return undefined;
-    return { isIrreversible: state.isBeingRemoved === true };
 }
 
 /** Waits while the step that holds the lock is alive. */

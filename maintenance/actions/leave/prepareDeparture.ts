@@ -69,7 +69,11 @@ export async function prepareDeparture(
         if (host.role === "load-balancer" && state !== "installed") return undefined;
         const isLeft = state === "clean" || state === "foreign";
         if (isLeft || (await clusterIsGone(request, state, readings.storedState))) return undefined;
-        throw noCluster(host, seen);
+        throw new RefusedError(
+            `removal of ${host.name}`,
+            seen.length === 0 ? ["no other control plane would be left"] : seen,
+            "bring a control plane's API server back, then run again; to give up the whole cluster, run `pulumi destroy`",
+        );
     }
     const cluster = await readings.reach(serving, state === "installed");
     const remains = () => remainsOf(request, state === "installed", cluster, watch);
@@ -161,14 +165,5 @@ function sameMachine({ name, address }: LeavingHost): RefusedError {
         `replacement of ${name}`,
         [`the machine at its new address is already set up as ${name}, and a machine cannot change its address`],
         `use a new machine; or revert to ${address}, remove the host with one \`pulumi up\`, and add it with the next`,
-    );
-}
-
-function noCluster({ name }: LeavingHost, seen: readonly string[]): RefusedError {
-    const reasons = seen.length === 0 ? ["no other control plane would be left"] : seen;
-    return new RefusedError(
-        `removal of ${name}`,
-        reasons,
-        "bring a control plane's API server back, then run again; to give up the whole cluster, run `pulumi destroy`",
     );
 }

@@ -117,13 +117,11 @@ export async function clusterIsGone(
     storedState: ReadStoredState,
 ): Promise<boolean> {
     const others = controlPlanes.filter(({ name }) => name !== host.name);
-    const answers = await Promise.allSettled(
-        others.map(async (candidate) => {
-            const found = await storedState(candidate);
-            const { kind } = ownership(candidate, found, cluster);
-            return kind === "clean" || (kind === "foreign" && found.mark !== undefined && state !== "installed");
-        }),
-    );
-    const emptied = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
-    return emptied.length > 0 && emptied.every((isEmpty) => isEmpty);
+    const isEmpty = async (candidate: LeavingHost): Promise<boolean> => {
+        const found = await storedState(candidate);
+        const { kind } = ownership(candidate, found, cluster);
+        return kind === "clean" || (kind === "foreign" && found.mark !== undefined && state !== "installed");
+    };
+    const answers = await Promise.all(others.map((candidate) => isEmpty(candidate).catch(() => undefined)));
+    return answers.includes(true) && !answers.includes(false);
 }
