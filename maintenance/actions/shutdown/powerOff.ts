@@ -86,8 +86,7 @@ async function powerOff(scope: ShutdownScope, group: "workers" | "servers"): Pro
             return "";
         }
         const why = `it has stopped responding, but its fence agent fails: ${status}`;
-        const since = failingSince.get(host) ?? clock.monotonic();
-        failingSince.set(host, since);
+        const since = failingSince.getOrInsert(host, clock.monotonic());
         doubts.set(host, why);
         return clock.monotonic() - since < AGENT_TIMEOUT.milliseconds ? why : "";
     });

@@ -116,7 +116,7 @@ export async function keepPods({ progress }: Waiting, api: RunningCluster, nodes
 
 /** Cordons all nodes concurrently. Returns why that has failed for any of them. */
 export function cordonAll(scope: Waiting, api: RunningCluster, deadline: Duration): Promise<readonly string[]> {
-    return changeNodes(scope, api, deadline, "cordon", (nodes) => nodes.map(({ name }) => name));
+    return changeNodes(scope, api, deadline, "cordon", () => true);
 }
 
 /** Undoes {@link cordonAll}, likewise. @param kept the nodes that stay cordoned */
@@ -126,9 +126,10 @@ export function uncordonAll(
     deadline: Duration,
     kept: readonly string[] = [],
 ): Promise<readonly string[]> {
-    return changeNodes(scope, api, deadline, "uncordon", (nodes) =>
-        touchedByShutdown(nodes).filter((name) => !kept.includes(name)),
-    );
+    // The nodes that have a cordon or a label from a shutdown. An uncordon leaves an operator's cordon as it is.
+    const isTouched = ({ cordonedByRun: run, excludedFromRemediation }: NodeView) =>
+        run ? run === SHUTDOWN_RUN : excludedFromRemediation;
+    return changeNodes(scope, api, deadline, "uncordon", (node) => isTouched(node) && !kept.includes(node.name));
 }
 
 function changeNodes(
@@ -136,23 +137,14 @@ function changeNodes(
     api: RunningCluster,
     deadline: Duration,
     verb: "cordon" | "uncordon",
-    select: (nodes: readonly NodeView[]) => string[],
+    isMeant: (node: NodeView) => boolean,
 ): Promise<readonly string[]> {
     return missingAfter(scope, deadline, async () => {
-        const nodes = select(await api.nodes.list({ withRequests: false }));
+        const nodes = (await api.nodes.list({ withRequests: false })).filter(isMeant).map(({ name }) => name);
         const failed = Object.entries((await queryEach(nodes, (node) => api.nodes[verb](node, SHUTDOWN_RUN))).failed);
         if (failed[0] !== undefined) await unblockNode(scope, api, failed[0][0]);
         return failed.map(([node, why]) => `cannot ${verb} ${node}: ${why}`).sort();
     });
-}
-
-/** The nodes that have a cordon or a label from a shutdown. An uncordon leaves an operator's cordon as it is. */
-function touchedByShutdown(nodes: readonly NodeView[]): string[] {
-    return nodes
-        .filter(({ cordonedByRun: run, excludedFromRemediation }) =>
-            run ? run === SHUTDOWN_RUN : excludedFromRemediation,
-        )
-        .map(({ name }) => name);
 }
 
 /** The hosts that the API needs, and the load balancers. They go down last, and come up first. */

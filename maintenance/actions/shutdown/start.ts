@@ -7,7 +7,6 @@ import { untilOrLast } from "../../base/until";
 import { markDrained } from "../../ports/drains";
 import { lockableHosts, restoreId } from "../../ports/recoveryPorts";
 import { SHUTDOWN_RUN, type ShutdownRecord, type WholeCluster } from "../../ports/wholeCluster";
-import type { Action } from "../../engine/action";
 import type { LockState, Operation } from "../../engine/lock/hostLock";
 import type { Job, Proposal } from "../../engine/run";
 import { summary } from "../../phases/waits";
@@ -132,27 +131,9 @@ export function startJob(
     request: StartRequest,
     turnedOn: readonly string[] = [],
 ): Job<StartContext> {
-    const excluded = excludedHosts(cluster.inventory, request);
-    const record = cluster.record.read();
-    return {
-        ...jobOf(cluster, cluster.recovery),
-        plan: (found) => planStart(cluster, request, found, { excluded, record, turnedOn }),
-    };
-}
-
-interface KnownBeforeLock {
-    readonly excluded: ReadonlyMap<string, string>;
-    readonly record: ShutdownRecord | undefined;
-    readonly turnedOn: readonly string[];
-}
-
-async function planStart(
-    cluster: WholeCluster,
-    request: StartRequest,
-    found: LockState,
-    { excluded, record, turnedOn }: KnownBeforeLock,
-): Promise<Proposal<StartContext>> {
     const { inventory, recovery } = cluster;
+    const excluded = excludedHosts(inventory, request);
+    const record = cluster.record.read();
     // A request that fails over may reach a server that is starting, and denies it until it has read its RBAC rules.
     const read = async () => {
         const connected = await cluster.connect();
@@ -161,84 +142,79 @@ async function planStart(
         const [drains, nodes] = await Promise.all([api.drains.read(), api.nodes.list({ withRequests: false })]);
         return { connected, drains, nodes };
     };
-    const seen = await untilOrLast({
-        deadline: request.readyTimeout,
-        clock: recovery.clock,
-        observe: () =>
-            read().catch((error: unknown) => {
-                if (error instanceof StoredFormatError) throw error;
-                return errorLine(error);
-            }),
-        satisfied: (result) => typeof result !== "string",
-    });
-    if (typeof seen === "string")
-        throw new RefusedError(START.noun, [seen], `run ${startCommand(request.outOfService)} again`);
-    const { connected, drains, nodes } = seen;
-    const stayOff = new Map([...excluded, ...outOfServiceHosts(inventory, drains, nodes)]);
-    const names = inventory.hosts.map(({ name }) => name);
-    const hosts = names.filter((name) => !stayOff.has(name));
-    const silent = await silentHosts(cluster, names);
-    const context = contextOf(cluster, request, {
-        record,
-        silent: silent.filter((name) => hosts.includes(name)),
-        mistaken: turnedOn.filter((name) => stayOff.has(name)),
-        running() {
-            // The health checks excuse a missing server only if it is drained.
-            const absent = [...stayOff.keys(), ...context.settings.state.down];
-            const marks = absent.map(
-                (name) => [name, { by: START.command, reason: "", since: "", runId: "" }] as const,
-            );
-            const used = inService(markDrained(inventory, { ...Object.fromEntries(marks), ...drains }));
-            return { inventory: used, api: connected(used) };
-        },
-    });
-    const { state } = context.settings;
-    const cordoned = nodes
-        .filter(({ name, cordonedByRun }) => cordonedByRun === SHUTDOWN_RUN && !excluded.has(name))
-        .map(({ name }) => name);
-    const steps = [
-        ...turnOnSteps(inventory, context.settings.silent, record),
-        cordoned.length > 0 && `wait for the nodes, and uncordon ${shortList(cordoned)} at the same time`,
-        VERIFY,
-    ];
-    const awake = Object.keys(drains).filter(
-        (name) => stayOff.has(name) && !silent.includes(name) && !turnedOn.includes(name),
-    );
-    const warnings = awake.map(
-        (name) =>
-            `${name} is on, although it is ${stayOff.get(name)}; \`quorate undrain ${name}\` returns it to service`,
-    );
-    const data: PowerResult = { hosts, outOfService: [...stayOff.keys()] };
-    const without = stayOff.size > 0 ? `, without ${shortList(data.outOfService)}` : "";
-    return {
-        action: actionFor(inventory, request, state),
-        context,
-        plan: { steps: [{ sequence: "cluster", hosts }] },
-        hostLock: {
-            hosts: lockableHosts(inventory).filter((host) => found.storedState.has(host)),
-            command: START.command,
-            id: restoreId(recovery.clock.now()),
-            isKept: () => !state.isUndone,
-        },
-        text: planText(inventory, steps, stayOff, warnings),
-        result: () => ({ text: `${inventory.clusterName} is up and healthy${without}`, data }),
+    const plan = async (found: LockState): Promise<Proposal<StartContext>> => {
+        const seen = await untilOrLast({
+            deadline: request.readyTimeout,
+            clock: recovery.clock,
+            observe: () =>
+                read().catch((error: unknown) => {
+                    if (error instanceof StoredFormatError) throw error;
+                    return errorLine(error);
+                }),
+            satisfied: (result) => typeof result !== "string",
+        });
+        if (typeof seen === "string")
+            throw new RefusedError(START.noun, [seen], `run ${startCommand(request.outOfService)} again`);
+        const { connected, drains, nodes } = seen;
+        const stayOff = new Map([...excluded, ...outOfServiceHosts(inventory, drains, nodes)]);
+        const names = inventory.hosts.map(({ name }) => name);
+        const hosts = names.filter((name) => !stayOff.has(name));
+        const silent = await silentHosts(cluster, names);
+        const context = contextOf(cluster, request, {
+            record,
+            silent: silent.filter((name) => hosts.includes(name)),
+            mistaken: turnedOn.filter((name) => stayOff.has(name)),
+            running() {
+                // The health checks excuse a missing server only if it is drained.
+                const absent = [...stayOff.keys(), ...context.settings.state.down];
+                const marks = absent.map(
+                    (name) => [name, { by: START.command, reason: "", since: "", runId: "" }] as const,
+                );
+                const used = inService(markDrained(inventory, { ...Object.fromEntries(marks), ...drains }));
+                return { inventory: used, api: connected(used) };
+            },
+        });
+        const { state } = context.settings;
+        const cordoned = nodes
+            .filter(({ name, cordonedByRun }) => cordonedByRun === SHUTDOWN_RUN && !excluded.has(name))
+            .map(({ name }) => name);
+        const steps = [
+            ...turnOnSteps(inventory, context.settings.silent, record),
+            cordoned.length > 0 && `wait for the nodes, and uncordon ${shortList(cordoned)} at the same time`,
+            VERIFY,
+        ];
+        const awake = Object.keys(drains).filter(
+            (name) => stayOff.has(name) && !silent.includes(name) && !turnedOn.includes(name),
+        );
+        const warnings = awake.map(
+            (name) =>
+                `${name} is on, although it is ${stayOff.get(name)}; \`quorate undrain ${name}\` returns it to service`,
+        );
+        const data: PowerResult = { hosts, outOfService: [...stayOff.keys()] };
+        const without = stayOff.size > 0 ? `, without ${shortList(data.outOfService)}` : "";
+        return {
+            action: {
+                ...START,
+                verify: () => Promise.resolve(summary(state.problems)),
+                summary(outcome) {
+                    if (outcome.kind !== "finished") return stopped(outcome.why, request);
+                    const next = `check the cluster with \`quorate status\`, fix this, then run ${startCommand(request.outOfService)} again`;
+                    return outcome.unhealthy && `${inventory.clusterName} is up, but ${outcome.unhealthy}; ${next}`;
+                },
+            },
+            context,
+            plan: { steps: [{ sequence: "cluster", hosts }] },
+            hostLock: {
+                hosts: lockableHosts(inventory).filter((host) => found.storedState.has(host)),
+                command: START.command,
+                id: restoreId(recovery.clock.now()),
+                isKept: () => !state.isUndone,
+            },
+            text: planText(inventory, steps, stayOff, warnings),
+            result: () => ({ text: `${inventory.clusterName} is up and healthy${without}`, data }),
+        };
     };
-}
-
-function actionFor(
-    { clusterName }: ClusterInventory,
-    request: StartRequest,
-    state: StartSettings["state"],
-): Action<StartContext> {
-    return {
-        ...START,
-        verify: () => Promise.resolve(summary(state.problems)),
-        summary(outcome) {
-            if (outcome.kind !== "finished") return stopped(outcome.why, request);
-            const next = `check the cluster with \`quorate status\`, fix this, then run ${startCommand(request.outOfService)} again`;
-            return outcome.unhealthy && `${clusterName} is up, but ${outcome.unhealthy}; ${next}`;
-        },
-    };
+    return { ...jobOf(cluster, recovery), plan };
 }
 
 function stopped(why: string, { outOfService }: StartRequest): string {
