@@ -5,14 +5,12 @@ import { PODS } from "../../checks/checks";
 import { evaluate } from "../../checks/evaluate";
 import { workerSteps } from "../../checks/disruption/batches";
 import { surgingPods, withoutSurging } from "../../drain/checks/singlePods";
-import type { BatchLimit } from "../../ports/batchLimit";
 import { primariesLast } from "../../drain/evictions/primaries";
 import { type DisruptionFacts, zoneOrder } from "../../ports/disruptionFacts";
-import { selectedHosts } from "../../rolling/draining";
+import { type DrainRequest, selectedHosts } from "../../rolling/draining";
 import type { PlanStep, RunPlan } from "../../engine/plan";
 import { oneByOne } from "../../rolling/rolling";
 import { zoneByZone } from "../../rolling/zoneByZone";
-import type { DrainPolicy } from "../../phases/hostScope";
 import type { Planned } from "../../rolling/preflight/check";
 
 /** Selects the hosts to reboot. An empty list means all. */
@@ -24,13 +22,8 @@ export interface RebootSelection {
     readonly skipped?: RunPlan["skipped"];
 }
 
-export interface PlanOptions {
+export interface PlanOptions extends Pick<DrainRequest, "maxParallelWorkers" | "policy" | "surge"> {
     readonly selection: RebootSelection;
-    /** PDBs and capacity may allow fewer. */
-    readonly maxParallelWorkers: BatchLimit;
-    readonly policy: DrainPolicy;
-    /** Whether a Deployment's only pod gets its replacement before it is evicted. */
-    readonly surge: boolean;
     readonly runId: string;
 }
 

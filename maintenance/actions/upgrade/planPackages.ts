@@ -2,7 +2,14 @@ import { surgingPods, withoutSurging } from "../../drain/checks/singlePods";
 import { plannedHosts } from "../../engine/plan";
 import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import { packageFindings, packagesToInstall } from "./packageRules";
-import { drainedBy, ordered, type PlannedUpgrade, type HostUpgrade, type UpgradeOptions } from "./planUpgrade";
+import {
+    describe,
+    drainedBy,
+    ordered,
+    type PlannedUpgrade,
+    type HostUpgrade,
+    type UpgradeOptions,
+} from "./planUpgrade";
 import type { HostWork } from "./settings";
 import type { PackageFacts, UpgradeChoices } from "./upgradeFacts";
 
@@ -30,17 +37,9 @@ export function planPackages(health: DisruptionFacts, facts: PackageFacts, optio
     const upgrades = packageUpgrades(facts, options);
     const steps = ordered(upgrades, false, evaluated, options);
     const inOrder = plannedHosts({ steps }).flatMap((name) => upgrades.filter(({ host }) => host.name === name));
-    const hosts = inOrder.map(({ host, updates, packageState, work }) => ({
-        host: host.name,
-        changes: [],
-        kubeletFields: [],
-        packages: updates,
-        staleServices: packageState?.staleServices ?? [],
-        reboot: work.reboot,
-    }));
     const surged = options.surge ? surgingPods(health, drainedBy(upgrades)) : [];
     return {
-        plan: { steps, hosts, cluster: [], manifestDiff: [], surged },
+        plan: { steps, hosts: inOrder.map((upgrade) => describe(upgrade)), cluster: [], manifestDiff: [], surged },
         upgrade: { hosts: Object.fromEntries(inOrder.map(({ host, work }) => [host.name, work])) },
         findings: [...facts.findings, ...packageFindings(facts.hosts, options)],
     };

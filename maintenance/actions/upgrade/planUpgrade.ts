@@ -5,7 +5,6 @@ import { type Addon, addonImage, isOwnAddon, type Service, SERVICES } from "../.
 import { findingsOf } from "../../base/check";
 import { workerSteps } from "../../checks/disruption/batches";
 import { surgingPods, withoutSurging } from "../../drain/checks/singlePods";
-import type { BatchLimit } from "../../ports/batchLimit";
 import type { ManualEdit } from "../../ports/kubeadm";
 import { primariesLast } from "../../drain/evictions/primaries";
 import { type DisruptionFacts, zoneOrder } from "../../ports/disruptionFacts";
@@ -13,7 +12,7 @@ import { remediesFor } from "../../ports/distributions/distribution";
 import { plannedHosts, type Step, withFirstWorkerAlone } from "../../engine/plan";
 import { oneByOne } from "../../rolling/rolling";
 import { zoneByZone } from "../../rolling/zoneByZone";
-import type { DrainPolicy } from "../../phases/hostScope";
+import type { DrainRequest } from "../../rolling/draining";
 import type { Planned } from "../../rolling/preflight/check";
 import { packageFindings, packagesToInstall } from "./packageRules";
 import type { HostWork, UpgradeSettings } from "./settings";
@@ -22,11 +21,8 @@ import type { HostFacts, UpgradeFacts, UpgradeChoices } from "./upgradeFacts";
 import { stagingProblems, versionProblems, versionWarnings } from "./upgradeRules";
 
 /** The options that shape a plan. */
-export interface UpgradeOptions extends UpgradeChoices {
+export interface UpgradeOptions extends UpgradeChoices, Pick<DrainRequest, "maxParallelWorkers" | "policy" | "surge"> {
     readonly snapshot: boolean;
-    readonly maxParallelWorkers: BatchLimit;
-    readonly policy: DrainPolicy;
-    readonly surge: boolean;
     readonly runId: string;
 }
 
@@ -282,17 +278,18 @@ function lastOfEtcdMinor(
     return behind.length === hosts.filter(isBehind).length ? behind.at(-1)?.host : undefined;
 }
 
-function describe(
+/** A host's entry in the plan. @param to missing if only packages are upgraded */
+export function describe(
     { host, from, updates, packageState, work, offer }: HostUpgrade,
-    to: Release,
+    to?: Release,
 ): UpgradePlan["hosts"][number] {
     const isUsed = (key: ReleaseKey): boolean => {
         if (key === "etcd" || key === "etcdSettings") return work.restarts.includes("etcd");
         return key !== "coredns" && key !== "flannel" && (isNode(host) || key === "kubernetes");
     };
-    const changes: VersionChange[] = (from ? changedKeys(from, to) : [])
+    const changes: VersionChange[] = (from && to ? changedKeys(from, to) : [])
         .filter(isUsed)
-        .map((key) => ({ component: key, from: from?.[key] ?? "", to: to[key] }));
+        .map((key) => ({ component: key, from: from?.[key] ?? "", to: to?.[key] ?? "" }));
     for (const { name, installed, target } of (work.from && offer?.packages) ?? [])
         if (installed !== target) changes.push({ component: `${name} package`, from: installed, to: target });
     const staleServices = packageState?.staleServices ?? [];
