@@ -1,4 +1,4 @@
-import { Duration } from "../../../model/duration";
+import type { Duration } from "../../../model/duration";
 import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../model/inventory";
 import type { Remedies } from "../../../model/remedies";
 import { profileOf } from "../../../steps/hostProfile";
@@ -62,9 +62,12 @@ export function planCerts(facts: CertsFacts, options: CertsOptions): Planned<Run
             ? [`the certificates of ${name} cannot be read (${found}): bring it back`]
             : [];
     });
-    const isDue = (host: InventoryHost) =>
-        !isAllUnmanaged(host, facts.certificates) &&
-        (within === undefined || expiresWithin(facts, host.name, options.now, within));
+    const isDue = (host: InventoryHost): boolean => {
+        const found = facts.certificates[host.name];
+        if (isAllUnmanaged(host, facts.certificates)) return false;
+        if (within === undefined || typeof found !== "object") return true;
+        return expiresBy(found, new Date(options.now.getTime() + within.milliseconds));
+    };
     const steps = ordered(selected.filter(isDue), facts, options);
     const only = onlyControlPlane(facts.inventory);
     const gate = renewalGate(facts, facts.certificates, options.now);
@@ -121,12 +124,6 @@ function renewExpiredFirstAdvice(
 export function onlyControlPlane(inventory: ClusterInventory): string | undefined {
     const [first, ...others] = inventoryHosts(inventory, "control-plane");
     return others.length === 0 ? first?.name : undefined;
-}
-
-function expiresWithin(facts: CertsFacts, host: string, now: Date, within: Duration): boolean {
-    const found = facts.certificates[host];
-    if (found === undefined || typeof found === "string") return true;
-    return expiresBy(found, new Date(now.getTime() + within.milliseconds));
 }
 
 function ordered(hosts: readonly InventoryHost[], facts: DisruptionFacts, options: CertsOptions): PlanStep[] {
