@@ -17,8 +17,8 @@ import { sharedHosts } from "../../checks/facts/pulumiActivity";
 import { firstRoute, type Repeatable } from "../../probe/applications";
 import { alertGates } from "./alertWatch";
 import { AT_ONCE, type Drill, DRILLS, type Scenario, scenarioOf } from "./drills";
-import { type DrillContext, gatherDrillFacts, trialSequence } from "./phases";
-import { hostsOf, lifetimeOf, placeFaults, targetsOf } from "./plan";
+import { gatherDrillFacts, trialSequence } from "./phases";
+import { type DrillContext, hostsOf, lifetimeOf, placeFaults, targetsOf } from "./plan";
 import { drillBlockers, type DrillFacts } from "./targets";
 import type { Trial } from "./verdict";
 

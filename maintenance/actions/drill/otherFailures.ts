@@ -1,25 +1,18 @@
-import type { ClusterInventory } from "../../../model/inventory";
 import { errorLine } from "../../base/errors";
 import { shortList } from "../../base/shortList";
-import type { ClusterPorts } from "../../ports/clusterPorts";
 import { isHealthyVoter } from "../../ports/etcd";
 import { queryEach } from "../../base/concurrently";
-import { hostsOf } from "./plan";
+import { type DrillContext, hostsOf } from "./plan";
 import type { Trial } from "./verdict";
 
 /** Outlasts an etcd election. */
 const INTERVAL_MILLISECONDS = 10_000;
 
-interface Cluster {
-    readonly inventory: ClusterInventory;
-    readonly ports: Pick<ClusterPorts, "clock" | "etcd" | "hosts">;
-}
-
 /**
  * Returns a function to poll while a fault is held. It checks the hosts without a fault whenever a check is due, and
  * throws if two checks in a row find a failure.
  */
-export function watchOtherHosts(trial: Trial, cluster: Cluster): () => Promise<void> {
+export function watchOtherHosts(trial: Trial, cluster: DrillContext): () => Promise<void> {
     const { clock } = cluster.ports;
     let checkedAt = -Infinity;
     let hasFailed = false;
@@ -32,14 +25,14 @@ export function watchOtherHosts(trial: Trial, cluster: Cluster): () => Promise<v
     };
 }
 
-async function unreachableHosts({ faults }: Trial, { inventory, ports }: Cluster): Promise<string[]> {
+async function unreachableHosts({ faults }: Trial, { inventory, ports }: DrillContext): Promise<string[]> {
     const others = inventory.hosts.map(({ name }) => name).filter((name) => !hostsOf(faults).includes(name));
     const { failed } = await queryEach(others, (name) => ports.hosts.bootId(name));
     const names = others.filter((name) => name in failed);
     return names.length === 0 ? [] : [`${shortList(names)} ${names.length === 1 ? "is" : "are"} unreachable`];
 }
 
-async function failedMembers({ scenario, faults }: Trial, { ports }: Cluster): Promise<string[]> {
+async function failedMembers({ scenario, faults }: Trial, { ports }: DrillContext): Promise<string[]> {
     if (scenario.losesQuorum) return [];
     try {
         return (await ports.etcd.view()).members

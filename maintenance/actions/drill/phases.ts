@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { type ClusterInventory, inventoryHosts, inventoryNodes } from "../../../model/inventory";
+import { inventoryHosts, inventoryNodes } from "../../../model/inventory";
 import { FAULT_DELAY, FAULT_UNIT } from "../../../steps/drill/faultScripts";
 import { errorLine, RefusedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
@@ -16,7 +16,7 @@ import { SETTLE } from "../../phases/gate/gate";
 import type { Scope } from "../../phases/hostScope";
 import { alertGates, AlertWatch } from "./alertWatch";
 import { watchOtherHosts } from "./otherFailures";
-import { type DrillPorts, holdOf, hostsOf, lifetimeOf, MARGIN, type PlacedFault, placeFaults } from "./plan";
+import { type DrillContext, holdOf, hostsOf, lifetimeOf, MARGIN, type PlacedFault, placeFaults } from "./plan";
 import { expectedResponse } from "./responses";
 import { drillBlockers, type DrillFacts, faultOn } from "./targets";
 import type { Trial } from "./verdict";
@@ -26,21 +26,6 @@ import { unsettled } from "../../drain/replacements/missingReplicas";
 
 // The phases of one drill: inject the fault, wait for the cluster to react, revert the fault, and wait for the
 // recovery. They record their timings in the `Trial`.
-
-/** The context of a drill's phases. */
-export interface DrillContext {
-    readonly inventory: ClusterInventory;
-    readonly ports: DrillPorts;
-    readonly settings: {
-        readonly seed: number;
-        /** The route of the application that the prober measures. */
-        readonly route: { readonly host: string; readonly path: string } | undefined;
-        /** The timeout for the cluster to become healthy after a fault was cleared. */
-        readonly recoverTimeout: Duration;
-        /** How long a fault is held for a new alert; undefined if none is required. */
-        readonly requireAlert: Duration | undefined;
-    };
-}
 
 type DrillPhase = Phase<Scope<DrillContext>>;
 

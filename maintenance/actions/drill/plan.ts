@@ -23,6 +23,21 @@ export interface PlacedFault {
 /** The cluster's ports, and those of a drill. */
 export type DrillPorts = ClusterPorts & { readonly faults: FaultControl };
 
+/** The context of a drill's phases. */
+export interface DrillContext {
+    readonly inventory: ClusterInventory;
+    readonly ports: DrillPorts;
+    readonly settings: {
+        readonly seed: number;
+        /** The route of the application that the prober measures. */
+        readonly route: { readonly host: string; readonly path: string } | undefined;
+        /** The timeout for the cluster to become healthy after a fault was cleared. */
+        readonly recoverTimeout: Duration;
+        /** How long a fault is held for a new alert; undefined if none is required. */
+        readonly requireAlert: Duration | undefined;
+    };
+}
+
 /**
  * A fault is held this much longer than the allowed outage and the expected detection time. If it ended sooner, a
  * cluster that never fails over would pass.
