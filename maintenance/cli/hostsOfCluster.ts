@@ -1,5 +1,6 @@
 import type { ClusterInventory } from "../../model/inventory";
 import { openSnapshots } from "../adapters/host/snapshotProgram";
+import { openRecoveryPorts } from "../adapters/open/openRecoveryPorts";
 import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
 import { announcingWaits } from "../adapters/ssh/announcingWaits";
 import type { Remote, Tunnels } from "../adapters/ssh/remote";
@@ -7,6 +8,7 @@ import { systemClock } from "../base/clock";
 import type { Io } from "../base/io";
 import { type SnapshotCluster } from "../ports/findSnapshot";
 import { distributionOf } from "../ports/distributions/distribution";
+import type { RecoveryPorts } from "../ports/recoveryPorts";
 import { outputsSource } from "./clusterSource";
 import { openRemote } from "./openRemote";
 import { matchedRemote, REFUSES } from "./matchClusterFile";
@@ -45,11 +47,22 @@ export async function withHosts<T>(
 export async function withSnapshots<T>(
     options: ClusterOptions,
     io: Io,
-    work: (cluster: SnapshotCluster, remote: Remote & Tunnels) => Promise<T>,
+    work: (cluster: ClusterWithDrains) => Promise<T>,
 ): Promise<T> {
     return withHosts(options, io, ({ inventory, remote }) => {
         distributionOf(inventory).snapshots.require(inventory);
         const snapshots = openSnapshots(remote, { inventory, clock: systemClock, timeout: options.timeout });
-        return work({ inventory, snapshots }, remote);
+        const drains = () => openRecoveryPorts(remote, inventory, options.timeout).drains();
+        return work({ inventory, snapshots, drains });
     });
+}
+
+/** A cluster whose drained and fenced hosts can be looked up. */
+export type ClusterWithDrains = SnapshotCluster & Partial<Pick<RecoveryPorts, "drains">>;
+
+/** Whether each of these unreadable locations is a drained or fenced host, which may be off. */
+export async function areAllDrained({ drains }: ClusterWithDrains, places: readonly string[]): Promise<boolean> {
+    if (places.length === 0) return true;
+    const drained = (await drains?.()) ?? {};
+    return places.every((place) => Object.hasOwn(drained, place));
 }

@@ -3,7 +3,7 @@ import type { Io } from "../../../base/io";
 import { type PlaceContents, unreadIn } from "../../../ports/snapshots";
 import type { ClusterOptions } from "../../options/commonOptions";
 import { printResult } from "../../printResult";
-import { areAllDrained, type ClusterWithDrains, withSnapshotsAndDrains } from "./drainedPlaces";
+import { areAllDrained, type ClusterWithDrains, withSnapshots } from "../../hostsOfCluster";
 
 export interface PruneSnapshotsOptions extends ClusterOptions {
     readonly dryRun: boolean;
@@ -11,7 +11,7 @@ export interface PruneSnapshotsOptions extends ClusterOptions {
 
 /** Removes what the policy does not keep; returns the exit status, 4 when a location other than a drained host cannot be read. @throws ConfigError */
 export function runSnapshotPrune(options: PruneSnapshotsOptions, io: Io): Promise<number> {
-    return withSnapshotsAndDrains(options, io, (cluster) => pruneSnapshots(cluster, options, io));
+    return withSnapshots(options, io, (cluster) => pruneSnapshots(cluster, options, io));
 }
 
 /** Prunes the snapshots of a cluster that is already connected. */
