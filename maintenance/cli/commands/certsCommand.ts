@@ -42,8 +42,9 @@ function listCommand(io: Io): Command {
     addClusterOptions(command);
     addExamples(command, [["--cluster cluster.yaml", "sorted by expiry"]]);
     return command.action(async (options: ClusterOptions) => {
-        const { runCertsList } = require("./runCertsList") as typeof import("./runCertsList");
-        io.exit(await runCertsList(options, io));
+        const { withCluster } = require("../session") as typeof import("../session");
+        const { listCerts } = require("./runCertsList") as typeof import("./runCertsList");
+        io.exit(await withCluster(options, io, (cluster) => listCerts(cluster, options, io)));
     });
 }
 

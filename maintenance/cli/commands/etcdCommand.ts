@@ -7,6 +7,7 @@ import { durationOption } from "../options/optionValues";
 import { addChangeOptions, addHostArgument, type ChangeOptions, oneHostSelectorOption } from "../options/runOptions";
 
 const session = () => require("../session") as typeof import("../session");
+const hosts = () => require("../hostsOfCluster") as typeof import("../hostsOfCluster");
 
 /** `quorate etcd`: its members and their data. */
 export function etcdCommand(io: Io): Command {
@@ -24,8 +25,8 @@ function memberCommands(io: Io): Command[] {
         description: "Queries each member's host; works without quorum.\nExits with 4 if a member is not healthy.",
         example: ["--cluster cluster.yaml -o json", "for scripts"],
     }).action(async (options: ClusterOptions) => {
-        const { runEtcdMembers } = require("./runEtcdMembers") as typeof import("./runEtcdMembers");
-        io.exit(await runEtcdMembers(options, io));
+        const { listMembers } = require("./runEtcdMembers") as typeof import("./runEtcdMembers");
+        io.exit(await hosts().withHosts(options, io, (cluster) => listMembers(cluster, options, io)));
     });
     const moveLeader = subcommand("move-leader", "transfer leadership to another member", {
         description: "Transfers leadership, for example away from a member with a slow disk.",
@@ -85,8 +86,8 @@ function dataCommands(io: Io): Command[] {
         example: ["--cluster cluster.yaml", "after a disk failure, for example"],
         timeout,
     }).action(async (options: ClusterOptions) => {
-        const { runEtcdCheck } = require("./runEtcdCheck") as typeof import("./runEtcdCheck");
-        io.exit(await runEtcdCheck(options, io));
+        const { checkEtcd } = require("./runEtcdCheck") as typeof import("./runEtcdCheck");
+        io.exit(await hosts().withHosts(options, io, (cluster) => checkEtcd(cluster, options, io)));
     });
     const defrag = subcommand("defrag", "return free space in the databases to the file system", {
         description:

@@ -25,7 +25,8 @@ export function exportCommand(io: Io): Command {
         ["--kubeconfig old.conf --namespace shop --secrets", "export one namespace of any cluster for a migration"],
     ]);
     return command.action(async (folder: string, options: ExportOptions) => {
-        const { runExport } = require("./runExport") as typeof import("./runExport");
-        io.exit(await runExport(folder, options, io));
+        const { withClusterApi } = require("../clusterApi") as typeof import("../clusterApi");
+        const { exportCluster } = require("./runExport") as typeof import("./runExport");
+        io.exit(await withClusterApi(options, io, (api) => exportCluster(api, folder, options, io)));
     });
 }

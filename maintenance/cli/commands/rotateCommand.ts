@@ -34,7 +34,8 @@ export function rotateCommand(io: Io): Command {
         ["--cluster cluster.yaml --finish", "retire the old keys"],
     ]);
     return command.action(async (options: RotateOptions) => {
-        const { runRotate } = require("./runRotate") as typeof import("./runRotate");
-        io.exit(await runRotate(options, io));
+        const { withCluster } = require("../session") as typeof import("../session");
+        const { rotateKeys } = require("./runRotate") as typeof import("./runRotate");
+        io.exit(await withCluster(options, io, (cluster) => rotateKeys(cluster, options, io)));
     });
 }

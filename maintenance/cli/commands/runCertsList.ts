@@ -8,17 +8,11 @@ import type { MaintenanceCluster } from "../../engine/session";
 import { readCertificates } from "../../checks/facts/disruption/readCertificates";
 import { certificateList } from "../../report/certificateList";
 import { certificateTable } from "../../report/certificateTable";
-import { withCluster } from "../session";
 import { skipOutOfService } from "../skippedWorkers";
 import { certifiedHosts } from "../../checks/facts/topology";
 import { printResult } from "../printResult";
 
 /** Prints every certificate, and returns the exit status: 4 if a host could not be queried. @throws ConfigError */
-export function runCertsList(options: ClusterOptions, io: Io): Promise<number> {
-    return withCluster(options, io, (cluster) => listCerts(cluster, options, io));
-}
-
-/** {@link runCertsList} on an open cluster. */
 export async function listCerts(cluster: MaintenanceCluster, options: ClusterOptions, io: Io): Promise<number> {
     const ports = cluster.ports(undefined, () => undefined);
     const inventory = markDrained(cluster.inventory, await knownDrains(cluster));

@@ -5,17 +5,12 @@ import { systemClock } from "../../base/clock";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import type { ClusterOptions } from "../options/commonOptions";
-import { type HostsOfCluster, withHosts } from "../hostsOfCluster";
+import type { HostsOfCluster } from "../hostsOfCluster";
 import { remediesFor } from "../../ports/distributions/distribution";
 import { compareData, type Comparison } from "../../checks/facts/compareData";
 import { printResult } from "../printResult";
 
 /** Compares the members' data, and returns the exit status: 4 if one differs or is unreachable. @throws ConfigError */
-export function runEtcdCheck(options: ClusterOptions, io: Io): Promise<number> {
-    return withHosts(options, io, (cluster) => checkEtcd(cluster, options, io));
-}
-
-/** {@link runEtcdCheck} on an open cluster. */
 export async function checkEtcd(
     { inventory, remote }: HostsOfCluster,
     options: ClusterOptions,

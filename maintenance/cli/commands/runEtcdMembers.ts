@@ -1,25 +1,18 @@
-import type { ClusterInventory } from "../../../model/inventory";
 import { openEtcdControl } from "../../adapters/etcd/etcdControl";
 import { openClusterEtcd } from "../../adapters/etcd/emptyCluster";
-import type { Remote } from "../../adapters/ssh/remote";
 import { systemClock } from "../../base/clock";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import type { ClusterOptions } from "../options/commonOptions";
-import { withHosts } from "../hostsOfCluster";
+import type { HostsOfCluster } from "../hostsOfCluster";
 import { etcdFacts } from "../../checks/facts/gatherFacts";
 import { memberTable } from "../../report/memberList";
 import { etcdRows } from "../../report/statusRows";
 import { printResult } from "../printResult";
 
 /** Prints every member and returns the exit status: 4 when one is not healthy. @throws ConfigError */
-export function runEtcdMembers(options: ClusterOptions, io: Io): Promise<number> {
-    return withHosts(options, io, (cluster) => listMembers(cluster, options, io));
-}
-
-/** {@link runEtcdMembers} on an open cluster. */
 export async function listMembers(
-    { inventory, remote }: { readonly inventory: ClusterInventory; readonly remote: Remote },
+    { inventory, remote }: HostsOfCluster,
     options: Pick<ClusterOptions, "timeout" | "format" | "json">,
     io: Io,
 ): Promise<number> {

@@ -10,7 +10,6 @@ import { writeDirectoryAtomically } from "../../export/exportFolder";
 import { type ExportChoice, exportObjects } from "../../export/exportObjects";
 import { exportText } from "../../report/objectsText";
 import { withProgress } from "../../report/progressLine";
-import { withClusterApi } from "../clusterApi";
 import type { ClusterOptions } from "../options/commonOptions";
 import { printResult } from "../printResult";
 
@@ -21,11 +20,6 @@ export interface ExportOptions extends ClusterOptions {
 }
 
 /** Writes the cluster's objects into a directory, and returns the exit status. @throws ConfigError, RefusedError */
-export async function runExport(folder: string, options: ExportOptions, io: Io): Promise<number> {
-    return withClusterApi(options, io, (api) => exportCluster(api, folder, options, io));
-}
-
-/** {@link runExport} with an open API connection. */
 export async function exportCluster(api: ApiCaller, folder: string, options: ExportOptions, io: Io): Promise<number> {
     const { secrets, selector } = options;
     const choice = { namespaces: [...new Set(options.namespace)].sort(), selector, secrets };

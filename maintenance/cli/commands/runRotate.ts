@@ -15,18 +15,13 @@ import type { Io } from "../../base/io";
 import { run } from "../../engine/run";
 import type { MaintenanceCluster, Session } from "../../engine/session";
 import type { RunOptions } from "../options/runOptions";
-import { newRunSession, sessionOf, withCluster } from "../session";
+import { newRunSession, sessionOf } from "../session";
 import { outsideFindings } from "./rotateChecks";
 
 /** The options of `quorate rotate`. */
 export type RotateOptions = RotateRequest & Omit<CertsRequest, "host"> & RunOptions;
 
-/** `quorate rotate`; returns the exit status. */
-export function runRotate(options: RotateOptions, io: Io): Promise<number> {
-    return withCluster(options, io, (cluster) => rotateKeys(cluster, options, io));
-}
-
-/** {@link runRotate} on an open cluster. Each stage is a run of its own, and only the first one asks for confirmation. */
+/** `quorate rotate`; returns the exit status. Each stage is a run of its own, and only the first one asks for confirmation. */
 export function rotateKeys(cluster: MaintenanceCluster, options: RotateOptions, io: Io): Promise<number> {
     return (options.finish ? retire : switchKeys)(cluster, options, io);
 }

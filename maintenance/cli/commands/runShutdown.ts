@@ -24,17 +24,6 @@ export type ShutdownOptions = ChangeOptions & Pick<ShutdownRequest, "deadline">;
 export type StartOptions = ChangeOptions & StartRequest;
 
 /** Runs `quorate shutdown`, and returns the exit status. */
-export function runShutdown(options: ShutdownOptions, io: Io): Promise<number> {
-    // The system's monotonic clock starts with this process.
-    return withWholeCluster(options, io, (cluster) => shutDownCluster(cluster, { ...options, startedAt: 0 }, io));
-}
-
-/** Runs `quorate start`, and returns the exit status. */
-export function runStart(options: StartOptions, io: Io): Promise<number> {
-    return withWholeCluster(options, io, (cluster) => startCluster(cluster, options, io));
-}
-
-/** `quorate shutdown` on a cluster that is open. */
 export function shutDownCluster(
     cluster: WholeCluster,
     options: ShutdownOptions & ShutdownRequest,
@@ -45,7 +34,7 @@ export function shutDownCluster(
     return run(shutdownJob(cluster, { ...options, asked }), sessionOf({ ...options, takeOver }, io));
 }
 
-/** `quorate start` on a cluster that is open. The operator confirms only the first of its two jobs. */
+/** Runs `quorate start`, and returns the exit status. The operator confirms only the first of its two jobs. */
 export async function startCluster(cluster: WholeCluster, options: StartOptions, io: Io): Promise<number> {
     const session = sessionOf(options, io);
     if (await cluster.connect()) return run(startJob(cluster, options), session);
@@ -57,7 +46,7 @@ export async function startCluster(cluster: WholeCluster, options: StartOptions,
 }
 
 /** A cluster file that is out of date is only a warning. No command reaches a machine that is not its host. */
-async function withWholeCluster(
+export async function withWholeCluster(
     options: SessionOptions,
     io: Io,
     work: (cluster: WholeCluster) => Promise<number>,

@@ -27,8 +27,10 @@ export function shutdownCommand(io: Io): Command {
         ["--cluster cluster.yaml --deadline 8m", "from a UPS daemon, with 8 minutes of battery left"],
     ]);
     return command.action(async (options: ShutdownOptions) => {
-        const { runShutdown } = require("./runShutdown") as typeof import("./runShutdown");
-        io.exit(await runShutdown(options, io));
+        const { shutDownCluster, withWholeCluster } = require("./runShutdown") as typeof import("./runShutdown");
+        // The system's monotonic clock starts with this process.
+        const request = { ...options, startedAt: 0 };
+        io.exit(await withWholeCluster(options, io, (cluster) => shutDownCluster(cluster, request, io)));
     });
 }
 
@@ -55,7 +57,7 @@ export function startCommand(io: Io): Command {
         ["--cluster cluster.yaml --out-of-service cp2", "leave a broken host off"],
     ]);
     return command.action(async (options: StartOptions) => {
-        const { runStart } = require("./runShutdown") as typeof import("./runShutdown");
-        io.exit(await runStart(options, io));
+        const { startCluster, withWholeCluster } = require("./runShutdown") as typeof import("./runShutdown");
+        io.exit(await withWholeCluster(options, io, (cluster) => startCluster(cluster, options, io)));
     });
 }

@@ -7,7 +7,6 @@ import { distributionOf } from "../../../ports/distributions/distribution";
 import type { SnapshotCluster } from "../../../ports/findSnapshot";
 import { isOnDemand } from "../../../ports/snapshots";
 import { withProgress } from "../../../report/progressLine";
-import { withSnapshots } from "../../hostsOfCluster";
 import type { ClusterOptions } from "../../options/commonOptions";
 import { printResult } from "../../printResult";
 import { usageError } from "../../usageError";
@@ -19,11 +18,6 @@ export interface CreateSnapshotOptions extends ClusterOptions {
 }
 
 /** Takes a snapshot on a control plane, and prints its name. @throws ConfigError, RemoteError */
-export function runSnapshotCreate(options: CreateSnapshotOptions, io: Io): Promise<number> {
-    return withSnapshots(options, io, (cluster) => createSnapshot(cluster, options, io));
-}
-
-/** {@link runSnapshotCreate} on an open cluster. */
 export async function createSnapshot(
     { inventory, snapshots }: SnapshotCluster,
     options: CreateSnapshotOptions,

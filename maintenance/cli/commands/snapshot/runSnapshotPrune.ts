@@ -3,18 +3,13 @@ import type { Io } from "../../../base/io";
 import { type PlaceContents, unreadIn } from "../../../ports/snapshots";
 import type { ClusterOptions } from "../../options/commonOptions";
 import { printResult } from "../../printResult";
-import { areAllDrained, type ClusterWithDrains, withSnapshots } from "../../hostsOfCluster";
+import { areAllDrained, type ClusterWithDrains } from "../../hostsOfCluster";
 
 export interface PruneSnapshotsOptions extends ClusterOptions {
     readonly dryRun: boolean;
 }
 
 /** Removes what the policy does not keep; returns the exit status, 4 when a location other than a drained host cannot be read. @throws ConfigError */
-export function runSnapshotPrune(options: PruneSnapshotsOptions, io: Io): Promise<number> {
-    return withSnapshots(options, io, (cluster) => pruneSnapshots(cluster, options, io));
-}
-
-/** Prunes the snapshots of a cluster that is already connected. */
 export async function pruneSnapshots(
     cluster: ClusterWithDrains,
     options: PruneSnapshotsOptions,

@@ -8,7 +8,6 @@ import { replaceFile } from "../../../base/replaceFile";
 import { findSnapshot, type SnapshotCluster } from "../../../ports/findSnapshot";
 import { bundleOf, type SnapshotManifest, type SnapshotPlace, type Snapshots } from "../../../ports/snapshots";
 import { type ProgressLine, withProgress } from "../../../report/progressLine";
-import { withSnapshots } from "../../hostsOfCluster";
 import type { ClusterOptions } from "../../options/commonOptions";
 import { printResult } from "../../printResult";
 
@@ -21,11 +20,6 @@ const MEBI = 2 ** 20;
 const PART_BYTES = 16 * MEBI;
 
 /** Downloads a snapshot and prints its path. @throws ConfigError; Error if the download does not match its manifest */
-export function runSnapshotPull(name: string | undefined, options: PullSnapshotOptions, io: Io): Promise<number> {
-    return withSnapshots(options, io, (cluster) => pullSnapshot(cluster, name, options, io));
-}
-
-/** {@link runSnapshotPull} on an open cluster. */
 export async function pullSnapshot(
     { inventory, snapshots }: SnapshotCluster,
     name: string | undefined,

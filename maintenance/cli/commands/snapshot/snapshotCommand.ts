@@ -9,6 +9,8 @@ import type { PruneSnapshotsOptions } from "./runSnapshotPrune";
 import type { PullSnapshotOptions } from "./runSnapshotPull";
 import type { VerifySnapshotOptions } from "./runSnapshotVerify";
 
+const hosts = () => require("../../hostsOfCluster") as typeof import("../../hostsOfCluster");
+
 /** `quorate snapshot`: takes, lists, verifies, downloads and prunes etcd snapshots. */
 export function snapshotCommand(io: Io): Command {
     return new Command("snapshot")
@@ -47,12 +49,13 @@ function createCommand(io: Io): Command {
         new Option("--label <text>", "note that `snapshot list` shows; stored unencrypted, at most 63 characters"),
     ]).forEach((option) => command.addOption(option));
     return command.action(async (options: CreateSnapshotOptions) => {
-        const { runSnapshotCreate } = require("./runSnapshotCreate") as typeof import("./runSnapshotCreate");
+        const { createSnapshot } = require("./runSnapshotCreate") as typeof import("./runSnapshotCreate");
         // The session loads every action, and only the selector needs it.
         const session = () => require("../../session") as typeof import("../../session");
         const { host: named, selector } = options;
         const host = selector === undefined ? named : await session().selectedHost(named, options, io);
-        io.exit(await runSnapshotCreate({ ...options, host }, io));
+        const request = { ...options, host };
+        io.exit(await hosts().withSnapshots(options, io, (cluster) => createSnapshot(cluster, request, io)));
     });
 }
 
@@ -63,8 +66,8 @@ function listCommand(io: Io): Command {
         "Lists the snapshots of clusters with this name in all stores, newest first.\nExits with 4 when a store cannot be listed.",
         ["--cluster cluster.yaml -o json", "as JSON, for scripts"],
     ).action(async (options: ClusterOptions) => {
-        const { runSnapshotList } = require("./runSnapshotList") as typeof import("./runSnapshotList");
-        io.exit(await runSnapshotList(options, io));
+        const { listSnapshots } = require("./runSnapshotList") as typeof import("./runSnapshotList");
+        io.exit(await hosts().withSnapshots(options, io, (cluster) => listSnapshots(cluster, options, io)));
     });
 }
 
@@ -97,8 +100,8 @@ function pullCommand(io: Io): Command {
         new Option("--to <dir>", "destination directory").default(".", "the current directory"),
     ]).forEach((option) => command.addOption(option));
     return command.action(async (name: string | undefined, options: PullSnapshotOptions) => {
-        const { runSnapshotPull } = require("./runSnapshotPull") as typeof import("./runSnapshotPull");
-        io.exit(await runSnapshotPull(name, options, io));
+        const { pullSnapshot } = require("./runSnapshotPull") as typeof import("./runSnapshotPull");
+        io.exit(await hosts().withSnapshots(options, io, (cluster) => pullSnapshot(cluster, name, options, io)));
     });
 }
 
@@ -113,7 +116,7 @@ function pruneCommand(io: Io): Command {
         new Option("--dry-run", "print what would be deleted, and why the rest is kept").default(false),
     ]).forEach((option) => command.addOption(option));
     return command.action(async (options: PruneSnapshotsOptions) => {
-        const { runSnapshotPrune } = require("./runSnapshotPrune") as typeof import("./runSnapshotPrune");
-        io.exit(await runSnapshotPrune(options, io));
+        const { pruneSnapshots } = require("./runSnapshotPrune") as typeof import("./runSnapshotPrune");
+        io.exit(await hosts().withSnapshots(options, io, (cluster) => pruneSnapshots(cluster, options, io)));
     });
 }
