@@ -4,24 +4,24 @@ import type { CertsRequest } from "../../actions/certs/certs";
 import type { Io } from "../../base/io";
 import { addClusterOptions, type ClusterOptions, inGroup } from "../options/commonOptions";
 import {
-    acceptDowntimeOption,
-    batchOption,
+    ACCEPT_DOWNTIME_OPTION,
+    BATCH_OPTION,
     outOfServiceOption,
     readyTimeoutOption,
-    strictOption,
+    STRICT_OPTION,
 } from "../options/drainOptions";
 import { addExamples } from "../options/examples";
 import { durationOption } from "../options/optionValues";
 import {
     addHostArguments,
-    hostOption,
+    HOST_OPTION,
     NEW_RUN_OPTIONS,
-    poolOption,
+    POOL_OPTION,
     RUN_OPTIONS,
     type RunOptions,
     selectorOption,
     unattendedOptions,
-    takeOverOption,
+    TAKE_OVER_OPTION,
 } from "../options/runOptions";
 
 /** `quorate certs`: certificate expiry and renewal. */
@@ -58,8 +58,8 @@ function renewCommand(io: Io): Command {
     addHostArguments(command);
     [
         ...inGroup("Which hosts:", [
-            hostOption(),
-            poolOption(),
+            HOST_OPTION,
+            POOL_OPTION,
             selectorOption(),
             outOfServiceOption(),
             durationOption(
@@ -69,7 +69,7 @@ function renewCommand(io: Io): Command {
         ]),
         ...NEW_RUN_OPTIONS,
         ...unattendedOptions("--within defaults to 30d", { within: Duration.parse("30d") }),
-        ...inGroup("The run:", [takeOverOption(), batchOption(), strictOption(), acceptDowntimeOption()]),
+        ...inGroup("The run:", [TAKE_OVER_OPTION, BATCH_OPTION, STRICT_OPTION, ACCEPT_DOWNTIME_OPTION]),
         ...inGroup("Verification and timeouts:", [readyTimeoutOption("node, pods, certificates")]),
         ...RUN_OPTIONS,
     ].forEach((option) => command.addOption(option));

@@ -1,17 +1,17 @@
 import { Command } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions, type ClusterOptions, inGroup } from "../options/commonOptions";
-import { outOfServiceOption, strictOption } from "../options/drainOptions";
+import { outOfServiceOption, STRICT_OPTION } from "../options/drainOptions";
 import { addExamples } from "../options/examples";
 import {
     addHostArguments,
-    dryRunOption,
-    hostOption,
-    poolOption,
+    DRY_RUN_OPTION,
+    HOST_OPTION,
+    POOL_OPTION,
     RUN_OPTIONS,
     type RunOptions,
     selectorOption,
-    yesOption,
+    YES_OPTION,
 } from "../options/runOptions";
 import type { HostSelection } from "../hostSelection";
 
@@ -19,7 +19,7 @@ const load = () => require("./runDiff") as typeof import("./runDiff");
 
 function addSelection(command: Command): void {
     addHostArguments(command);
-    inGroup("Which hosts:", [hostOption(), poolOption(), selectorOption()]).forEach((option) =>
+    inGroup("Which hosts:", [HOST_OPTION, POOL_OPTION, selectorOption()]).forEach((option) =>
         command.addOption(option),
     );
 }
@@ -46,10 +46,9 @@ export function reconcileCommand(io: Io): Command {
             "Repairs what `quorate diff` shows, one host at a time, and checks the cluster's health before and after each host. While the API is down, it repairs over SSH alone what may be the cause.\nOn a terminal, it shows its plan and asks for confirmation. After an interruption, run it again.",
         );
     addSelection(addClusterOptions(command));
-    [
-        ...inGroup("The run:", [dryRunOption(), yesOption(), outOfServiceOption(), strictOption()]),
-        ...RUN_OPTIONS,
-    ].forEach((each) => command.addOption(each));
+    [...inGroup("The run:", [DRY_RUN_OPTION, YES_OPTION, outOfServiceOption(), STRICT_OPTION]), ...RUN_OPTIONS].forEach(
+        (each) => command.addOption(each),
+    );
     addExamples(command, [
         ["--stack prod", "undo changes that were made by hand"],
         ["w1 --stack prod", "only on one host"],

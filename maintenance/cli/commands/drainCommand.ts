@@ -8,8 +8,8 @@ import { limitOption } from "../options/optionValues";
 import {
     addHostArgument,
     NEW_RUN_OPTIONS,
-    notifyOption,
-    oneHostSelectorOption,
+    NOTIFY_OPTION,
+    ONE_HOST_SELECTOR_OPTION,
     RUN_OPTIONS,
     type RunOptions,
 } from "../options/runOptions";
@@ -86,7 +86,7 @@ export function repairCommand(io: Io): Command {
         ),
         limitOption("--down-for <duration>", "with --unattended: how long a node must have been NotReady", "5m"),
     ];
-    const named = new Command("repair").argument("[host]", "name of the dead host").addOption(oneHostSelectorOption());
+    const named = new Command("repair").argument("[host]", "name of the dead host").addOption(ONE_HOST_SELECTOR_OPTION);
     const command = deadHostCommand(named, FOR_REPAIR, own, io)
         .summary("power-cycle a dead host, and return it to service")
         .description(
@@ -105,7 +105,7 @@ function deadHostCommand(command: Command, offered: readonly string[], own: read
         "--accept-unverified-power",
         "in an emergency, use unverified power settings; if they control another machine, pods' data can be corrupted",
     ).conflicts(["isOff", "unattended"]);
-    const options = [...own, unverified, reasonOption("fenced"), yes, notifyOption()];
+    const options = [...own, unverified, reasonOption("fenced"), yes, NOTIFY_OPTION];
     inGroup("The run:", options).forEach((option) => command.addOption(option));
     return command.action(async (host: string | undefined, given: FenceOptions) => {
         const { runFence } = require("./runRepair") as typeof import("./runRepair");

@@ -4,7 +4,7 @@ import { addClusterOptions, inGroup } from "../options/commonOptions";
 import { outOfServiceOption } from "../options/drainOptions";
 import { addExamples } from "../options/examples";
 import { addNames, limitOption, numberOption } from "../options/optionValues";
-import { dryRunOption, ingressOptions, notifyOption } from "../options/runOptions";
+import { DRY_RUN_OPTION, ingressOptions, NOTIFY_OPTION } from "../options/runOptions";
 import type { DrillOptions } from "./runDrill";
 
 /** `quorate drill`: injects faults, and measures what clients see. */
@@ -34,9 +34,9 @@ export function drillCommand(io: Io): Command {
                 "hold each fault until an Alertmanager gate has a new alert, and fail if none fires in this time",
             ),
             outOfServiceOption(),
-            dryRunOption(),
+            DRY_RUN_OPTION,
             new Option("-y, --yes", "do not ask for confirmation; required without a terminal").default(false),
-            notifyOption(),
+            NOTIFY_OPTION,
         ]),
         ...inGroup("Measurement:", ingressOptions()),
         ...inGroup("Output:", [new Option("--junit <file>", "also write the results as JUnit XML")]),

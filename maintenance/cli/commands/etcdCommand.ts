@@ -4,7 +4,7 @@ import type { Io } from "../../base/io";
 import { addClusterOptions, type ClusterOptions } from "../options/commonOptions";
 import { addExamples } from "../options/examples";
 import { durationOption } from "../options/optionValues";
-import { addChangeOptions, addHostArgument, type ChangeOptions, oneHostSelectorOption } from "../options/runOptions";
+import { addChangeOptions, addHostArgument, type ChangeOptions, ONE_HOST_SELECTOR_OPTION } from "../options/runOptions";
 
 const session = () => require("../session") as typeof import("../session");
 const hosts = () => require("../hostsOfCluster") as typeof import("../hostsOfCluster");
@@ -34,7 +34,7 @@ function memberCommands(io: Io): Command[] {
         changes: [],
     })
         .argument("[host]", "host of the new leader (default: any other healthy member)")
-        .addOption(oneHostSelectorOption())
+        .addOption(ONE_HOST_SELECTOR_OPTION)
         .action(async (named: string | undefined, options: ChangeOptions) => {
             const host = await session().selectedHost(named, options, io);
             await session().runOnHosts(options, io, (cluster, jobs) => jobs.moveLeaderJob(cluster, host));

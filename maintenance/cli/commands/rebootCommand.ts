@@ -7,7 +7,7 @@ import { addExamples } from "../options/examples";
 import {
     addHostArguments,
     NEW_RUN_OPTIONS,
-    poolOption,
+    POOL_OPTION,
     RUN_OPTIONS,
     type RunOptions,
     selectorOption,
@@ -17,7 +17,7 @@ import {
 const REBOOT_OPTIONS: readonly Option[] = [
     ...inGroup("Which hosts:", [
         ...selectionOptions(),
-        poolOption(),
+        POOL_OPTION,
         selectorOption(),
         new Option("--only-required", "only hosts whose packages or kernel require a reboot").default(false),
     ]),

@@ -2,8 +2,7 @@ import { Command, Option } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions } from "../options/commonOptions";
 import { addExamples } from "../options/examples";
-import { addChangeOptions, type ChangeOptions } from "../options/runOptions";
-import { keyOption } from "../options/keyOption";
+import { addChangeOptions, type ChangeOptions, keyOption } from "../options/runOptions";
 import { usageError } from "../usageError";
 
 interface RestoreOptions extends ChangeOptions {

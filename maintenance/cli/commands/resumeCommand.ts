@@ -3,8 +3,7 @@ import type { Io } from "../../base/io";
 import { addClusterOptions, type ClusterOptions, inGroup } from "../options/commonOptions";
 import { outOfServiceOption } from "../options/drainOptions";
 import { addExamples } from "../options/examples";
-import { keyOption } from "../options/keyOption";
-import { type ContinueOptions, RUN_OPTIONS, takeOverOption, yesOption } from "../options/runOptions";
+import { type ContinueOptions, keyOption, RUN_OPTIONS, TAKE_OVER_OPTION, YES_OPTION } from "../options/runOptions";
 
 const work = () => require("./runResume") as typeof import("./runResume");
 
@@ -34,7 +33,7 @@ export function abortCommand(io: Io): Command {
 function addResumeOptions(command: Command, lines: Parameters<typeof addExamples>[1]): Command {
     addClusterOptions(command);
     const run = new Option("--run <id>", "ID of the run (default: the one with the host lock, else the newest)");
-    [...inGroup("The run:", [run, yesOption(), takeOverOption(), outOfServiceOption()]), ...RUN_OPTIONS].forEach(
+    [...inGroup("The run:", [run, YES_OPTION, TAKE_OVER_OPTION, outOfServiceOption()]), ...RUN_OPTIONS].forEach(
         (option) => command.addOption(option),
     );
     return addExamples(command, lines);

@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import type { Io } from "../../base/io";
 import { addClusterOptions, inGroup } from "../options/commonOptions";
-import { acceptDowntimeOption, batchOption, readyTimeoutOption, strictOption } from "../options/drainOptions";
+import { ACCEPT_DOWNTIME_OPTION, BATCH_OPTION, readyTimeoutOption, STRICT_OPTION } from "../options/drainOptions";
 import { addExamples } from "../options/examples";
 import { NEW_RUN_OPTIONS, RUN_OPTIONS } from "../options/runOptions";
 import type { RotateOptions } from "./runRotate";
@@ -22,9 +22,9 @@ export function rotateCommand(io: Io): Command {
         ...NEW_RUN_OPTIONS,
         ...inGroup("The run:", [
             new Option("--no-snapshot", "take no etcd snapshot before and after the rotation").default(true),
-            batchOption(),
-            strictOption(),
-            acceptDowntimeOption(),
+            BATCH_OPTION,
+            STRICT_OPTION,
+            ACCEPT_DOWNTIME_OPTION,
         ]),
         ...inGroup("Verification and timeouts:", [readyTimeoutOption("node, pods, certificates")]),
         ...RUN_OPTIONS,

@@ -4,7 +4,7 @@ import { addClusterOptions } from "../options/commonOptions";
 import { readyTimeoutOption } from "../options/drainOptions";
 import { addExamples } from "../options/examples";
 import { limitOption, listOption } from "../options/optionValues";
-import { addChangeOptions, notifyOption } from "../options/runOptions";
+import { addChangeOptions, NOTIFY_OPTION } from "../options/runOptions";
 import type { ShutdownOptions, StartOptions } from "./runShutdown";
 
 /** `quorate shutdown`: turns a whole cluster off. */
@@ -20,7 +20,7 @@ export function shutdownCommand(io: Io): Command {
             "--deadline <duration>",
             "time that a UPS has left: cuts every wait short to fit, and waits for no other run (default: none)",
         ),
-        notifyOption(),
+        NOTIFY_OPTION,
     ]);
     addExamples(command, [
         ["--cluster cluster.yaml --dry-run", "show the plan"],
@@ -50,7 +50,7 @@ export function startCommand(io: Io): Command {
         ),
         limitOption("--boot-timeout <duration>", "timeout for the hosts to boot", "10m"),
         readyTimeoutOption("nodes, network, workloads"),
-        notifyOption(),
+        NOTIFY_OPTION,
     ]);
     addExamples(command, [
         ["--cluster cluster.yaml", "start the cluster"],

@@ -9,7 +9,7 @@ import { orUsageError } from "../options/optionValues";
 import {
     addHostArguments,
     NEW_RUN_OPTIONS,
-    poolOption,
+    POOL_OPTION,
     RUN_OPTIONS,
     type RunOptions,
     selectorOption,
@@ -59,7 +59,7 @@ export function upgradeCommand(io: Io): Command {
     const policy = policyOption("when pods cannot be evicted: stop, or delete the pods", ["block", "force"]);
     [
         ...inGroup("What to upgrade:", WHAT),
-        ...inGroup("Which hosts:", [...selectionOptions(), poolOption(), selectorOption()]),
+        ...inGroup("Which hosts:", [...selectionOptions(), POOL_OPTION, selectorOption()]),
         ...NEW_RUN_OPTIONS,
         ...unattendedOptions("needs --packages, and installs nothing else"),
         ...drainOptions(policy),

@@ -6,7 +6,7 @@ import { type BatchLimit, DEFAULT_BATCH_LIMIT, MAX_FOR_PERCENTAGE } from "../../
 import { LONGEST_SIGTERM_DELAY, SIGTERM_DELAY } from "../../ports/kubelets";
 import { inGroup } from "./commonOptions";
 import { addNames, durationOption, limitOption, listOption, orUsageError } from "./optionValues";
-import { hostOption } from "./runOptions";
+import { HOST_OPTION } from "./runOptions";
 
 const PROOFS: readonly Option[] = [
     new Option(
@@ -42,34 +42,28 @@ export function outOfServiceOption(): Option {
     );
 }
 
-export function strictOption(): Option {
-    return new Option(
-        "--strict",
-        "refuse instead of warning if a worker or a pod is already unhealthy, or a pod cannot move now",
-    ).default(false);
-}
+export const STRICT_OPTION = new Option(
+    "--strict",
+    "refuse instead of warning if a worker or a pod is already unhealthy, or a pod cannot move now",
+).default(false);
 
-export function acceptDowntimeOption(): Option {
-    return new Option(
-        "--accept-downtime",
-        "accept downtime of the API, a load balancer or a workload that no other host can take over",
-    );
-}
+export const ACCEPT_DOWNTIME_OPTION = new Option(
+    "--accept-downtime",
+    "accept downtime of the API, a load balancer or a workload that no other host can take over",
+);
 
 /** `--max-parallel-workers` */
-export function batchOption(): Option {
-    return new Option(
-        "--max-parallel-workers <count>",
-        `largest batch after the first worker: a number, or a percentage that gives at most ${MAX_FOR_PERCENTAGE}; PodDisruptionBudgets and capacity may lower it`,
-    )
-        .argParser(batchLimit)
-        .default(DEFAULT_BATCH_LIMIT, String(DEFAULT_BATCH_LIMIT));
-}
+export const BATCH_OPTION = new Option(
+    "--max-parallel-workers <count>",
+    `largest batch after the first worker: a number, or a percentage that gives at most ${MAX_FOR_PERCENTAGE}; PodDisruptionBudgets and capacity may lower it`,
+)
+    .argParser(batchLimit)
+    .default(DEFAULT_BATCH_LIMIT, String(DEFAULT_BATCH_LIMIT));
 
 /** `--host`, `--role` and `--out-of-service` */
 export function selectionOptions(): readonly Option[] {
     return [
-        hostOption(),
+        HOST_OPTION,
         listOption("--role <role...>", "only hosts of these roles, separated by commas or spaces", "all", ROLES),
         outOfServiceOption(),
     ];
@@ -82,10 +76,10 @@ export function policyOption(meaning: string, choices: readonly string[]): Optio
 /** The options of a command that drains nodes, in their groups. */
 export function drainOptions(policy: Option): readonly Option[] {
     const course = [
-        batchOption(),
+        BATCH_OPTION,
         policy,
-        strictOption(),
-        acceptDowntimeOption(),
+        STRICT_OPTION,
+        ACCEPT_DOWNTIME_OPTION,
         new Option(
             "--disposable <namespace/name>",
             "let this run destroy this local state, as in the key `disposable`; separate entries with commas",

@@ -10,7 +10,16 @@ export interface Bounds {
 
 /** An option with a number within bounds; anything else is a usage error. */
 export function numberOption(flags: string, meaning: string, bounds: Bounds, value?: number): Option {
-    return new Option(flags, meaning).argParser(numberParser(bounds)).default(value);
+    const { above = -Number.MIN_VALUE, upTo = Number.MAX_SAFE_INTEGER, whole = false } = bounds;
+    const parse = (text: string): number => {
+        const given = text.trim() === "" ? NaN : Number(text);
+        if (given > above && given <= upTo && (!whole || Number.isInteger(given))) return given;
+        const kind = whole ? "whole number" : "number";
+        const lower = above < 0 ? "0 or more" : `more than ${above}`;
+        const upper = upTo === Number.MAX_SAFE_INTEGER ? "" : ` and at most ${upTo}`;
+        throw new InvalidArgumentError(`expected a ${kind}, ${lower}${upper}`);
+    };
+    return new Option(flags, meaning).argParser(parse).default(value);
 }
 
 /** An option with a positive number of requests per second; anything else is a usage error. */
@@ -66,15 +75,4 @@ export function orUsageError<T>(parse: () => T): T {
     } catch (error) {
         throw new InvalidArgumentError((error as Error).message);
     }
-}
-
-function numberParser({ above = -Number.MIN_VALUE, upTo = Number.MAX_SAFE_INTEGER, whole = false }: Bounds) {
-    return (text: string): number => {
-        const value = text.trim() === "" ? NaN : Number(text);
-        if (value > above && value <= upTo && (!whole || Number.isInteger(value))) return value;
-        const kind = whole ? "whole number" : "number";
-        const lower = above < 0 ? "0 or more" : `more than ${above}`;
-        const upper = upTo === Number.MAX_SAFE_INTEGER ? "" : ` and at most ${upTo}`;
-        throw new InvalidArgumentError(`expected a ${kind}, ${lower}${upper}`);
-    };
 }

@@ -51,39 +51,36 @@ export interface ContinueOptions extends RunOptions {
     readonly key?: string;
 }
 
-export function dryRunOption(): Option {
-    return new Option("--dry-run", "print the plan, and change nothing").default(false);
-}
+export const DRY_RUN_OPTION = new Option("--dry-run", "print the plan, and change nothing").default(false);
 
-export function notifyOption(): Option {
-    return webhookOption(
-        "--notify <url>",
-        "Slack, Discord, Teams or plain webhook to notify of the start and the outcome",
-    );
-}
+export const NOTIFY_OPTION = webhookOption(
+    "--notify <url>",
+    "Slack, Discord, Teams or plain webhook to notify of the start and the outcome",
+);
 
 /** An option whose value is a webhook's URL. */
 export function webhookOption(flags: `${string} <url>`, description: string): Option {
     return new Option(flags, description).argParser(webAddress).env("QUORATE_NOTIFY");
 }
 
-export function yesOption(): Option {
-    return new Option(
-        "-y, --yes",
-        "do not ask for confirmation; implied without a terminal, except for what cannot be undone",
-    ).default(false);
-}
+export const YES_OPTION = new Option(
+    "-y, --yes",
+    "do not ask for confirmation; implied without a terminal, except for what cannot be undone",
+).default(false);
 
-export function takeOverOption(): Option {
-    return new Option(
-        "--take-over",
-        "take the host lock from a process on another machine that is no longer running",
-    ).default(false);
+export const TAKE_OVER_OPTION = new Option(
+    "--take-over",
+    "take the host lock from a process on another machine that is no longer running",
+).default(false);
+
+/** `--key`, the file with the secret key that decrypts a snapshot. */
+export function keyOption(purpose: string): Option {
+    return new Option("--key <file>", `${purpose} (default: the keys in ~/.local/share/quorate/keys)`);
 }
 
 /** Adds the options of a command that takes the host lock. @param own the command's specific options */
 export function addChangeOptions(command: Command, own: readonly Option[]): void {
-    inGroup("The run:", [...own, dryRunOption(), yesOption(), takeOverOption()]).forEach((option) =>
+    inGroup("The run:", [...own, DRY_RUN_OPTION, YES_OPTION, TAKE_OVER_OPTION]).forEach((option) =>
         command.addOption(option),
     );
 }
@@ -124,7 +121,7 @@ export function proberOptionsOf(options: Partial<RunOptions>): string[] {
 /** The options that `resume` and `abort` also take. */
 export const RUN_OPTIONS: readonly Option[] = [
     ...inGroup("The run:", [
-        notifyOption(),
+        NOTIFY_OPTION,
         new Option("--verbose", "list the phases in the plan, and each probed target in the result"),
     ]),
     ...inGroup("Measurement:", [
@@ -135,8 +132,8 @@ export const RUN_OPTIONS: readonly Option[] = [
 
 /** The options that only a new run takes, including its hooks. */
 export const NEW_RUN_OPTIONS: readonly Option[] = inGroup("The run:", [
-    dryRunOption(),
-    yesOption(),
+    DRY_RUN_OPTION,
+    YES_OPTION,
     new Option(
         "--window <window>",
         'maintenance window in which hosts may start, e.g. "Mon-Fri 22:00-05:00 Europe/Berlin"; the zone is UTC or an IANA name, not an ambiguous abbreviation such as BST or EST',
@@ -162,14 +159,14 @@ export function unattendedOptions(selects: string, implied: Readonly<Record<stri
 }
 
 /** `--host`, for rolling commands. */
-export function hostOption(): Option {
-    return listOption("--host <name...>", "only these hosts, separated by commas or spaces", "all");
-}
+export const HOST_OPTION = listOption("--host <name...>", "only these hosts, separated by commas or spaces", "all");
 
-/** `--pool`, for a command with {@link hostOption}. */
-export function poolOption(): Option {
-    return listOption("--pool <name...>", "only workers of these pools, separated by commas or spaces", "all");
-}
+/** `--pool`, for a command with {@link HOST_OPTION}. */
+export const POOL_OPTION = listOption(
+    "--pool <name...>",
+    "only workers of these pools, separated by commas or spaces",
+    "all",
+);
 
 /** `--selector`. Repeating it narrows the selection. An empty one, as from an unset shell variable, must not mean "all". */
 export function selectorOption(meaning = "only nodes that match this label selector, as in kubectl"): Option {
@@ -180,24 +177,22 @@ export function selectorOption(meaning = "only nodes that match this label selec
 }
 
 /** `--selector`, for a command that takes one host. */
-export function oneHostSelectorOption(): Option {
-    return selectorOption("select the host by a label selector that matches exactly one node").helpGroup(
-        "Which hosts:",
-    );
-}
+export const ONE_HOST_SELECTOR_OPTION = selectorOption(
+    "select the host by a label selector that matches exactly one node",
+).helpGroup("Which hosts:");
 
 /** Adds the argument of a command that needs one host, and `--selector`, which can replace it. */
 export function addHostArgument(command: Command, meaning: string, name = "host"): Command {
     return command
         .argument(`[${name}]`, `${meaning}; required without --selector`)
-        .addOption(oneHostSelectorOption())
+        .addOption(ONE_HOST_SELECTOR_OPTION)
         .hook("preAction", () => {
             if (command.args.length === 0 && command.getOptionValue("selector") === undefined)
                 command.error(`error: missing required argument '${name}'`, { code: "commander.missingArgument" });
         });
 }
 
-/** Lets a command with {@link hostOption} take hosts as arguments, too: `quorate reboot w1`. */
+/** Lets a command with {@link HOST_OPTION} take hosts as arguments, too: `quorate reboot w1`. */
 export function addHostArguments(command: Command): void {
     command.argument("[host...]", "only these hosts; same as --host", addNames).hook("preAction", () => {
         const [hosts = []] = command.processedArgs as [string[]?];
