@@ -13,7 +13,7 @@ import {
 import type { SshIdentity } from "../adapters/ssh/sshDial";
 import type { OutputsSource, StackOutputs } from "../adapters/pulumi/stackOutputs";
 import { readTextFile } from "../base/textFile";
-import { contextLike, filesOfVariable } from "./naming/usedKubeconfig";
+import type { UsedKubeconfig } from "./naming/clusterNaming";
 import type { ClusterOptions } from "./options/commonOptions";
 import { usageError } from "./usageError";
 
@@ -139,4 +139,30 @@ function privateKey(path: string): string {
 function file(path: string, source: string): KubeconfigSource {
     const text = readTextFile(path, { source, maxMiB: KUBECONFIG_MAX_MIB, lenient: true });
     return { subject: `${source} ${path}`, text, directory: dirname(path) };
+}
+
+/** The files to name for a kubeconfig that was found as kubectl finds it. Another shell may not have `$KUBECONFIG`. */
+function filesOfVariable(environment: NodeJS.ProcessEnv): readonly string[] {
+    return environment.KUBECONFIG ? kubeconfigPaths(environment) : [];
+}
+
+/** The user's context for the cluster of a stack's kubeconfig: one with the same server and CA, whatever its name. Never throws. */
+function contextLike(text: string, environment: NodeJS.ProcessEnv): UsedKubeconfig | undefined {
+    try {
+        const [wanted] = entriesOf(parseKubeconfig({ subject: "", text }), "clusters");
+        for (const path of kubeconfigPaths(environment).filter((each) => existsSync(each))) {
+            const saved = readTextFile(path, { source: "kubeconfig", maxMiB: KUBECONFIG_MAX_MIB, lenient: true });
+            const data = parseKubeconfig({ subject: path, text: saved });
+            const same = entriesOf(data, "clusters").filter(({ settings }) =>
+                ["server", "certificate-authority-data"].every((key) => settings[key] === wanted?.settings[key]),
+            );
+            const context = entriesOf(data, "contexts").find(({ settings }) =>
+                same.some(({ name }) => name === settings["cluster"]),
+            );
+            if (context !== undefined) return { files: environment.KUBECONFIG ? [path] : [], context: context.name };
+        }
+    } catch {
+        // This command does not depend on the user's kubeconfig.
+    }
+    return undefined;
 }

@@ -3,14 +3,13 @@ import { writeFile } from "node:fs/promises";
 import { Socket } from "node:net";
 import os from "node:os";
 import { createInterface } from "node:readline";
-import type { Writable } from "node:stream";
+import { type Readable, type Writable } from "node:stream";
 import { text as readAll } from "node:stream/consumers";
 import { ReadStream } from "node:tty";
 import { systemClock } from "../base/clock";
 import { EXIT } from "../base/exitCodes";
 import type { Io, Output } from "../base/io";
 import { Interrupts } from "./interrupts";
-import { startedByPulumi, whenPulumiIsGone } from "./pulumiTool";
 import { safeOutput } from "./safeOutput";
 
 /** Lets a program such as tee print earlier warnings above the question. Only the order on the screen depends on it. */
@@ -159,4 +158,22 @@ export function watchedOutput(stream: typeof process.stdout): WatchedOutput {
     };
     const isPipeOrTerminal: boolean = stream instanceof Socket;
     return { output: isPipeOrTerminal ? stream : { write, makePrivate }, failure: () => failure };
+}
+
+/**
+ * Whether `pulumi plugin run` started this process, by the variable that it sets (Pulumi 3.250,
+ * pkg/cmd/pulumi/plugin/plugin_run.go). Removes the variable, so that child processes do not inherit it.
+ */
+export function startedByPulumi(environment: NodeJS.ProcessEnv): boolean {
+    const started = environment["PULUMI_RPC_TARGET"] !== undefined;
+    delete environment["PULUMI_RPC_TARGET"];
+    return started;
+}
+
+/**
+ * Calls back when Pulumi exits, which closes this process's standard input. That is the only sign of a Ctrl-C: Pulumi
+ * forwards no signals, and runs its tools in their own process group.
+ */
+export function whenPulumiIsGone(gone: () => void, stdin: Readable): void {
+    stdin.once("end", gone).resume();
 }

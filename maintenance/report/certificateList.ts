@@ -1,5 +1,15 @@
-import { daysLeft, renewerOf, type CertificateFacts, type HostCertificates, type Renewer } from "../ports/certificates";
+import {
+    type CertificateFacts,
+    daysLeft,
+    type HostCertificates,
+    LAST_DAYS,
+    type Renewer,
+    renewerOf,
+    warnDays,
+} from "../ports/certificates";
 import { withoutName } from "../base/withoutName";
+import type { Paint } from "./paint";
+import { plainTable } from "./plainTable";
 
 /** One certificate, as `-o json` prints it. */
 export interface ListedCertificate {
@@ -51,4 +61,25 @@ export function listedCertificate(
         daysLeft: daysLeft({ notAfter }, now),
         renewedBy: renewerOf(path, isUnmanaged),
     };
+}
+
+const COLUMNS = ["host", "certificate", "expires", "days left", "renewed by"];
+
+/** The list as a table, without a final newline. */
+export function certificateTable({ cluster, certificates, unread }: CertificateList, paint: Paint): string {
+    const rows = certificates.map(({ host, path, notAfter, daysLeft, renewedBy }) => {
+        const colour = daysLeft < LAST_DAYS ? paint.bad : daysLeft < warnDays(path) ? paint.warn : String;
+        return [host, path, notAfter.slice(0, 10), colour(String(daysLeft)), renewedBy];
+    });
+    const lines = unread.map(({ host, why }) => `${paint.bad("NOT READ")} ${host}: ${why}`);
+    const table = plainTable(
+        COLUMNS,
+        rows,
+        paint,
+        COLUMNS.filter((name) => name !== "days left"),
+    );
+    return [
+        `${paint.title(`Certificates of ${cluster}`)}\n${table}`,
+        ...(lines.length === 0 ? [] : [lines.join("\n")]),
+    ].join("\n\n");
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { PassThrough } from "node:stream";
-import { startedByPulumi, whenPulumiIsGone } from "../../../../maintenance/cli/pulumiTool";
+import { startedByPulumi, whenPulumiIsGone } from "../../../../maintenance/cli/processIo";
 
 describe("quorate as a tool of Pulumi", () => {
     it("detects that Pulumi started it, and hides that from its child processes", () => {

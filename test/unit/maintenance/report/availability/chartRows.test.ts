@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { LaneSpan, PhaseSpan } from "../../../../../maintenance/probe/spans";
-import { chartRows } from "../../../../../maintenance/report/availability/chartRows";
-import { hostStates } from "../../../../../maintenance/report/availability/hostStates";
+import { chartRows, sideBySide } from "../../../../../maintenance/report/availability/chartRows";
+import { hostStates, mergeLanes, type ValueSpan } from "../../../../../maintenance/report/availability/hostStates";
 import { purposeOf, purposes, stateStyle } from "../../../../../maintenance/report/availability/looks";
-import { mergeLanes, type ValueSpan } from "../../../../../maintenance/report/availability/mergeLanes";
-import { sideBySide } from "../../../../../maintenance/report/availability/sideBySide";
 import { probeReport } from "../../../../../maintenance/probe/probeReport";
 import { ABSENT, NO_ANSWER, nodeValues, serverValues } from "../../../../../maintenance/probe/observe/laneQueries";
 import { PURPOSES } from "../../../../../maintenance/base/phase";

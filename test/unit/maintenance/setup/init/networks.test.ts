@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { networksFor } from "../../../../../maintenance/setup/init/networks";
+import { networksFor } from "../../../../../maintenance/setup/init/answers";
 import { problemsOf } from "../../../../../maintenance/setup/init/problems";
 
 describe("the default pod and Service networks of a new cluster", () => {
