@@ -3,6 +3,7 @@ import { Duration } from "../../model/duration";
 import { acceptHost } from "../actions/accept/acceptHost";
 import { openSsh } from "../adapters/ssh/ssh";
 import { stackIdentity } from "../adapters/ssh/sshDial";
+import { attempt } from "../base/attempt";
 import { systemClock } from "../base/clock";
 import { runProcess } from "./processIo";
 
@@ -11,7 +12,11 @@ import { runProcess } from "./processIo";
 void runProcess(async ({ readStdin, environment, stderr }) => {
     const report = (text: string): void => void stderr.write(text);
     try {
-        const request = parseRequest(await readStdin());
+        const text = await readStdin();
+        // The parser's own message would quote the private key.
+        const request = attempt(() => JSON.parse(text) as AcceptRequest);
+        if (request === undefined)
+            throw new Error("standard input is not JSON; this command is run by `pulumi up`, not by hand");
         const { privateKey, proxy } = request;
         const agentSocket = environment["SSH_AUTH_SOCK"] ?? "";
         if (privateKey === undefined && agentSocket === "")
@@ -33,12 +38,3 @@ void runProcess(async ({ readStdin, environment, stderr }) => {
         return 1;
     }
 });
-
-/** The parser's own message would quote the private key. */
-function parseRequest(text: string): AcceptRequest {
-    try {
-        return JSON.parse(text) as AcceptRequest;
-    } catch {
-        throw new Error("standard input is not JSON; this command is run by `pulumi up`, not by hand");
-    }
-}

@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Command } from "commander";
+import { attempt } from "../base/attempt";
 import type { Io } from "../base/io";
 import { nameOf } from "./admitCommand";
 import { usageError } from "./usageError";
@@ -34,7 +35,7 @@ const NEEDS_NONE: Readonly<Record<string, (options: Options, args: readonly stri
  */
 export function defaultClusterFile(): string | undefined {
     const path = resolve(NAME);
-    const owner = ownerOfClusterFile(path);
+    const owner = attempt(() => ownerOfClusterFile(path));
     if (owner === undefined) return undefined;
     if (owner === 0 || owner === (process.getuid?.() ?? owner)) return path;
     const message = `belongs to another user, so it is not used by default; if you trust it, pass --cluster ${NAME}`;
@@ -42,17 +43,11 @@ export function defaultClusterFile(): string | undefined {
 }
 
 function ownerOfClusterFile(path: string): number | undefined {
-    try {
-        const stats = statSync(path);
-        // Removing zero bytes makes the pattern match in UTF-16 files too.
-        const isOwn =
-            stats.isFile() &&
-            stats.size <= MAX_BYTES &&
-            OWN_KIND.test(readFileSync(path, "latin1").replaceAll("\0", ""));
-        return isOwn ? stats.uid : undefined;
-    } catch {
-        return undefined;
-    }
+    const stats = statSync(path);
+    // Removing zero bytes makes the pattern match in UTF-16 files too.
+    const isOwn =
+        stats.isFile() && stats.size <= MAX_BYTES && OWN_KIND.test(readFileSync(path, "latin1").replaceAll("\0", ""));
+    return isOwn ? stats.uid : undefined;
 }
 
 /** Sets `--cluster` to the default, and says so, if neither an option nor a variable selects a cluster. @throws ConfigError */

@@ -6,6 +6,7 @@ import type { PoolOptions } from "../adapters/ssh/pooledRemote";
 import type { Remote, RemoteHost, Tunnels } from "../adapters/ssh/remote";
 import { openSsh } from "../adapters/ssh/ssh";
 import { SudoPassword, SudoPasswordError } from "../adapters/ssh/sudoPassword";
+import { attempt } from "../base/attempt";
 import type { Io } from "../base/io";
 import { RefusedError } from "../base/errors";
 import { readTextFile } from "../base/textFile";
@@ -68,11 +69,7 @@ function system({ sshConfig: configFile, identity: identityFile }: RemoteOptions
 }
 
 function isRereadable(path: string): boolean {
-    try {
-        return path === "/dev/null" || statSync(path).isFile();
-    } catch {
-        return false;
-    }
+    return path === "/dev/null" || attempt(() => statSync(path).isFile()) === true;
 }
 
 async function sudoPassword(options: RemoteOptions, io: Io): Promise<string | undefined> {
@@ -87,10 +84,8 @@ async function sudoPassword(options: RemoteOptions, io: Io): Promise<string | un
     const source = "--sudo-password-file";
     if (sudoPasswordFile === "-" && Object.values(options).filter((value) => value === "-").length > 1)
         throw usageError(source, "cannot share standard input with another option; give one of them a file");
-    let text: string;
-    try {
-        text = readTextFile(sudoPasswordFile, { source, maxMiB: 1 });
-    } catch {
+    const text = attempt(() => readTextFile(sudoPasswordFile, { source, maxMiB: 1 }));
+    if (text === undefined) {
         // The original error quotes the path, which may be the password by mistake.
         throw usageError(source, "cannot be read; give the path of a text file whose first line is the password");
     }

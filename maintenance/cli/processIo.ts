@@ -6,6 +6,7 @@ import { createInterface } from "node:readline";
 import { type Readable, type Writable } from "node:stream";
 import { text as readAll } from "node:stream/consumers";
 import { ReadStream } from "node:tty";
+import { attempt } from "../base/attempt";
 import { systemClock } from "../base/clock";
 import { EXIT } from "../base/exitCodes";
 import type { Io, Output } from "../base/io";
@@ -55,7 +56,8 @@ export async function runProcess(work: (io: Io) => Promise<number>): Promise<nev
             interrupts.handle(stop, warn);
             if (byPulumi) whenPulumiIsGone(() => interrupts.hangUp(), stdin);
         },
-        goFirst: raisePriority,
+        // Best effort, because the user may not be allowed to raise priorities. The prober detects its own stalls.
+        goFirst: () => attempt(() => os.setPriority(os.constants.priority.PRIORITY_HIGH)),
     });
     interrupts.handle();
     await flushed(stdout);
@@ -109,23 +111,10 @@ async function showOnTerminal(question: string): Promise<void> {
     await writeFile("/dev/tty", text, { flag: "r+" }).catch(() => stderr.write(text));
 }
 
-/** Best effort, because the user may not be allowed to raise priorities. The prober detects its own stalls. */
-function raisePriority(): void {
-    try {
-        os.setPriority(os.constants.priority.PRIORITY_HIGH);
-    } catch {
-        return;
-    }
-}
-
 /** Reads a line from the controlling terminal without echo; "" after Ctrl-D, and undefined if there is no terminal. */
 export async function askSecret(question: string): Promise<string | undefined> {
-    let input: ReadStream;
-    try {
-        input = new ReadStream(openSync(TERMINAL, "r+"));
-    } catch {
-        return undefined;
-    }
+    const input = attempt(() => new ReadStream(openSync(TERMINAL, "r+")));
+    if (input === undefined) return undefined;
     const lines = createInterface({ input, terminal: true, historySize: 0 });
     writeFileSync(TERMINAL, question);
     try {

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -52,11 +52,11 @@ async function getOnce(url: string, headers: readonly string[], ca: string | und
     // No redirect may lead from HTTPS to plain HTTP.
     const protocols = url.startsWith("http:") ? "=http,https" : "=https";
     const args = [...OPTIONS.split(" "), "--proto", protocols, "--include", "--header", "@-", "--url", url];
-    const directory = ca === undefined ? undefined : mkdtempSync(join(tmpdir(), "quorate-ca-"));
+    using directory = ca === undefined ? undefined : mkdtempDisposableSync(join(tmpdir(), "quorate-ca-"));
     try {
         if (directory !== undefined) {
-            writeFileSync(join(directory, "ca.pem"), ca ?? "");
-            args.push("--cacert", join(directory, "ca.pem"));
+            writeFileSync(join(directory.path, "ca.pem"), ca ?? "");
+            args.push("--cacert", join(directory.path, "ca.pem"));
         }
         const curl = promisify(execFile)("curl", args, { encoding: "buffer", maxBuffer: 4 * 2 ** 20 });
         curl.child.stdin?.on("error", () => undefined).end(headers.join("\n"));
@@ -67,8 +67,6 @@ async function getOnce(url: string, headers: readonly string[], ca: string | und
         throw code === "ENOENT"
             ? new Error("curl is not installed; install it")
             : new LookupError(reason, "unreachable");
-    } finally {
-        if (directory !== undefined) rmSync(directory, { recursive: true });
     }
 }
 
