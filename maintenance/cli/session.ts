@@ -109,16 +109,7 @@ export async function selectedHost<Named extends string | undefined>(
 
 /** Builds a run's session from the options. */
 export function sessionOf(options: SessionOptions, io: Io): Session {
-    const {
-        dryRun = false,
-        verbose = false,
-        yes = false,
-        takeOver = false,
-        notifier,
-        supervisor,
-        probe = false,
-    } = options;
-    const prober: Session["startProber"] = (folder, write) => startProber(folder, { ...options, probe }, write);
+    const { dryRun = false, verbose = false, yes = false, takeOver = false, notifier, supervisor } = options;
     const format = dataFormat(options);
     return {
         io,
@@ -132,7 +123,9 @@ export function sessionOf(options: SessionOptions, io: Io): Session {
         format,
         keepConsent: (entries, inventory) => keepConsent(entries, inventory, options.cluster, io),
         proberOptions: proberOptionsOf(options),
-        startProber: probe ? prober : undefined,
+        startProber: options.probe
+            ? (folder, write) => startProber(folder, { ...options, probe: true }, write)
+            : undefined,
     };
 }
 

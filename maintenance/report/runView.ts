@@ -14,10 +14,10 @@ export interface HostRow {
     readonly open: readonly RunEvent[];
     readonly phases: number;
     /** When the host's first phase and its current phase started, in milliseconds since 1970. */
-    readonly since: number | undefined;
-    readonly phaseSince: number | undefined;
-    readonly until: number | undefined;
-    readonly deadlineMs: number | undefined;
+    readonly since?: number;
+    readonly phaseSince?: number;
+    readonly until?: number;
+    readonly deadlineMs?: number | undefined;
     /** The latest observation, or the reason for the host's final state. */
     readonly note: string;
 }
@@ -26,15 +26,8 @@ export type RunView = ReadonlyMap<string, HostRow>;
 
 /** The view before the run starts. @param hosts in the order of the plan, each with its number of phases */
 export function emptyView(hosts: readonly Pick<HostRow, "host" | "role" | "step" | "phases">[]): RunView {
-    const nothing = {
-        finished: [],
-        open: [],
-        since: undefined,
-        phaseSince: undefined,
-        until: undefined,
-        deadlineMs: undefined,
-    };
-    return new Map(hosts.map((host) => [host.host, { ...host, ...nothing, state: "waiting", phase: "", note: "" }]));
+    const waiting = { state: "waiting", phase: "", note: "", finished: [], open: [] } as const;
+    return new Map(hosts.map((host) => [host.host, { ...host, ...waiting }]));
 }
 
 /** The view after an event. Pure. */

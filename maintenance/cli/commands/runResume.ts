@@ -117,6 +117,7 @@ export async function workOnRun(
     const { clusterName } = cluster.inventory;
     const runs = runsFolder(clusterName, io.environment);
     const { runId, begin, action } = findRun(runs, options.run, ROLLING_ACTIONS);
+    const folder = join(runs, runId);
     const plan = readPlan(begin.plan);
     const serving = withoutDrained(cluster, await knownDrains(cluster), action.takesDrainedHosts && plannedHosts(plan));
     const opened = openRolling(serving, `run ${runId}`, action.journal.read(begin.settings), io);
@@ -125,25 +126,13 @@ export async function workOnRun(
     await lock.inspect();
     const planned = { ...opened.context, action, plan };
     if (plannedOutages(planned).some(stopsApi))
-        lock.expectOutage(join(runs, runId), () => isInApiOutage(planned, readRun(runs, runId)));
+        lock.expectOutage(folder, () => isInApiOutage(planned, readRun(runs, runId)));
     io.onInterrupt?.(() => session.stop.request("a signal"));
     return lock.hold(async () => {
         // Reopen the journal: until the lock was taken, the run may still have been writing to it.
         const journal = openJournalFile(journalPath(runs, runId), systemClock);
-        const { context, window, lanes, nodeEvents } = opened;
-        const execution = {
-            ...context,
-            window,
-            lanes,
-            nodeEvents,
-            action,
-            plan,
-            session,
-            runId,
-            folder: join(runs, runId),
-            journal,
-            lock,
-        };
+        const { window, lanes, nodeEvents } = opened;
+        const execution = { ...planned, window, lanes, nodeEvents, session, runId, folder, journal, lock };
         await refuseIfAborted(execution, work !== executePlan).catch((error: unknown) => {
             journal.close();
             throw error;
