@@ -40,7 +40,11 @@ export function checkArguments(quorate: Command, args: readonly string[]): void 
             command.error(`error: option '${option.flags}' argument missing: '${flag}' is an option; ${remedy}`);
         }
     }
-    warnOfAmbiguity(command, words, warn);
+    // Input that commander accepts, but may parse differently than it was meant.
+    for (const option of command.options.filter(({ required, optional }) => required || optional)) {
+        warnOfDroppedValues(command, option, warn);
+        if (mayTakeArguments(command, option)) warnOfTakenArguments(command, option, words, warn);
+    }
 }
 
 function refuseSecrets(command: Command, args: readonly string[]): void {
@@ -82,17 +86,6 @@ function flagOf(command: Command, word: string): string | undefined {
     if (findOption(command, flag) !== undefined || HELP_FLAGS.includes(flag) || VERSION_FLAG.test(flag)) return flag;
     const short = findOption(command, word.slice(0, 2));
     return short?.argChoices?.includes(word.slice(2)) ? short.short : undefined;
-}
-
-/**
- * Warns about input that commander accepts, but may parse differently than it was meant. Call it before parsing.
- * @param words the words after the command's name
- */
-function warnOfAmbiguity(command: Command, words: readonly string[], warn: Warn): void {
-    for (const option of command.options.filter(({ required, optional }) => required || optional)) {
-        warnOfDroppedValues(command, option, warn);
-        if (mayTakeArguments(command, option)) warnOfTakenArguments(command, option, words, warn);
-    }
 }
 
 /**

@@ -1,10 +1,10 @@
 import { Command, Option } from "commander";
 import { type Architecture, ARCHITECTURES } from "../../../steps/artifacts/downloads";
 import type { Io } from "../../base/io";
-import { addFormatOptions, cwdOption } from "../options/commonOptions";
+import { addFormatOptions, cwdOption, type FormatOptions } from "../options/commonOptions";
 import { addExamples } from "../options/examples";
 import { oneOf } from "../options/optionValues";
-import type { BundleListOptions, BundleOptions } from "./runBundle";
+import type { BundleOptions } from "./runBundle";
 
 /** The architectures as `uname -m` prints them. */
 const MACHINE_NAMES = new Map<string, Architecture>([
@@ -29,7 +29,7 @@ export function bundleCommand(io: Io): Command {
     const list = addFormatOptions(withStack(new Command("list")))
         .summary("list the files and images that a mirror must hold")
         .description("Lists each file with its checksum and each image with its digest, and its path on a mirror.")
-        .action((options: BundleListOptions) => implementation().runList(options, io));
+        .action((options: BundleOptions & FormatOptions) => implementation().runList(options, io));
     addExamples(list, [["--stack prod", "what a mirror for amd64 hosts must hold"]]);
     const verify = new Command("verify")
         .summary("check a bundle's files against its checksums")

@@ -10,9 +10,6 @@ import { createBundle, verifyBundle } from "../../setup/bundle/bundleDirectory";
 import type { FormatOptions } from "../options/commonOptions";
 import { printResult } from "../printResult";
 
-/** Options of `quorate bundle list`. */
-export type BundleListOptions = BundleOptions & FormatOptions;
-
 /** Options of `quorate bundle create` and `quorate bundle list`. */
 export interface BundleOptions {
     readonly stack: string;
@@ -29,7 +26,7 @@ export async function runCreate(directory: string, { cwd, stack, arch }: BundleO
 }
 
 /** `quorate bundle list`. */
-export function runList({ cwd, stack, arch, ...output }: BundleListOptions, io: Io): void {
+export function runList({ cwd, stack, arch, ...output }: BundleOptions & FormatOptions, io: Io): void {
     // Ignore the configured mirror, because this list is for filling it.
     const { artifacts, ...rest } = readBundleSpec(cwd, stack);
     const { checksums, digests } = artifacts;

@@ -16,14 +16,9 @@ const SCALE = markup`<i style="top:25%">1 s</i><i style="top:50%">100 ms</i><i s
 const LEAST = 0.25;
 
 /** Heights in pixels, by how many hosts there are. */
-interface Heights {
-    readonly row: number;
-    readonly state: number;
-}
-
-const LOOSE: Heights = { row: 26, state: 16 };
-const CLOSE: Heights = { row: 20, state: 12 };
-const DENSE: Heights = { row: 14, state: 5 };
+const LOOSE = { row: 26, state: 16 };
+const CLOSE = { row: 20, state: 12 };
+const DENSE = { row: 14, state: 5 };
 
 /** The minimum heights of a bar with text, and of a row with a label. */
 const MIN_TEXT_HEIGHT = 12;
@@ -42,7 +37,7 @@ ${legend(report, rows)}
 <div class="chart" id="chart" tabindex="0" aria-label="Chart over time; arrow keys move the reading line">
 <div class="over"><div></div><svg class="plot" aria-hidden="true">${ticks.map(({ left }) => markup`<line x1="${left}%" x2="${left}%" y2="100%"/>`)}</svg></div>
 ${lanes(rows, scale)}
-<div class="strips">${strips(report)}
+<div class="strips">${report.timeline.series.map((series) => strip(series, report.timeline.width))}
 <div class="row axis"><div class="label"><span>since ${report.startedAt.slice(11, 19)} UTC</span></div><div class="plot">${ticks.map(({ left, text }) => markup`<span style="left:${left}%">${text}</span>`)}</div></div></div>
 <div class="over"><div></div><div class="plot"><svg class="plot marks" aria-hidden="true">${failureMarks(report, scale)}</svg><div id="cursor" hidden></div></div></div>
 </div>
@@ -106,12 +101,7 @@ function titleOf({ label, start, end }: Bar): string {
     return `${label}, ${clockTime(start)}, ${formatLength(end - start)}`;
 }
 
-/** For each group of targets: latencies, and requests with failures as columns. */
-function strips(report: ProbeReport): Markup {
-    const { series, width } = report.timeline;
-    return markup`${series.map((one) => strip(one, width))}`;
-}
-
+/** For one group of targets: latencies, and requests with failures as columns. */
 function strip(series: TimelineSeries, width: number): Markup {
     const { group, sent, failed, median, worst } = series;
     const spans = sent.length;

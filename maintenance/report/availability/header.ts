@@ -26,13 +26,7 @@ function period({ startedAt, endedAt, start, end }: ProbeReport): string {
     return `${startedAt.slice(0, 10)}, ${startedAt.slice(11, 19)} to ${endedAt.slice(11, 19)} UTC, ${formatLength(end - start)}`;
 }
 
-interface Tile {
-    readonly term: string;
-    readonly value: string;
-    readonly note: string;
-}
-
-function tiles(report: ProbeReport): Tile[] {
+function tiles(report: ProbeReport) {
     const counted = report.targets.filter((target) => target.counted);
     const outage = counted.toSorted((left, right) => right.longestOutage - left.longestOutage)[0];
     const slow = counted.toSorted((left, right) => right.latency.p99 - left.latency.p99)[0];

@@ -38,7 +38,7 @@ function burstRow({ start, end, failures }: Burst, runStart: number): Markup {
     const listed = failures.slice(0, LISTED).map((failure) => failureItem(failure, runStart));
     const more =
         failures.length > LISTED ? markup`<li>and ${failures.length - LISTED} more in samples.ndjson</li>` : nothing;
-    return markup`<tbody><tr><td><button type="button" data-at="${start}">${elapsed(start - runStart)}</button> <span class="faint">${clockTime(start)}</span></td><td class="n bad">${formatCount(failures.length)}</td><td>${failures.length === 1 ? "-" : formatLength(end - start)}</td><td>${words(phases)}</td><td>${words(targets)}</td><td>${words(how)}</td></tr>
+    return markup`<tbody><tr><td><button type="button" data-at="${start}">${elapsed(start - runStart)}</button> <span class="faint">${clockTime(start)}</span></td><td class="n bad">${formatCount(failures.length)}</td><td>${failures.length === 1 ? "-" : formatLength(end - start)}</td><td>${phases}</td><td>${targets}</td><td>${how}</td></tr>
 <tr class="more"><td colspan="6"><details><summary>${plural(failures.length, "request")}</summary><ol>${listed}${more}</ol></details></td></tr></tbody>`;
 }
 
@@ -55,11 +55,6 @@ function phaseWords(first: ReportedFailure["phases"][number] | undefined): strin
 
 function howWords({ error, status }: ReportedFailure): string {
     return error === "status" ? `HTTP ${status}` : (error ?? "");
-}
-
-function words(tallied: ReturnType<typeof tally>): Markup {
-    const shown = tallied.slice(0, 3).map(({ word, count }) => (tallied.length === 1 ? word : `${word} (${count})`));
-    return markup`${[...shown, ...(tallied.length > 3 ? ["..."] : [])].join(", ")}`;
 }
 
 /** Failures of directly probed servers. They are expected during a reboot, so they are shown but not counted. */
@@ -136,9 +131,11 @@ export function bursts(failures: readonly ReportedFailure[]): Burst[] {
     return found;
 }
 
-/** How often each word occurs, the most frequent first. */
-function tally(words: readonly string[]): { readonly word: string; readonly count: number }[] {
-    const counts = new Map<string, number>();
-    for (const word of words) counts.set(word, (counts.get(word) ?? 0) + 1);
-    return [...counts].map(([word, count]) => ({ word, count })).toSorted((left, right) => right.count - left.count);
+/** The three most frequent words, with their counts if there are several. */
+function tally(words: readonly string[]): string {
+    const groups = [...Map.groupBy(words, (word) => word)].toSorted(
+        ([, left], [, right]) => right.length - left.length,
+    );
+    const shown = groups.slice(0, 3).map(([word, same]) => (groups.length === 1 ? word : `${word} (${same.length})`));
+    return [...shown, ...(groups.length > 3 ? ["..."] : [])].join(", ");
 }

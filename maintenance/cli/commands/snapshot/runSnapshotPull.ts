@@ -33,7 +33,7 @@ export async function pullSnapshot(
     const partial = `${file}.part`;
     await mkdir(options.to, { recursive: true });
     try {
-        await withProgress(io, (report) => fetch(snapshots, place, snapshot, { partial, report }));
+        await withProgress(io, (report) => fetch(snapshots, place, snapshot, partial, report));
         // Write the manifest first, so that a snapshot file never exists without one.
         replaceFile(path.join(options.to, `${snapshot.name}.json`), `${JSON.stringify(snapshot)}\n`);
         await rename(partial, file);
@@ -44,16 +44,12 @@ export async function pullSnapshot(
     return EXIT.ok;
 }
 
-interface Target {
-    readonly partial: string;
-    readonly report: ProgressLine["report"];
-}
-
 async function fetch(
     snapshots: Snapshots,
     place: SnapshotPlace,
     snapshot: SnapshotManifest,
-    { partial, report }: Target,
+    partial: string,
+    report: ProgressLine["report"],
 ): Promise<void> {
     const begun = systemClock.monotonic();
     const hash = createHash("sha256");
