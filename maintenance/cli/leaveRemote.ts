@@ -64,18 +64,12 @@ function withCurrentLogin(
 }
 
 function identityOf({ privateKey }: LeaveRequest, environment: NodeJS.ProcessEnv): SshIdentity {
+    const refuse = (message: string) => new ConfigError(SUBJECT, [{ path: "privateKey", message }]);
     if (privateKey !== undefined) {
         const problem = privateKeyProblem(privateKey);
         if (problem === undefined) return stackIdentity({ privateKey });
-        throw new ConfigError(SUBJECT, [
-            { path: "privateKey", message: `${problem}; give a private key without passphrase` },
-        ]);
+        throw refuse(`${problem}; give a private key without passphrase`);
     }
     if (environment.SSH_AUTH_SOCK) return stackIdentity({ agentSocket: environment.SSH_AUTH_SOCK });
-    throw new ConfigError(SUBJECT, [
-        {
-            path: "privateKey",
-            message: "is missing and no SSH agent is running (SSH_AUTH_SOCK is empty); give a key or start an agent",
-        },
-    ]);
+    throw refuse("is missing and no SSH agent is running (SSH_AUTH_SOCK is empty); give a key or start an agent");
 }

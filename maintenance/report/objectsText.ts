@@ -60,24 +60,16 @@ export function importText(imported: readonly Imported[], dryRun: boolean, paint
 
 function lines(one: Imported, paint: Paint): readonly string[] {
     const object = printable(one.object);
-    switch (one.result) {
-        case "conflict":
-            return one.conflicts.map(
-                ({ field, manager }) =>
-                    `${paint.warn("CONFLICT")} ${object}: ${printable(`${manager} has set ${field}`)}`,
-            );
-        case "failed":
-            return [`${paint.bad("FAILED")} ${object}: ${printable(one.why)}`];
-        case "created":
-        case "changed":
-        case "unchanged": {
-            const { result, differs } = one;
-            return [
-                ...(result === "unchanged" ? [] : [`${result} ${object}`]),
-                ...(differs === undefined
-                    ? []
-                    : [`${paint.warn("DIFFERS")} ${object}: the cluster changed or dropped ${firstOf(differs)}`]),
-            ];
-        }
-    }
+    if (one.result === "conflict")
+        return one.conflicts.map(
+            ({ field, manager }) => `${paint.warn("CONFLICT")} ${object}: ${printable(`${manager} has set ${field}`)}`,
+        );
+    if (one.result === "failed") return [`${paint.bad("FAILED")} ${object}: ${printable(one.why)}`];
+    const { result, differs } = one;
+    return [
+        ...(result === "unchanged" ? [] : [`${result} ${object}`]),
+        ...(differs === undefined
+            ? []
+            : [`${paint.warn("DIFFERS")} ${object}: the cluster changed or dropped ${firstOf(differs)}`]),
+    ];
 }

@@ -12,6 +12,8 @@ const SHORT_NAMES = new Map([
     ["svc", "service"],
 ]);
 
+const workloads = () => require("./runWorkloadDoctor") as typeof import("./runWorkloadDoctor");
+
 /** The first argument: a kind, and a name if it has the form KIND/NAME. */
 interface Subject {
     readonly kind: string;
@@ -76,14 +78,8 @@ export function doctorCommand(io: Io): Command {
         const hasHosts = filename === undefined && (subject ?? bundle ?? cluster ?? outputs ?? stack) !== undefined;
         if (!hasHosts && namespace !== undefined && !/^[a-z0-9-]+$/.test(namespace))
             command.error("error: option '-n, --namespace <name>' expects the name of a namespace");
-        if (filename !== undefined) {
-            const { runManifestDoctor } = require("./runWorkloadDoctor") as typeof import("./runWorkloadDoctor");
-            return io.exit(await runManifestDoctor(filename, options, io));
-        }
-        if (!hasHosts) {
-            const { runWorkloadDoctor } = require("./runWorkloadDoctor") as typeof import("./runWorkloadDoctor");
-            return io.exit(await runWorkloadDoctor(options, io));
-        }
+        if (filename !== undefined) return io.exit(await workloads().runManifestDoctor(filename, options, io));
+        if (!hasHosts) return io.exit(await workloads().runWorkloadDoctor(options, io));
         const { runDoctor } = require("./runDoctor") as typeof import("./runDoctor");
         io.exit(await runDoctor(subject?.kind, subject?.name ?? name, options, io));
     });

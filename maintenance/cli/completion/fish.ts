@@ -1,4 +1,4 @@
-import type { CompletedCommand, CompletedOption, Value } from "./commandTree";
+import type { CompletedCommand, CompletedOption } from "./commandTree";
 
 const HOSTS = quote("(commandline -op | quorate completion fish --hosts 2>/dev/null)");
 
@@ -26,25 +26,17 @@ export function fishCompletions(commands: readonly CompletedCommand[]): string {
 
 function optionText({ flags, meaning, value }: CompletedOption): string {
     const names = flags.map((flag) => (flag.startsWith("--") ? `-l ${flag.slice(2)}` : `-s ${flag.slice(1)}`));
-    return [...names, ...valueText(value), `-d ${quote(meaning)}`].join(" ");
+    const takes = value.kind === "choice" ? ["-x", "-a", quote(value.choices.join(" "))] : VALUES[value.kind];
+    return [...names, ...takes, `-d ${quote(meaning)}`].join(" ");
 }
 
-function valueText(value: Value): string[] {
-    switch (value.kind) {
-        case "none":
-            return [];
-        case "word":
-            return ["-x"];
-        case "host":
-            return ["-x", "-a", HOSTS];
-        case "file":
-            return ["-r", "-F"];
-        case "folder":
-            return ["-x", "-a", quote("(__fish_complete_directories)")];
-        case "choice":
-            return ["-x", "-a", quote(value.choices.join(" "))];
-    }
-}
+const VALUES = {
+    none: [],
+    word: ["-x"],
+    host: ["-x", "-a", HOSTS],
+    file: ["-r", "-F"],
+    folder: ["-x", "-a", quote("(__fish_complete_directories)")],
+};
 
 /** These are fish's only two escapes in single quotes. */
 function quote(text: string): string {

@@ -1,5 +1,5 @@
 import { shellQuote } from "../../../steps/shellQuote";
-import type { CompletedCommand, CompletedOption, Value } from "./commandTree";
+import type { CompletedCommand, CompletedOption } from "./commandTree";
 
 /** The completion script for zsh's completion system (compinit). */
 export function zshCompletions(commands: readonly CompletedCommand[]): string {
@@ -8,7 +8,7 @@ export function zshCompletions(commands: readonly CompletedCommand[]): string {
         const specs = [
             ...options.flatMap(specsOf),
             ...(words.length === 0 ? [] : [shellQuote(`1:word:(${words.join(" ")})`)]),
-            ...(hostsAfter.length === 0 ? [] : [shellQuote(`*${action({ kind: "host" })}`)]),
+            ...(hostsAfter.length === 0 ? [] : [shellQuote(`*${ACTIONS.host}`)]),
         ];
         return `        ${name}) _arguments -S \\\n            ${specs.join(" \\\n            ")} ;;`;
     });
@@ -39,22 +39,14 @@ compdef _quorate quorate
 
 function specsOf({ flags, meaning, value }: CompletedOption): string[] {
     const text = meaning.replace(/[\\[\]:]/g, "\\$&");
-    return flags.map((flag) => shellQuote(`*${flag}[${text}]${action(value)}`));
+    const action = value.kind === "choice" ? `:value:(${value.choices.join(" ")})` : ACTIONS[value.kind];
+    return flags.map((flag) => shellQuote(`*${flag}[${text}]${action}`));
 }
 
-function action(value: Value): string {
-    switch (value.kind) {
-        case "none":
-            return "";
-        case "word":
-            return ":value: ";
-        case "host":
-            return ":host:_quorate_hosts";
-        case "file":
-            return ":file:_files";
-        case "folder":
-            return ":folder:_files -/";
-        case "choice":
-            return `:value:(${value.choices.join(" ")})`;
-    }
-}
+const ACTIONS = {
+    none: "",
+    word: ":value: ",
+    host: ":host:_quorate_hosts",
+    file: ":file:_files",
+    folder: ":folder:_files -/",
+};
