@@ -72,14 +72,7 @@ export function certificateTable({ cluster, certificates, unread }: CertificateL
         return [host, path, notAfter.slice(0, 10), colour(String(daysLeft)), renewedBy];
     });
     const lines = unread.map(({ host, why }) => `${paint.bad("NOT READ")} ${host}: ${why}`);
-    const table = plainTable(
-        COLUMNS,
-        rows,
-        paint,
-        COLUMNS.filter((name) => name !== "days left"),
-    );
-    return [
-        `${paint.title(`Certificates of ${cluster}`)}\n${table}`,
-        ...(lines.length === 0 ? [] : [lines.join("\n")]),
-    ].join("\n\n");
+    const left = COLUMNS.filter((name) => name !== "days left");
+    const table = [paint.title(`Certificates of ${cluster}`), plainTable(COLUMNS, rows, paint, left)];
+    return [...table, ...(lines.length === 0 ? [] : ["", ...lines])].join("\n");
 }

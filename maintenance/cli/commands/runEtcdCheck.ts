@@ -22,29 +22,23 @@ export async function checkEtcd(
         clock: systemClock,
         report: (line) => io.stderr.write(`quorate: ${line}\n`),
     });
-    printResult(io, options, comparison, () => inWords(comparison, hosts.length, remediesFor(inventory)).join("\n"));
-    const isSame = comparison.different.length === 0 && Object.keys(comparison.silent).length === 0;
-    return isSame ? EXIT.ok : EXIT.unhealthy;
+    const unreachable = Object.entries(comparison.silent).map(([host, why]) => `${host} did not respond: ${why}`);
+    const lines = [...inWords(comparison, hosts.length, remediesFor(inventory)), ...unreachable];
+    printResult(io, options, comparison, () => lines.join("\n"));
+    return comparison.different.length === 0 && unreachable.length === 0 ? EXIT.ok : EXIT.unhealthy;
 }
 
+/** What the members that responded have shown. */
 function inWords({ revision, different, silent }: Comparison, all: number, remedies: Remedies): readonly string[] {
-    const unreachable = Object.entries(silent).map(([host, why]) => `${host} did not respond: ${why}`);
-    const responded = all - unreachable.length;
+    const responded = all - Object.keys(silent).length;
     if (different.length === 0)
-        return [
-            ...(responded === 0 ? [] : [`${responded} of ${all} members have the same data at revision ${revision}`]),
-            ...unreachable,
-        ];
+        return responded === 0 ? [] : [`${responded} of ${all} members have the same data at revision ${revision}`];
     if (different.length === responded)
         return [
             `the members of ${different.join(" and ")} have different data at revision ${revision}, and no majority agrees; compare them with a snapshot: \`quorate snapshot list\``,
-            ...unreachable,
         ];
-    return [
-        ...different.map(
-            (host) =>
-                `${host}: its etcd member has different data from most members at revision ${revision}; ${remedies.replaceMember(host, true)}, which replaces its data with theirs`,
-        ),
-        ...unreachable,
-    ];
+    return different.map(
+        (host) =>
+            `${host}: its etcd member has different data from most members at revision ${revision}; ${remedies.replaceMember(host, true)}, which replaces its data with theirs`,
+    );
 }

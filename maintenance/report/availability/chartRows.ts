@@ -1,7 +1,7 @@
 import { type Span } from "../../probe/impact";
 import type { ProbeReport } from "../../probe/reportShape";
 import type { LaneSpan, PhaseSpan } from "../../probe/spans";
-import { type HostState, hostStates, type ValueSpan } from "./hostStates";
+import { bySubject, type HostState, hostStates, type ValueSpan } from "./hostStates";
 import { purposeOf, purposes, stateStyle } from "./looks";
 /** A row of the chart: for the cluster, for a host, or for one part of the host above it. */
 export interface Row {
@@ -22,14 +22,7 @@ const CLUSTER_LANES: readonly LaneSpan["lane"][] = ["virtual-address", "etcd-lea
 
 /** The cluster-wide rows, then each host in the order of maintenance: its phases, and below them its state changes. */
 export function chartRows({ phases, lanes }: ProbeReport): Row[] {
-    const clusterRows = CLUSTER_LANES.flatMap((name) =>
-        [
-            ...Map.groupBy(
-                lanes.filter(({ lane }) => lane === name),
-                ({ subject }) => subject,
-            ).values(),
-        ].map(clusterRow),
-    );
+    const clusterRows = CLUSTER_LANES.flatMap((name) => [...bySubject(lanes, name).values()].map(clusterRow));
     const byHost = Map.groupBy(phases, ({ host }) => host);
     const states = Map.groupBy(hostStates(lanes), ({ host }) => host);
     const colours = purposes(phases);

@@ -14,18 +14,19 @@ export interface HostState {
  * servers, merged across load balancers. Lanes that never changed are left out. Pure.
  */
 export function hostStates(lanes: readonly LaneSpan[]): HostState[] {
-    const nodes = [
-        ...Map.groupBy(
-            lanes.filter(({ lane }) => lane === "node"),
-            ({ subject }) => subject,
-        ),
-    ];
+    const nodes = [...bySubject(lanes, "node")];
     const servers = lanes.filter(({ lane }) => lane === "balancer-server").map(serverSpan);
     return [
         ...nodes.map(([host, spans]) => ({ host, name: "node", spans })),
         ...balancers(servers),
         ...mergeIdentical(backends(servers)),
     ].filter(({ spans }) => spans.length > 1);
+}
+
+/** The spans of one kind of lane, by subject. */
+export function bySubject(lanes: readonly LaneSpan[], kind: LaneSpan["lane"]): Map<string, LaneSpan[]> {
+    const own = lanes.filter(({ lane }) => lane === kind);
+    return Map.groupBy(own, ({ subject }) => subject);
 }
 
 interface ServerSpan extends ValueSpan {
