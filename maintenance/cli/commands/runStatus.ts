@@ -35,17 +35,13 @@ const DIAL_SHARE = 0.7;
 /** Observes the cluster, prints the report and returns the exit status. @throws ConfigError */
 export function runStatus(outputs: StackOutputs, options: StatusOptions, io: Io): Promise<number> {
     return withStatus(outputs, options, io, async (report, _remote, _access, { hosts, power }) => {
-        const { format, json } = options;
+        const { inventory } = outputs;
+        const { format, json, timeout } = options;
         if (format === "prometheus") {
-            const reachable = outputs.inventory.hosts.filter(({ name }) =>
-                report.hosts.some((row) => row.name === name && row.reachable),
-            );
-            const rebootRequired = await requiredReboots(
-                { ...outputs.inventory, hosts: reachable },
-                hosts,
-                options.timeout,
-            );
-            const hasPower = outputs.inventory.hosts.some((host) => host.power);
+            const reached = new Set(report.hosts.filter((row) => row.reachable).map(({ name }) => name));
+            const reachable = inventory.hosts.filter(({ name }) => reached.has(name));
+            const rebootRequired = await requiredReboots({ ...inventory, hosts: reachable }, hosts, timeout);
+            const hasPower = inventory.hosts.some((host) => host.power);
             const repairs = hasPower ? await power.read().catch(() => ({})) : {};
             io.stdout.write(statusMetrics({ ...report, rebootRequired, power: repairs }));
             // Exit with 0 even if the cluster is unhealthy, or a collector would discard the metrics.
@@ -78,17 +74,12 @@ export async function withStatus<T>(
             gatherInService(outputs.inventory, gather),
             compareClusterFile(outputs, remote, options, io),
         ]);
-        const facts = { ...gathered, fileDifferences: differences };
         const certificates = {
-            ...facts.certificates,
+            ...gathered.certificates,
             [KUBECONFIG]: querySucceeded(ownCertificates(access, inventory)),
         };
-        return await work(
-            statusReport({ inventory, facts: { ...facts, certificates } }),
-            remote,
-            access,
-            portsFor(inventory),
-        );
+        const facts = { ...gathered, fileDifferences: differences, certificates };
+        return await work(statusReport({ inventory, facts }), remote, access, portsFor(inventory));
     } finally {
         remote.close();
     }

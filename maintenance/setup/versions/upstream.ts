@@ -4,6 +4,7 @@ import { z } from "zod";
 import { parseMirror } from "../../../model/cluster/registries";
 import { repositoryAndTag } from "../../../steps/artifacts/catalogue";
 import { ARCHITECTURES, type UpstreamFile, mirrored } from "../../../steps/artifacts/downloads";
+import { parseJson } from "../../base/attempt";
 import { httpGet, type HttpResponse } from "./httpGet";
 import { LookupError } from "./lookupError";
 
@@ -60,12 +61,12 @@ export async function fetchDigest(reference: string, { mirror, registry }: Sourc
     }
     // A site's own registry may hold only its hosts' architecture.
     if (registry === undefined) requireAllArchitectures(body, source);
-    else parseJson(z.union([indexSchema, imageSchema]), body, `${source}: is not an image manifest`);
+    else parsed(z.union([indexSchema, imageSchema]), body, `${source}: is not an image manifest`);
     return digest;
 }
 
 function requireAllArchitectures(body: Buffer, source: string): void {
-    const { manifests } = parseJson(indexSchema, body, `${source}: is not a multi-architecture image index`);
+    const { manifests } = parsed(indexSchema, body, `${source}: is not a multi-architecture image index`);
     const absent = ARCHITECTURES.filter(
         (wanted) => !manifests.some(({ platform }) => platform?.os === "linux" && platform.architecture === wanted),
     );
@@ -82,7 +83,7 @@ async function pullToken(challenge: string, source: string, ca: string | undefin
     if (source.startsWith("https:") && !realm.startsWith("https:"))
         throw new Error(`${source}: names a token service without HTTPS`);
     const url = `${realm}?${new URLSearchParams(query).toString()}`;
-    return parseJson(tokenSchema, bodyOf(await httpGet(url, [], ca), url), `${url}: returned no token`).token;
+    return parsed(tokenSchema, bodyOf(await httpGet(url, [], ca), url), `${url}: returned no token`).token;
 }
 
 function bodyOf({ status, body }: HttpResponse, url: string): Buffer {
@@ -96,10 +97,8 @@ function bodyOf({ status, body }: HttpResponse, url: string): Buffer {
         : new LookupError(`${url}: HTTP ${status}`, "unexpected");
 }
 
-function parseJson<T>(schema: z.ZodType<T>, body: Buffer, otherwise: string): T {
-    try {
-        return schema.parse(JSON.parse(body.toString()));
-    } catch {
-        throw new LookupError(otherwise, "unexpected");
-    }
+function parsed<T>(schema: z.ZodType<T>, body: Buffer, otherwise: string): T {
+    const document = parseJson(schema, body.toString());
+    if (document === undefined) throw new LookupError(otherwise, "unexpected");
+    return document;
 }
