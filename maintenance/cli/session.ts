@@ -1,5 +1,7 @@
 import * as actions from "../actions/actions";
+import { disposableLines } from "../../model/disposable";
 import { Duration } from "../../model/duration";
+import type { ClusterInventory } from "../../model/inventory";
 import type { CertsRequest } from "../actions/certs/certs";
 import { CERTS_DRAINED } from "../actions/certs/renewDrained";
 import type { RebootRequest } from "../actions/reboot/reboot";
@@ -14,15 +16,17 @@ import { openRecoveryPorts } from "../adapters/open/openRecoveryPorts";
 import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
 import { notingDrains } from "../adapters/shutdownRecord";
 import { systemClock } from "../base/clock";
-import type { Io } from "../base/io";
+import { errorLine } from "../base/errors";
+import { type Io, isYes } from "../base/io";
 import { StopRequest } from "../base/stopRequest";
+import { saveDisposable } from "../discover/savedFile";
+import { remediesFor } from "../ports/distributions/distribution";
 import { incompleteFileError } from "../ports/fileDifference";
 import { accessTo } from "./clusterAccess";
 import { outputsSource } from "./clusterSource";
 import { type ClusterOptions, dataFormat } from "./options/commonOptions";
 import { resolveHosts, resolveOneHost } from "./hostSelection";
 import { withHosts } from "./hostsOfCluster";
-import { keepConsent } from "./keepConsent";
 import { matchedRemote, REFUSES } from "./matchClusterFile";
 import { openRemote } from "./openRemote";
 import { checkCertificates, startProber } from "./proberProcess";
@@ -220,4 +224,27 @@ export async function renewCerts(
         ? newRunSession({ ...cluster, chooseRoutes: chooseNone }, { budgetOutage: ANY_OUTAGE, ...options }, io)
         : newRunSession(cluster, options, io);
     return run(actions.certsJob(cluster, request, io, action), await session);
+}
+
+/**
+ * After a "yes" to losses, offers to save their entries, so that later runs and timers need no consent. A stack's file is
+ * the operator's to edit. Never throws.
+ * @param path of the cluster file, if there is one
+ */
+async function keepConsent(
+    entries: readonly string[],
+    inventory: Pick<ClusterInventory, "installer" | "disposable">,
+    path: string | undefined,
+    io: Io,
+): Promise<void> {
+    const say = (text: string) => void io.stderr.write(`quorate: ${text}\n`);
+    const set = remediesFor(inventory).setKey(disposableLines([...(inventory.disposable ?? []), ...entries]));
+    if (path === undefined) return say(`to accept these losses in every run, ${set}`);
+    const question = `To accept these losses in every run, add ${entries.join(", ")} to \`disposable\` in ${path}? `;
+    if (!isYes((await io.ask?.(question)) ?? "")) return;
+    try {
+        say(saveDisposable(path, entries));
+    } catch (error) {
+        say(`warning: ${errorLine(error)}; ${set}`);
+    }
 }
