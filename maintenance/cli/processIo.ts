@@ -3,7 +3,7 @@ import { writeFile } from "node:fs/promises";
 import { Socket } from "node:net";
 import os from "node:os";
 import { createInterface } from "node:readline";
-import { type Readable, type Writable } from "node:stream";
+import type { Readable, Writable } from "node:stream";
 import { text as readAll } from "node:stream/consumers";
 import { ReadStream } from "node:tty";
 import { attempt } from "../base/attempt";

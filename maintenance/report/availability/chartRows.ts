@@ -1,4 +1,4 @@
-import { type Span } from "../../probe/impact";
+import type { Span } from "../../probe/impact";
 import type { ProbeReport } from "../../probe/reportShape";
 import type { LaneSpan, PhaseSpan } from "../../probe/spans";
 import { bySubject, type HostState, hostStates, type ValueSpan } from "./hostStates";

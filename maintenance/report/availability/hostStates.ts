@@ -1,4 +1,4 @@
-import { type LaneSpan } from "../../probe/spans";
+import type { LaneSpan } from "../../probe/spans";
 import { stateStyle, type StateStyle } from "./looks";
 
 /** A part of a host whose state changed during the run. */

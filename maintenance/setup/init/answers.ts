@@ -1,7 +1,7 @@
 import * as ipaddr from "ipaddr.js";
 import { Cidr } from "../../../model/address";
 import { networkSchema } from "../../../model/cluster/network";
-import { type ClusterConfigInput, type Role } from "../../../model/clusterConfig";
+import type { ClusterConfigInput, Role } from "../../../model/clusterConfig";
 import { isNode } from "../../../model/hosts";
 import { podPrefixFor } from "../../../model/networkRules";
 import { newClusterVersions } from "../../../steps/artifacts/newestVersions";
