@@ -4,7 +4,7 @@ import { addClusterOptions } from "../options/commonOptions";
 import { readyTimeoutOption } from "../options/drainOptions";
 import { addExamples } from "../options/examples";
 import { limitOption, listOption } from "../options/optionValues";
-import { addChangeOptions, notifyOption } from "../options/runOptions";
+import { addChangeOptions, NOTIFY_OPTION } from "../options/runOptions";
 import type { ShutdownOptions, StartOptions } from "./runShutdown";
 
 /** `quorate shutdown`: turns a whole cluster off. */
@@ -20,15 +20,17 @@ export function shutdownCommand(io: Io): Command {
             "--deadline <duration>",
             "time that a UPS has left: cuts every wait short to fit, and waits for no other run (default: none)",
         ),
-        notifyOption(),
+        NOTIFY_OPTION,
     ]);
     addExamples(command, [
         ["--cluster cluster.yaml --dry-run", "show the plan"],
         ["--cluster cluster.yaml --deadline 8m", "from a UPS daemon, with 8 minutes of battery left"],
     ]);
     return command.action(async (options: ShutdownOptions) => {
-        const { runShutdown } = require("./runShutdown") as typeof import("./runShutdown");
-        io.exit(await runShutdown(options, io));
+        const { shutDownCluster, withWholeCluster } = require("./runShutdown") as typeof import("./runShutdown");
+        // The system's monotonic clock starts with this process.
+        const request = { ...options, startedAt: 0 };
+        io.exit(await withWholeCluster(options, io, (cluster) => shutDownCluster(cluster, request, io)));
     });
 }
 
@@ -48,14 +50,14 @@ export function startCommand(io: Io): Command {
         ),
         limitOption("--boot-timeout <duration>", "timeout for the hosts to boot", "10m"),
         readyTimeoutOption("nodes, network, workloads"),
-        notifyOption(),
+        NOTIFY_OPTION,
     ]);
     addExamples(command, [
         ["--cluster cluster.yaml", "start the cluster"],
         ["--cluster cluster.yaml --out-of-service cp2", "leave a broken host off"],
     ]);
     return command.action(async (options: StartOptions) => {
-        const { runStart } = require("./runShutdown") as typeof import("./runShutdown");
-        io.exit(await runStart(options, io));
+        const { startCluster, withWholeCluster } = require("./runShutdown") as typeof import("./runShutdown");
+        io.exit(await withWholeCluster(options, io, (cluster) => startCluster(cluster, options, io)));
     });
 }
