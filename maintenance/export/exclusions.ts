@@ -1,8 +1,14 @@
 import { INVENTORY_RECORD } from "../../model/inventory";
 import { isRecord } from "../../model/records";
 import { PROXY_SERVER } from "../../steps/localBalancer/localBalancerScripts";
-import { ABORTED_NAME, DRAINED_NAME, FAULTS_NAME, MIRROR_NAME, POWER_NAME } from "../adapters/kubernetes/runRecords";
-import { UNATTENDED_NAME } from "../adapters/kubernetes/unattendedStore";
+import {
+    ABORTED_NAME,
+    DRAINED_NAME,
+    FAULTS_NAME,
+    MIRROR_NAME,
+    POWER_NAME,
+    UNATTENDED_NAME,
+} from "../adapters/kubernetes/runRecords";
 import { isUserObject } from "../adapters/users/userObjects";
 import { groupKind, objectKey, type ApiObject } from "./apiObject";
 

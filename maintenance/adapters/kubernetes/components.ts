@@ -1,12 +1,13 @@
-import type { V1DaemonSet, VersionInfo, V1Deployment, V1Pod } from "@kubernetes/client-node";
+import type { V1DaemonSet, VersionInfo, V1Deployment, V1Pod, V1Lease } from "@kubernetes/client-node";
 import type { ReplicaCount, ComponentReadings } from "../../ports/components";
+import { readEach } from "../../base/concurrently";
+import { isReady } from "../../drain/objects/podView";
+import type { LeaderReadings, LeaseFacts } from "../../ports/leaders";
 import type { ApiCaller } from "./client/apiCaller";
 import { readJson } from "./client/apiRead";
 import { readBackupSchedules } from "./backupSchedules";
-import { readEach } from "../../base/concurrently";
 import { freshReads } from "./client/freshReads";
 import { componentCrashes, sandboxFailures } from "./componentCrashes";
-import { isReady } from "../../drain/objects/podView";
 
 /** Components over the Kubernetes API. */
 export function openComponents(
@@ -49,4 +50,19 @@ function deploymentFacts({ metadata, spec, status }: V1Deployment): ReplicaCount
         desired: spec?.replicas ?? 1,
         ready: status?.readyReplicas ?? 0,
     };
+}
+
+/** Leases of scheduler and controller manager over the Kubernetes API. */
+export function openLeaders(api: ApiCaller): LeaderReadings {
+    const path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
+    const read = async (name: string): Promise<LeaseFacts> => {
+        const { metadata, spec } = await readJson<V1Lease>(api, `${path}/${name}`);
+        return {
+            name: metadata?.name ?? "",
+            holder: spec?.holderIdentity ?? "",
+            renewedAt: spec?.renewTime === undefined ? undefined : new Date(spec.renewTime),
+            durationSeconds: spec?.leaseDurationSeconds ?? 0,
+        };
+    };
+    return { leases: () => Promise.all(["kube-scheduler", "kube-controller-manager"].map(read)) };
 }

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { V1ConfigMap, V1Lease } from "@kubernetes/client-node";
 import { z } from "zod";
 import { refuseNewerFormat, STORED_FORMATS, StoredFormatError } from "../../../model/storedFormat";
@@ -6,6 +7,7 @@ import { faultRecordSchema, type FaultStore } from "../../ports/faultRecord";
 import { powerRecordSchema, type PowerStore } from "../../ports/power";
 import type { LeaseRecord, RunLease, RunMirror } from "../../ports/runStore";
 import { ApiError, CONFLICT, NOT_FOUND, orUndefined } from "../../ports/apiErrors";
+import { unattendedSchema, type UnattendedState, type UnattendedStore } from "../../ports/unattended";
 import type { ApiCaller } from "./client/apiCaller";
 import { readJson, writeJson } from "./client/apiRead";
 
@@ -23,6 +25,8 @@ export const FAULTS_NAME = "quorate-faults";
 export const DRAINED_NAME = "quorate-drained";
 /** The ConfigMap with the verified power settings. */
 export const POWER_NAME = "quorate-power";
+/** The ConfigMap with the state of unattended runs. */
+export const UNATTENDED_NAME = "quorate-unattended";
 
 type ConfigMapFormat = "runStatus" | "abortedRuns" | "faultRecord" | "drainRecord" | "powerRecord";
 
@@ -163,7 +167,7 @@ function microTime(time: Date): Date {
     return time.toISOString().replace("Z", "000Z") as unknown as Date;
 }
 
-function versionAnnotation(format: "lease" | ConfigMapFormat): Record<string, string> {
+function versionAnnotation(format: "lease" | "unattended" | ConfigMapFormat): Record<string, string> {
     const { field, version } = STORED_FORMATS[format];
     return { [field]: String(version) };
 }
@@ -178,5 +182,64 @@ function leaseRecord({ metadata, spec }: V1Lease): LeaseRecord {
         renewedAt: new Date(spec?.renewTime ?? 0),
         durationSeconds: spec?.leaseDurationSeconds ?? 0,
         resourceVersion: metadata?.resourceVersion ?? "",
+    };
+}
+
+/** Each schedule has its own key, so that an operator can delete that of a retired timer. */
+const SCHEDULE = "schedule.";
+const UPDATE_ATTEMPTS = 5;
+
+/** The state of unattended runs, as a ConfigMap. */
+export function openUnattendedStore(api: ApiCaller): UnattendedStore {
+    const path = `${CONFIG_MAPS}/${UNATTENDED_NAME}`;
+    const get = () => orUndefined(readJson<V1ConfigMap>(api, path));
+    return {
+        read: async () => stateOf(await get()),
+        async update(change) {
+            for (let attempt = 1; ; attempt++) {
+                const found = await get();
+                const state = change(stateOf(found));
+                const object = configMapOf(state, found);
+                if (isDeepStrictEqual(object.data, found?.data ?? {})) return state;
+                try {
+                    await writeJson(api, found ? "PUT" : "POST", { path: found ? path : CONFIG_MAPS, object });
+                    return state;
+                } catch (error) {
+                    if (!(error instanceof ApiError && error.code === CONFLICT) || attempt === UPDATE_ATTEMPTS)
+                        throw error;
+                }
+            }
+        },
+    };
+}
+
+function stateOf(found: V1ConfigMap | undefined): UnattendedState {
+    const subject = `ConfigMap ${namespace}/${UNATTENDED_NAME}`;
+    refuseNewerFormat("unattended", found?.metadata?.annotations, subject);
+    try {
+        const entries = Object.entries(found?.data ?? {}).map(([key, text]): [string, unknown] => [
+            key,
+            JSON.parse(text),
+        ]);
+        const schedules = entries
+            .filter(([key]) => key.startsWith(SCHEDULE))
+            .map(([key, value]) => [key.slice(SCHEDULE.length), value] as const);
+        return unattendedSchema.parse({ ...Object.fromEntries(entries), schedules: Object.fromEntries(schedules) });
+    } catch {
+        const next = `check it for a pause or a fault, then run \`kubectl -n kube-system delete configmap ${UNATTENDED_NAME}\``;
+        throw new StoredFormatError(subject, "data", `is damaged; ${next}`);
+    }
+}
+
+/** Keeps the resourceVersion, so that the server rejects a write that would undo another. */
+function configMapOf({ pause, fault, schedules }: UnattendedState, found: V1ConfigMap | undefined): V1ConfigMap {
+    const entries = [
+        ...Object.entries({ pause, fault }).filter(([, value]) => value !== undefined),
+        ...Object.entries(schedules).map(([name, value]) => [`${SCHEDULE}${name}`, value] as const),
+    ];
+    const annotations = { ...found?.metadata?.annotations, ...versionAnnotation("unattended") };
+    return {
+        metadata: { ...found?.metadata, namespace, name: UNATTENDED_NAME, annotations },
+        data: Object.fromEntries(entries.map(([key, value]) => [key, JSON.stringify(value)])),
     };
 }

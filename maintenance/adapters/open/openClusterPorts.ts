@@ -26,15 +26,20 @@ import { readJson } from "../kubernetes/client/apiRead";
 import { freshReads } from "../kubernetes/client/freshReads";
 import { apiServers, type ClusterAccess } from "../kubernetes/client/kubeconfig";
 import { sharedReads } from "../kubernetes/client/sharedReads";
-import { openComponents } from "../kubernetes/components";
+import { openComponents, openLeaders } from "../kubernetes/components";
 import { healthResults } from "../kubernetes/healthResults";
-import { openLeaders } from "../kubernetes/leaderLeases";
 import { loadBalancedServices } from "../kubernetes/loadBalancedServices";
 import { movableIngress } from "../kubernetes/movableIngress";
 import { openNodeControl } from "../kubernetes/nodeControl";
 import { openPodControl } from "../kubernetes/podControl";
-import { openDrainStore, openFaultStore, openPowerStore, openRunLease, openRunMirror } from "../kubernetes/runRecords";
-import { openUnattendedStore } from "../kubernetes/unattendedStore";
+import {
+    openDrainStore,
+    openFaultStore,
+    openPowerStore,
+    openRunLease,
+    openRunMirror,
+    openUnattendedStore,
+} from "../kubernetes/runRecords";
 import { endpointPorts } from "../loadBalancers/endpoint";
 import { openPowerControl } from "../power/powerControl";
 import type { Remote } from "../ssh/remote";

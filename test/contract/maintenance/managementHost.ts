@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
-import { openUnattendedStore } from "../../../maintenance/adapters/kubernetes/unattendedStore";
+import { openUnattendedStore } from "../../../maintenance/adapters/kubernetes/runRecords";
 import { run } from "../../../maintenance/cli/main";
 import { fakeIo } from "../../fakes/fakeIo";
 import { simCluster } from "../../unit/maintenance/cli/simExecution";

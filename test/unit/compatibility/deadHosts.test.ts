@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { openDrainStore, openPowerStore } from "../../../maintenance/adapters/kubernetes/runRecords";
-import { openUnattendedStore } from "../../../maintenance/adapters/kubernetes/unattendedStore";
+import {
+    openDrainStore,
+    openPowerStore,
+    openUnattendedStore,
+} from "../../../maintenance/adapters/kubernetes/runRecords";
 import { openPowerControl } from "../../../maintenance/adapters/power/powerControl";
 import { REPAIR_SCHEDULE } from "../../../maintenance/actions/outOfService/hostToRepair";
 import { ABANDONED_BY, markDrained } from "../../../maintenance/ports/drains";

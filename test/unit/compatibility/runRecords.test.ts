@@ -3,8 +3,11 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { restoreNotes } from "../../../maintenance/rolling/drainRecord";
 import { readJson } from "../../../maintenance/adapters/kubernetes/client/apiRead";
-import { openDrainStore, openFaultStore } from "../../../maintenance/adapters/kubernetes/runRecords";
-import { openUnattendedStore } from "../../../maintenance/adapters/kubernetes/unattendedStore";
+import {
+    openDrainStore,
+    openFaultStore,
+    openUnattendedStore,
+} from "../../../maintenance/adapters/kubernetes/runRecords";
 import { markDrained } from "../../../maintenance/ports/drains";
 import { activePause } from "../../../maintenance/ports/unattended";
 import { takeLocalLock } from "../../../maintenance/engine/lock/clusterLock";
