@@ -177,15 +177,9 @@ function proxyPath(service: string, pod?: string): string {
     return ["/api/v1/namespaces", namespace, ...object, "proxy", ...prefix].join("/");
 }
 
-interface Endpoint {
-    readonly pod: string;
-    readonly port: number;
-    readonly isReady: boolean;
-}
-
 /** Sorted by name. Each pod is listed once, although a dual-stack Service has it in two slices. */
-function podsOf(slices: readonly V1EndpointSlice[], portName: string): Endpoint[] {
-    const pods = new Map<string, Endpoint>();
+function podsOf(slices: readonly V1EndpointSlice[], portName: string) {
+    const pods = new Map<string, { pod: string; port: number; isReady: boolean }>();
     for (const { ports, endpoints } of slices) {
         const port = ports?.find(({ name = "" }) => name === portName)?.port;
         for (const { targetRef, conditions = {} } of endpoints ?? []) {
