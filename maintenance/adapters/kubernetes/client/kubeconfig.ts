@@ -1,11 +1,14 @@
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
 import { layoutOf } from "../../../../model/hostLayout";
 import { type ClusterInventory, inventoryHosts } from "../../../../model/inventory";
+import { certificatesIn } from "../../../../model/caCertificates";
 import { InterruptedError } from "../../../base/errors";
+import { attempt } from "../../../base/attempt";
 import { type Dial, dialDirectly, proxyDial } from "./dial";
 import { type ClusterSettings, invalid, pemOf, selectContext } from "./kubeconfigContext";
 import type { KubeconfigSource } from "./kubeconfigFile";
 import { type KubeconfigUser, openUser } from "./kubeconfigUser";
-import { systemAuthorities } from "./systemAuthorities";
 
 /** Credentials and trust of one cluster, usable against any of its API servers. */
 export interface ClusterAccess extends KubeconfigUser, Pick<KubeconfigSource, "remedies"> {
@@ -57,7 +60,7 @@ export function readKubeconfig(source: KubeconfigSource, environment: NodeJS.Pro
     // No secret is sent without TLS. `kubectl proxy` needs none.
     const sent = isPlain ? Object.fromEntries(Object.entries(user).filter(([key]) => /^as(-|$)/.test(key))) : user;
     return {
-        ...openUser(sent, { subject, ca: trusted, clusterInfo }),
+        ...openUser(subject, sent, trusted, clusterInfo),
         server,
         namespace,
         remedies,
@@ -111,4 +114,27 @@ export function apiServers({ server, forwards }: ClusterAccess, inventory: Clust
     if (forwards !== undefined) return [...forwards];
     const controlPlanes = inventoryHosts(inventory, "control-plane");
     return [server, ...controlPlanes.map((host) => `https://${host.address}:${layoutOf(host).apiPort}`)];
+}
+
+/** The CA bundles of Debian, Red Hat, SUSE, and Alpine or macOS. */
+const BUNDLES = [
+    "/etc/ssl/certs/ca-certificates.crt",
+    "/etc/pki/tls/certs/ca-bundle.crt",
+    "/etc/ssl/ca-bundle.pem",
+    "/etc/ssl/cert.pem",
+];
+
+/**
+ * The CAs that kubectl trusts if its kubeconfig names none, in PEM: those of `$SSL_CERT_FILE`, else the operating
+ * system's, and those in `$SSL_CERT_DIR`. Empty if there are none.
+ */
+function systemAuthorities({ SSL_CERT_FILE, SSL_CERT_DIR = "" }: NodeJS.ProcessEnv): string {
+    const bundle = SSL_CERT_FILE || BUNDLES.find((path) => existsSync(path));
+    // Like Go, skip what is missing, forbidden or a directory.
+    const others = SSL_CERT_DIR.split(delimiter).flatMap(
+        (directory) => attempt(() => readdirSync(directory).map((name) => join(directory, name))) ?? [],
+    );
+    const files = [...(bundle ? [bundle] : []), ...others];
+    const certificates = files.flatMap((path) => attempt(() => certificatesIn(readFileSync(path, "utf8"))) ?? []);
+    return [...new Set(certificates)].join("\n");
 }

@@ -67,18 +67,11 @@ export type UserSettings = z.output<typeof userSchema>;
 /** A user's `exec`. */
 export type ExecConfig = z.output<typeof execSchema>;
 
-/** A kubeconfig's selected context, with the entries that it names. */
-export interface SelectedContext {
-    readonly namespace: string | undefined;
-    readonly cluster: ClusterSettings & { readonly server: string };
-    readonly user: UserSettings;
-}
-
 /** Advice for an entry that is incomplete. */
 export const SAVE_AGAIN = "the kubeconfig may be truncated, so save it again";
 
-/** Like kubectl, checks only the entries that it uses. @throws ConfigError, which quotes no value */
-export function selectContext(source: KubeconfigSource): SelectedContext {
+/** The selected context and its entries. Like kubectl, checks no others. @throws ConfigError, which quotes no value */
+export function selectContext(source: KubeconfigSource) {
     const { subject, remedies = QUORATE_REMEDIES } = source;
     const data = parseKubeconfig(source);
     if (Object.keys(data).length === 0)

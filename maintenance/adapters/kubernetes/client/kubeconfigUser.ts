@@ -28,20 +28,16 @@ export interface KubeconfigUser {
     readonly dropCredential?: () => void;
 }
 
-/** What the user's credentials depend on. */
-export interface UserContext {
-    readonly subject: string;
-    /** The CAs to trust, in PEM. */
-    readonly ca: string;
-    /** The data that `provideClusterInfo` passes to a credential plugin. */
-    readonly clusterInfo: object;
-}
-
 /** Tokens and certificates in files rotate. client-go rereads a token as often. */
 const REREAD = Duration.seconds(60);
 
-/** Applies a user's settings with kubectl's precedence. @throws ConfigError, which quotes no secret */
-export function openUser(user: UserSettings, { subject, ca, clusterInfo }: UserContext): KubeconfigUser {
+/**
+ * Applies a user's settings with kubectl's precedence.
+ * @param ca the CAs to trust, in PEM
+ * @param clusterInfo the data that `provideClusterInfo` passes to a credential plugin
+ * @throws ConfigError, which quotes no secret
+ */
+export function openUser(subject: string, user: UserSettings, ca: string, clusterInfo: object): KubeconfigUser {
     const identity = impersonation(subject, user);
     const stored = storedSecrets(subject, user);
     const { authorization, cert } = stored.current();
