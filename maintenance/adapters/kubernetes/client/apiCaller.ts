@@ -20,31 +20,24 @@ const ASKED = { retries: 10, longestSeconds: 32 };
 /** Without `Retry-After`. This outlasts an etcd election. */
 const BRIEF = { retries: 4, pause: Duration.seconds(1) };
 
-/** Decides whether, and after how long, one request is sent again to a server that has responded with an error. */
-class RetryPauses {
-    private asked = 0;
-    private brief = 0;
-
-    /** @param isRepeatable whether the request may be applied twice, which a server error does not rule out */
-    constructor(
-        private readonly patience: Patience,
-        private readonly isRepeatable: boolean,
-    ) {}
-
-    /**
-     * Undefined if the request is not sent to this server again.
-     * @param canFailOver whether another server is tried otherwise, which is faster than any `Retry-After`
-     */
-    next(error: ApiError, retryAfter: string | undefined, canFailOver: boolean): Duration | undefined {
-        const isElection = this.isRepeatable && error.isOfElection;
+/**
+ * Decides whether, and after how long, one request is sent again to a server that has responded with an error. The
+ * function returns undefined if it is not.
+ * @param isRepeatable whether the request may be applied twice, which a server error does not rule out
+ */
+function retryPauses(patience: Patience, isRepeatable: boolean) {
+    const retries = { asked: 0, brief: 0 };
+    /** @param canFailOver whether another server is tried otherwise, which is faster than any `Retry-After` */
+    return (error: ApiError, retryAfter: string | undefined, canFailOver: boolean): Duration | undefined => {
+        const isElection = isRepeatable && error.isOfElection;
         if (canFailOver && !isElection) return undefined;
-        const isFailure = this.isRepeatable && error.code >= SERVER_ERROR && !error.isDenial;
-        if (this.patience === "as asked" && /^\d+$/.test(retryAfter ?? "") && (error.isBusy || isFailure)) {
+        const isFailure = isRepeatable && error.code >= SERVER_ERROR && !error.isDenial;
+        if (patience === "as asked" && /^\d+$/.test(retryAfter ?? "") && (error.isBusy || isFailure)) {
             const seconds = Math.min(Number(retryAfter), ASKED.longestSeconds);
-            return this.asked++ < ASKED.retries ? Duration.seconds(seconds) : undefined;
+            return retries.asked++ < ASKED.retries ? Duration.seconds(seconds) : undefined;
         }
-        return (error.isBusy || isElection) && this.brief++ < BRIEF.retries ? BRIEF.pause : undefined;
-    }
+        return (error.isBusy || isElection) && retries.brief++ < BRIEF.retries ? BRIEF.pause : undefined;
+    };
 }
 
 /** Options for one request. */
@@ -105,7 +98,7 @@ export function openApiCaller(
             const refusals: ApiError[] = [];
             let last: Error | undefined;
             let { dropCredential } = access;
-            const pauses = new RetryPauses(patience, failOver);
+            const nextPause = retryPauses(patience, failOver);
             let isShared = failOver || request.method === "GET" || request.query?.["dryRun"] === "All";
             const order = servers
                 .map((_, offset) => (preferred + offset) % servers.length)
@@ -131,7 +124,7 @@ export function openApiCaller(
                     // An API server that is shutting down responds with 429, and closes the connection.
                     const isStopping = error.isBusy && isShared && response.headers.connection === "close";
                     const isUnavailable = UNAVAILABLE.includes(error.code) || (isStopping && hasAlternative);
-                    const pause = pauses.next(error, response.headers["retry-after"], isUnavailable && hasAlternative);
+                    const pause = nextPause(error, response.headers["retry-after"], isUnavailable && hasAlternative);
                     if (pause !== undefined) {
                         await setTimeout(pause.milliseconds);
                         continue;

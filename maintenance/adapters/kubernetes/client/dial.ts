@@ -78,8 +78,7 @@ function asConnecting(socket: Duplex): Duplex {
 }
 
 /** Makes an HTTPS agent open its connections with `dial`. TLS still ends at the server, and verifies the address in the URL. */
-export function useDial(agent: http.Agent | undefined, dial: Dial, timeout: Duration): void {
-    if (!(agent instanceof https.Agent)) return;
+export function useDial(agent: https.Agent, dial: Dial, timeout: Duration): void {
     const { createConnection: startTls } = https.Agent.prototype as unknown as {
         createConnection(options: object): Duplex;
     };

@@ -32,7 +32,7 @@ export function partialReads(reads: ClusterReads, namespace?: string): PartialRe
             const reason = isForbidden(error)
                 ? `${NO_PERMISSION} to ${verb} ${name}`
                 : `cannot ${verb} ${name}: ${errorLine(error)}`;
-            if (!failures.has(resource)) failures.set(resource, reason);
+            failures.getOrInsert(resource, reason);
             return empty;
         });
     return {

@@ -48,11 +48,7 @@ export function withSshFallback(direct: Dial, { tunnels, hosts, report }: Relays
             report?.(`this machine does not reach ${target}; tunneling through SSH`);
             return stream;
         });
-        if (first === undefined)
-            firstAttempts.set(
-                target,
-                attempt.catch(() => undefined),
-            );
+        void firstAttempts.getOrInsertComputed(target, () => attempt.catch(() => undefined));
         return attempt;
     };
 }
@@ -72,14 +68,8 @@ async function firstToConnect(
         const fail = (): void => {
             cancel.abort();
             // Report the errors of the direct route and of one tunnel. The other tunnels would have the same error.
-            reject(
-                new Error(
-                    routes
-                        .slice(0, 2)
-                        .map((route) => failures.get(route) ?? "no response")
-                        .join(", and "),
-                ),
-            );
+            const errors = routes.slice(0, 2).map((route) => failures.get(route) ?? "no response");
+            reject(new Error(errors.join(", and ")));
         };
         const startNext = (): void => {
             clearTimeout(timer);
