@@ -5,7 +5,6 @@ import type {
     V1Service,
     V1Node,
     V1ObjectMeta,
-    V1Pod,
 } from "@kubernetes/client-node";
 import { EXCLUSION } from "../../ports/nodes";
 import type { LoadBalancedService } from "../../ports/services";
@@ -33,14 +32,6 @@ interface L2Advertisement {
         readonly nodeSelectors?: readonly V1LabelSelector[];
         readonly serviceSelectors?: readonly V1LabelSelector[];
     };
-}
-
-/** The objects of MetalLB's layer 2 mode. */
-interface Layer2 {
-    readonly statuses: readonly ServiceL2Status[];
-    readonly advertisements: readonly L2Advertisement[];
-    /** The pods in MetalLB's namespace. */
-    readonly pods: readonly V1Pod[];
 }
 
 /** The Services of type LoadBalancer that have an address. */
@@ -86,7 +77,10 @@ function readyEndpoints({ metadata: service }: V1Service, slices: readonly V1End
         .filter(({ conditions }) => conditions?.ready !== false);
 }
 
-async function readLayer2(api: ApiCaller): Promise<Layer2> {
+type Layer2 = Awaited<ReturnType<typeof readLayer2>>;
+
+/** The objects of MetalLB's layer 2 mode, and the pods in its namespace. */
+async function readLayer2(api: ApiCaller) {
     const statuses = await orEmpty(listPages<ServiceL2Status>(api, { path: `${METALLB}/servicel2statuses` }));
     const namespaces = [...new Set(statuses.map(({ metadata }) => metadata?.namespace))];
     const [advertisements, pods] = await Promise.all([

@@ -13,10 +13,7 @@ const TIMEOUT = Duration.seconds(10);
 type ControlPlane = RemoteHost & { readonly layout?: HostLayout | undefined };
 
 /** API access that lasts until its tunnels are closed. */
-export interface AccessOverSsh extends ClusterAccess {
-    readonly forwards: readonly string[];
-    close(): void;
-}
+export type AccessOverSsh = Awaited<ReturnType<typeof openAccessOverSsh>>;
 
 /** The credentials of a control plane's admin kubeconfig, for any address of an API server. */
 export async function readAdminAccess(remote: Remote, host: RemoteHost): Promise<ClusterAccess> {
@@ -34,7 +31,7 @@ export async function readAdminAccess(remote: Remote, host: RemoteHost): Promise
 export async function openAccessOverSsh(
     remote: Remote & Tunnels,
     controlPlanes: readonly [ControlPlane, ...ControlPlane[]],
-): Promise<AccessOverSsh> {
+) {
     const access = await readAdminAccess(remote, controlPlanes[0]);
     const forwards = await Promise.all(
         controlPlanes.map((host) => openLoopbackForward(remote, host, layoutOf(host).apiPort)),
