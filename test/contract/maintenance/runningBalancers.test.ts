@@ -379,7 +379,7 @@ describe("real HAProxy and keepalived, as others configure them", function () {
             `vrrp_instance api {\n${lines}\ninterface e0\nvirtual_router_id 5\nversion 3\nadvert_int 0.1\nvirtual_ipaddress {\n${addresses}\n}\n}\n`;
         const preemption = async () => {
             const setup = await read();
-            return preemptionGaps({ host: "lb1" }, setup, [setup, { priority: 100 }])[0];
+            return preemptionGaps({ host: "lb1" }, setup, [setup, { priority: 100 }]);
         };
         const apply = ({ edits }) => {
             for (const edit of edits) {

@@ -45,14 +45,15 @@ export interface BalancerSetup {
 /** The gaps of the load balancers. Pure. */
 export function balancerGaps(setups: readonly BalancerSetup[]): AvailabilityGap[] {
     const all = setups.flatMap(({ keepalived }) => keepalived ?? []);
-    return setups.flatMap(({ balancer, haproxy, keepalived, resolve, readyz }) => [
-        ...(haproxy ? [...adminSocket(balancer, haproxy), ...readyzCheck(balancer, haproxy, resolve, readyz)] : []),
-        ...(haproxy ? slowCheck(balancer.host, haproxy, declared(balancer, haproxy, "api")) : []),
-        ...(haproxy && keepalived
-            ? [...idleClose(balancer, haproxy), ...apiTracking(balancer, haproxy, keepalived)]
-            : []),
-        ...(keepalived ? [...preemption(balancer, keepalived, all), ...forwarding(balancer, keepalived)] : []),
+    const gaps = setups.flatMap(({ balancer, haproxy, keepalived, resolve, readyz }) => [
+        haproxy && adminSocket(balancer, haproxy),
+        haproxy && readyzCheck(balancer, haproxy, resolve, readyz),
+        haproxy && slowCheck(balancer.host, haproxy, declared(balancer, haproxy, "api")),
+        haproxy && keepalived && idleClose(balancer, haproxy),
+        haproxy && keepalived && apiTracking(balancer, haproxy, keepalived),
+        ...(keepalived ? [preemption(balancer, keepalived, all), ...forwarding(balancer, keepalived)] : []),
     ]);
+    return gaps.filter((gap) => gap !== undefined);
 }
 
 /** Servers that HAProxy has on these nodes, by any address or by name, and that the cluster file lacks. */
@@ -103,27 +104,25 @@ function serversOf({ backends }: InventoryHandWritten, wanted?: "api"): string[]
     return chosen.flatMap(({ servers }) => servers.map(({ name }) => name));
 }
 
-function adminSocket(balancer: InventoryHandWritten, haproxy: HaproxySetup): AvailabilityGap[] {
+function adminSocket(balancer: InventoryHandWritten, haproxy: HaproxySetup): AvailabilityGap | undefined {
     const { adminSocket, isSocketConfigured, hasSocketClient, hasStateDirectory, sections, supervisor } = haproxy;
     const global = sections.find(({ kind }) => kind === "global")?.header;
-    if (adminSocket !== undefined) return [];
+    if (adminSocket !== undefined) return undefined;
     const line = `stats socket ${hasStateDirectory ? "/var/lib/haproxy/admin.sock" : "/run/haproxy.sock"} mode 600 level admin`;
     const edit = global
         ? below(global, [], [line])
         : { file: sections[0]?.header.file ?? "haproxy.cfg", remove: [], add: ["global", INDENT + line] };
-    return [
-        {
-            id: "admin-socket",
-            hosts: [balancer.host],
-            affects: [balancer.host, ...serversOf(balancer)],
-            problem:
-                "HAProxy has no usable admin socket, so quorate cannot drain servers: requests on open connections " +
-                "fail when their server or load balancer stops, and new ones may until a health check notices",
-            edits: isSocketConfigured ? [] : [edit],
-            ...(!hasSocketClient && { install: "socat" }),
-            next: reload("HAProxy", supervisor),
-        },
-    ];
+    return {
+        id: "admin-socket",
+        hosts: [balancer.host],
+        affects: [balancer.host, ...serversOf(balancer)],
+        problem:
+            "HAProxy has no usable admin socket, so quorate cannot drain servers: requests on open connections " +
+            "fail when their server or load balancer stops, and new ones may until a health check notices",
+        edits: isSocketConfigured ? [] : [edit],
+        ...(!hasSocketClient && { install: "socat" }),
+        next: reload("HAProxy", supervisor),
+    };
 }
 
 /** The API backends whose configuration does not check /readyz. */
@@ -136,47 +135,43 @@ function readyzCheck(
     haproxy: HaproxySetup,
     resolve: Resolver,
     tried: ScriptDescription,
-): AvailabilityGap[] {
+): AvailabilityGap | undefined {
     const blind = withoutReadyz(balancer, haproxy);
     const isUnloaded = declared(balancer, haproxy, "api").some(({ hasNonHttpCheck }) => hasNonHttpCheck);
-    if (blind.length === 0 && !isUnloaded) return [];
+    if (blind.length === 0 && !isUnloaded) return undefined;
     const obstacle =
         blind.length > 0
             ? readyzObstacle(blind, resolve, tried)
             : { next: `HAProxy has not loaded the check in its file; ${reload("HAProxy", haproxy.supervisor)}` };
     const edit = (backend: Section) => below(backend.header, checkDirectives(backend.own), readyzLines(backend));
-    return [
-        {
-            id: "readyz-check",
-            hosts: [balancer.host],
-            affects: serversOf(balancer, "api"),
-            problem:
-                "HAProxy does not check /readyz, so it sends requests to an API server that is starting or shutting " +
-                "down, unless that server is drained; a restart of HAProxy forgets drains",
-            edits: obstacle ? [] : blind.map(edit),
-            ...(obstacle ?? { next: reload("HAProxy", haproxy.supervisor) }),
-        },
-    ];
+    return {
+        id: "readyz-check",
+        hosts: [balancer.host],
+        affects: serversOf(balancer, "api"),
+        problem:
+            "HAProxy does not check /readyz, so it sends requests to an API server that is starting or shutting " +
+            "down, unless that server is drained; a restart of HAProxy forgets drains",
+        edits: obstacle ? [] : blind.map(edit),
+        ...(obstacle ?? { next: reload("HAProxy", haproxy.supervisor) }),
+    };
 }
 
-function idleClose(balancer: InventoryHandWritten, haproxy: HaproxySetup): AvailabilityGap[] {
+function idleClose(balancer: InventoryHandWritten, haproxy: HaproxySetup): AvailabilityGap | undefined {
     const ingress = declared(balancer, haproxy, "ingress");
     const closing = frontendsOf(haproxy)
         .filter((frontend) => readsHttp(frontend) && ingress.some((backend) => leadsTo(frontend, backend)))
         .filter(({ effective }) => find(effective, "option", "idle-close-on-response").length === 0);
-    if (closing.length === 0) return [];
-    return [
-        {
-            id: "idle-close",
-            hosts: [balancer.host],
-            affects: [balancer.host],
-            problem:
-                "HAProxy closes idle HTTP connections without notice after the VIP has moved, so a request that is " +
-                "sent at that moment fails",
-            edits: closing.map(({ header }) => below(header, [], ["option idle-close-on-response"])),
-            next: reload("HAProxy", haproxy.supervisor),
-        },
-    ];
+    if (closing.length === 0) return undefined;
+    return {
+        id: "idle-close",
+        hosts: [balancer.host],
+        affects: [balancer.host],
+        problem:
+            "HAProxy closes idle HTTP connections without notice after the VIP has moved, so a request that is " +
+            "sent at that moment fails",
+        edits: closing.map(({ header }) => below(header, [], ["option idle-close-on-response"])),
+        next: reload("HAProxy", haproxy.supervisor),
+    };
 }
 
 /**
@@ -188,8 +183,8 @@ export function preemption(
     { host }: { readonly host: string },
     keepalived: KeepalivedSetup,
     all: readonly KeepalivedSetup[],
-): AvailabilityGap[] {
-    if (!takesVipBack(keepalived, all)) return [];
+): AvailabilityGap | undefined {
+    if (!takesVipBack(keepalived, all)) return undefined;
     const { instance, state, priority, hasWeights, supervisor } = keepalived;
     const own = (keyword: string) => settingLines(instance, keyword);
     const wanted = hasWeights ? commonPriority(all) : Math.min(priority, OWNER_PRIORITY - 1);
@@ -211,16 +206,14 @@ export function preemption(
     const why = hasWeights
         ? "; every host needs the same priority, because with nopreempt a weighted check cannot move the VIP"
         : "";
-    return [
-        {
-            id: "nopreempt",
-            hosts: [host],
-            affects: [host],
-            problem: "keepalived can take the VIP back when it starts, which resets every connection through the VIP",
-            edits,
-            next: reload("keepalived", supervisor) + why + unloaded,
-        },
-    ];
+    return {
+        id: "nopreempt",
+        hosts: [host],
+        affects: [host],
+        problem: "keepalived can take the VIP back when it starts, which resets every connection through the VIP",
+        edits,
+        next: reload("keepalived", supervisor) + why + unloaded,
+    };
 }
 
 /** What keeps connections from surviving a move of the VIP. */

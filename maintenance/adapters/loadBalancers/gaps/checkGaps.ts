@@ -50,23 +50,25 @@ function timingEdits({ header, own }: Section): GapEdit[] {
 }
 
 /** @param backends those of the API */
-export function slowCheck(host: string, haproxy: HaproxySetup, backends: readonly Section[]): AvailabilityGap[] {
+export function slowCheck(
+    host: string,
+    haproxy: HaproxySetup,
+    backends: readonly Section[],
+): AvailabilityGap | undefined {
     const slow = backends.filter((backend) => hangSeconds(backend) > NOTICE_SECONDS);
-    if (slow.length === 0) return [];
+    if (slow.length === 0) return undefined;
     const edits = slow.flatMap(timingEdits);
     const hasSecret = JSON.stringify(edits).includes("(hidden)");
     const byHand = hasSecret ? `set \`${CHECK_TIMES.join("` and `")}\`, remove other times from its servers, and ` : "";
     const longest = Math.ceil(Math.max(...slow.map(hangSeconds)));
-    return [
-        {
-            id: "slow-check",
-            hosts: [host],
-            affects: [],
-            problem: `HAProxy needs up to ${longest} s to notice an API server that hangs, and sends it requests meanwhile`,
-            edits: hasSecret ? [] : edits,
-            next: byHand + reload("HAProxy", haproxy.supervisor),
-        },
-    ];
+    return {
+        id: "slow-check",
+        hosts: [host],
+        affects: [],
+        problem: `HAProxy needs up to ${longest} s to notice an API server that hangs, and sends it requests meanwhile`,
+        edits: hasSecret ? [] : edits,
+        next: byHand + reload("HAProxy", haproxy.supervisor),
+    };
 }
 
 /**
@@ -77,8 +79,8 @@ export function apiTracking(
     { host, backends }: InventoryHandWritten,
     haproxy: HaproxySetup,
     { apiChecks, hasCurl, usedPorts, supervisor }: KeepalivedSetup,
-): AvailabilityGap[] {
-    if (apiChecks.length === 0 || !backends.some(({ purpose }) => purpose === "ingress")) return [];
+): AvailabilityGap | undefined {
+    if (apiChecks.length === 0 || !backends.some(({ purpose }) => purpose === "ingress")) return undefined;
     const monitor = haproxy.sections.find(({ name }) => name === MONITOR);
     let port = (monitor && bindsOf(monitor)[0]?.port) ?? STATUS_PORT;
     while (monitor === undefined && usedPorts.includes(port)) port++;
@@ -97,17 +99,15 @@ export function apiTracking(
         const old = ["script", "interval", "timeout", "fall"].flatMap((keyword) => named(check.children, keyword));
         return within(check, old, settings);
     });
-    return [
-        {
-            id: "vip-check",
-            hosts: [host],
-            affects: [],
-            problem:
-                "keepalived checks the API instead of HAProxy, so an API outage, such as a restore, moves the VIP and " +
-                "resets the connections of applications",
-            edits: [...(monitor ? [] : [frontend]), ...edits],
-            ...(!hasCurl && { install: "curl" }),
-            next: `reload HAProxy on every host first; then ${byHand}${reload("keepalived", supervisor)}`,
-        },
-    ];
+    return {
+        id: "vip-check",
+        hosts: [host],
+        affects: [],
+        problem:
+            "keepalived checks the API instead of HAProxy, so an API outage, such as a restore, moves the VIP and " +
+            "resets the connections of applications",
+        edits: [...(monitor ? [] : [frontend]), ...edits],
+        ...(!hasCurl && { install: "curl" }),
+        next: `reload HAProxy on every host first; then ${byHand}${reload("keepalived", supervisor)}`,
+    };
 }

@@ -19,7 +19,7 @@ export interface KeepalivedHost {
 export function keepalivedGaps(inventory: ClusterInventory, hosts: readonly KeepalivedHost[]): AvailabilityGap[] {
     const all = hosts.flatMap(({ setup }) => setup ?? []);
     const listed = inventory.loadBalancers.filter((each) => each.kind === "keepalived");
-    return hosts.flatMap(({ host: { name, role }, setup }) => {
+    return hosts.flatMap(({ host: { name, role }, setup }): AvailabilityGap[] => {
         if (setup === undefined) return [];
         const here = { hosts: [name], affects: [name], edits: [] };
         const balancer = listed.find(({ host }) => host === name);
@@ -27,13 +27,14 @@ export function keepalivedGaps(inventory: ClusterInventory, hosts: readonly Keep
         const outage = balancer.proxy
             ? ""
             : "; without a track_script, the API is then down until this host's API server is ready";
+        const preempts = preemption(balancer, setup, all);
         return [
-            ...preemption(balancer, setup, all).map((gap) => ({ ...gap, problem: gap.problem + outage })),
+            preempts && { ...preempts, problem: preempts.problem + outage },
             ...forwarding(balancer, { ...setup, hasNft: setup.hasNft || balancer.proxy === IPVS }),
             ...(balancer.proxy === IPVS ? [{ ...here, ...IPVS_RESETS }] : []),
             ...(role === "worker" ? [{ ...here, ...ON_WORKER }] : []),
-            ...undrainedProxy(inventory, balancer),
-        ];
+            undrainedProxy(inventory, balancer),
+        ].filter((gap) => gap !== undefined);
     });
 }
 
@@ -56,16 +57,17 @@ const ON_WORKER = {
     next: "run keepalived only on control planes or on separate hosts",
 };
 
-function undrainedProxy(inventory: ClusterInventory, { host, proxy }: InventoryKeepalived): AvailabilityGap[] {
-    if (proxy === undefined || inventory.balancerHook !== undefined) return [];
-    return [
-        {
-            id: "undrained-proxy",
-            hosts: [host],
-            affects: inventoryHosts(inventory, "control-plane").map(({ name }) => name),
-            problem: `quorate cannot drain servers in ${proxy}, so clients that do not retry can see failures when a server behind it stops`,
-            edits: [],
-            next: "set balancers.balancerHook in the cluster file to a program that drains them",
-        },
-    ];
+function undrainedProxy(
+    inventory: ClusterInventory,
+    { host, proxy }: InventoryKeepalived,
+): AvailabilityGap | undefined {
+    if (proxy === undefined || inventory.balancerHook !== undefined) return undefined;
+    return {
+        id: "undrained-proxy",
+        hosts: [host],
+        affects: inventoryHosts(inventory, "control-plane").map(({ name }) => name),
+        problem: `quorate cannot drain servers in ${proxy}, so clients that do not retry can see failures when a server behind it stops`,
+        edits: [],
+        next: "set balancers.balancerHook in the cluster file to a program that drains them",
+    };
 }
