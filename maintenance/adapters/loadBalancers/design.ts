@@ -12,13 +12,9 @@ export interface VipDesign {
 }
 
 /** For messages about a VIP that does not have exactly one owner. */
-export interface VipWords {
-    readonly candidate: string;
-    readonly withoutOwner: string;
-    readonly withTwoOwners: string;
-}
+export type VipWords = Readonly<typeof KEEPALIVED_WORDS>;
 
-const KEEPALIVED_WORDS: VipWords = {
+const KEEPALIVED_WORDS = {
     candidate: "load balancer",
     withoutOwner: "read `journalctl -u keepalived` on the load balancers",
     withTwoOwners: "allow VRRP (protocol 112) between the load balancers",
@@ -73,19 +69,14 @@ export function unitOf(balancer: InventoryLoadBalancer, program: "haproxy" | "ke
 }
 
 /** How the kinds of load balancers differ. */
-export interface BalancerTraits {
-    /** Whether its servers can always be listed. A hand-written HAProxy may lack the admin socket for that. */
-    readonly alwaysListsServers: boolean;
-    /** Whether it accepts API connections on its host's own address. */
-    readonly isDirect: boolean;
-    /** Whether it has a certificate of the cluster. */
-    readonly terminatesTls: boolean;
-}
-
-/** See {@link BalancerTraits}. */
-export function traitsOf(balancer: InventoryLoadBalancer): BalancerTraits {
-    if (balancer.kind === "keepalived") return { alwaysListsServers: false, isDirect: false, terminatesTls: false };
-    if (balancer.kind === "hand-written")
-        return { alwaysListsServers: false, isDirect: !balancer.bindsVirtualIp, terminatesTls: false };
-    return { alwaysListsServers: true, isDirect: true, terminatesTls: balancer.kind === "pound" };
+export function traitsOf(balancer: InventoryLoadBalancer) {
+    const isManaged = balancer.kind === "haproxy" || balancer.kind === "pound";
+    return {
+        /** Whether its servers can always be listed. A hand-written HAProxy may lack the admin socket for that. */
+        alwaysListsServers: isManaged,
+        /** Whether it accepts API connections on its host's own address. */
+        isDirect: balancer.kind === "hand-written" ? !balancer.bindsVirtualIp : isManaged,
+        /** Whether it has a certificate of the cluster. */
+        terminatesTls: balancer.kind === "pound",
+    };
 }
