@@ -22,7 +22,7 @@ import {
     settingLines,
     takesVipBack,
 } from "../keepalived/keepalivedSetup";
-import { hasServerAddress } from "../haproxy/handWrittenServers";
+import { hasServerAddress } from "../haproxy/runtimeSocket";
 import type { NodeFinder } from "../serverNodes";
 import { checkDirectives, checksReadyz, readyzLines, readyzObstacle } from "../haproxy/readyzCheck";
 import { apiTracking, seconds, slowCheck } from "./checkGaps";

@@ -1,9 +1,8 @@
 import type { InventoryLoadBalancer } from "../../../../model/inventory";
 import { Duration } from "../../../../model/duration";
 import type { ServerAdminState, ServerView, BalancerServer } from "../../../ports/balancers";
-import { nodeServers, openHandWrittenServers } from "./handWrittenServers";
 import { portsByUse, runningHaproxy } from "./haproxySetup";
-import { haproxyServers, SOCKET_TIMEOUT } from "./runtimeSocket";
+import { haproxyServers, SOCKET_TIMEOUT, nodeServers, openHandWrittenServers } from "./runtimeSocket";
 import { inventoryHost } from "../../ssh/inventoryHost";
 import { serverViews } from "../serverViews";
 import { type ServerRoute, endServerConnectionsScript } from "../../../../steps/connections/connectionScripts";
@@ -34,9 +33,9 @@ export function openHaproxy(
 ): Balancer {
     const on = inventoryHost(inventory, balancer.host);
     const isHandWritten = balancer.kind === "hand-written";
-    const list = openHandWrittenServers(remote);
+    const list = openHandWrittenServers(remote, on);
     const control = async (): Promise<Control | undefined> =>
-        isHandWritten ? list(on, balancer) : { adminSocket: balancer.adminSocket, servers: declaredServers(balancer) };
+        isHandWritten ? list(balancer) : { adminSocket: balancer.adminSocket, servers: declaredServers(balancer) };
     const send = (adminSocket: string, commands?: readonly string[]) =>
         haproxyServers(remote, { host: on, adminSocket }, commands);
     const endConnections = async (wanted: Servers): Promise<number> => {
@@ -63,7 +62,7 @@ export function openHaproxy(
     };
     return {
         declared: balancer,
-        servers: async () => (isHandWritten ? ((await list(on, balancer))?.servers ?? []) : send(balancer.adminSocket)),
+        servers: async () => (isHandWritten ? ((await list(balancer))?.servers ?? []) : send(balancer.adminSocket)),
         async set(wanted, state, inFallback) {
             const found = await control();
             if (found === undefined) return;

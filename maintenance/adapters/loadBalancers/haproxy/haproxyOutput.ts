@@ -19,14 +19,10 @@ const DRAIN_BITS = 0x08 | 0x10;
 export function parseServers(serversState: string, stat: string): BalancerServer[] {
     const statistics = new Map(parseStat(stat).map((row) => [`${row.pxname}/${row.svname}`, row]));
     return parseServersState(serversState).map((row) => {
-        const backend = field(row, "be_name");
-        const name = field(row, "srv_name");
-        const statistic = statistics.get(`${backend}/${name}`);
+        const server = serverOf(row);
+        const statistic = statistics.get(`${server.backend}/${server.name}`);
         return {
-            backend,
-            name,
-            address: field(row, "srv_addr"),
-            port: Number(field(row, "srv_port")),
+            ...server,
             operational: OPERATIONAL[Number(field(row, "srv_op_state"))] ?? "down",
             administrative: administrative(Number(field(row, "srv_admin_state"))),
             sessions: Number(statistic?.scur ?? 0),
@@ -44,12 +40,12 @@ export function parseRunningServers(serversState: string): RunningServer[] {
         .filter(
             (row) => field(row, "srv_addr") !== "-" && (Number(row.srv_admin_state) & DISABLED_BITS) !== DISABLED_BITS,
         )
-        .map((row) => ({
-            backend: field(row, "be_name"),
-            name: field(row, "srv_name"),
-            address: field(row, "srv_addr"),
-            port: Number(field(row, "srv_port")),
-        }));
+        .map(serverOf);
+}
+
+function serverOf(row: Row): RunningServer {
+    const [backend, name] = [field(row, "be_name"), field(row, "srv_name")];
+    return { backend, name, address: field(row, "srv_addr"), port: Number(field(row, "srv_port")) };
 }
 
 type Row = Readonly<Record<string, string>>;
