@@ -8,7 +8,6 @@ import { verifyLock } from "../../../base/lockGuard";
 import { untilOrLast } from "../../../base/until";
 import { OWN_BALANCER, type BalancerServer } from "../../../ports/balancers";
 import type { Balancer, Servers } from "../balancer";
-import { label, parseStates, serversOf, type Server } from "./hookOutput";
 
 /** How long to wait for API connections to close. Watches stay open until their API server stops. */
 const API_CONNECTIONS = Duration.seconds(15);
@@ -26,19 +25,13 @@ const LIMITS = {
 /** Calls the program for these servers. @returns what it prints @throws Error when it cannot be run, fails or takes too long */
 export type CallHook = (verb: keyof typeof LIMITS, servers: readonly Server[]) => Promise<string>;
 
-/** The hook's dependencies, other than the inventory. */
-export interface HookControlOptions {
-    readonly clock?: Clock;
-    readonly call?: CallHook;
-}
-
 /**
  * Controls an external load balancer through the user's hook. Calls run one at a time, and each change is read back.
  * The hook has no `maint` state, so such a server is drained instead.
  */
 export function openHook(
     hook: InventoryBalancerHook,
-    { clock = systemClock, call = callHook(hook) }: HookControlOptions = {},
+    { clock = systemClock, call = callHook(hook) }: { readonly clock?: Clock; readonly call?: CallHook } = {},
 ): Balancer {
     const limit = pLimit(1);
     const of = ({ purpose, host }: Servers): Server[] => {
@@ -60,18 +53,13 @@ export function openHook(
         declared: { host: OWN_BALANCER, backends: hook.backends },
         servers: (wanted) => states(wanted ? of(wanted) : serversOf(hook)),
         set: (wanted, state) => set(of(wanted), state === "ready" ? "ready" : "drain"),
-        endApiConnections: (host) => awaitConnectionsClosed(() => states(of({ purpose: "api", host })), clock),
+        /** @returns the number of connections that are left at the timeout */
+        endApiConnections(host) {
+            const servers = of({ purpose: "api", host });
+            const observe = async () => (await states(servers)).reduce((sum, { sessions }) => sum + sessions, 0);
+            return untilOrLast({ deadline: API_CONNECTIONS, clock, observe, satisfied: (count) => count === 0 });
+        },
     };
-}
-
-/** @returns the number of connections that are left at the timeout */
-function awaitConnectionsClosed(readServers: () => Promise<BalancerServer[]>, clock: Clock): Promise<number> {
-    return untilOrLast({
-        deadline: API_CONNECTIONS,
-        clock,
-        observe: async () => (await readServers()).reduce((sum, { sessions }) => sum + sessions, 0),
-        satisfied: (count) => count === 0,
-    });
 }
 
 function notTaken({ program }: InventoryBalancerHook, others: readonly BalancerServer[], state: string): string {
@@ -89,20 +77,61 @@ function notTaken({ program }: InventoryBalancerHook, others: readonly BalancerS
 export function callHook({ program }: Pick<InventoryBalancerHook, "program">, limits = LIMITS): CallHook {
     return async (verb, servers) => {
         const fail = (why: string) => new Error(`${program} ${CONTRACT_VERSION} ${verb} ${why}`);
-        const request = { input: servers.map(asLine).join(""), timeout: limits[verb] };
+        const lines = servers.map(({ backend, name, address, port }) => `${backend} ${name} ${address} ${port}\n`);
+        const request = { input: lines.join(""), timeout: limits[verb] };
         const result = await runProgram(program, [CONTRACT_VERSION, verb], request).catch((error: unknown) => {
             throw fail(errorLine(error));
         });
         if (result.code === 0) return result.stdout;
-        throw fail(`exited with ${result.exit}${lastWords(result.stderr)}; expected 0`);
+        const lastWords = result.stderr.trim().split("\n").at(-1);
+        throw fail(`exited with ${result.exit}${lastWords ? ` (${lastWords})` : ""}; expected 0`);
     };
 }
 
-function lastWords(stderr: string): string {
-    const line = stderr.trim().split("\n").at(-1);
-    return line ? ` (${line})` : "";
+/** A server as it is passed to the hook. */
+export type Server = Pick<BalancerServer, "backend" | "name" | "address" | "port">;
+
+const LINE = /^(\S+) (\S+) (ready|drain) (up|down) (\d{1,9})$/;
+
+/** All servers of the balancer, in the order of the inventory. */
+export function serversOf({ backends }: Pick<InventoryBalancerHook, "backends">): Server[] {
+    return backends.flatMap(({ name: backend, servers }) => servers.map((server) => ({ backend, ...server })));
 }
 
-function asLine({ backend, name, address, port }: Server): string {
-    return `${backend} ${name} ${address} ${port}\n`;
+/**
+ * Parses the output of the hook's `state` command: one line for each requested server.
+ * @throws Error for any other line, or if a server is missing
+ */
+export function parseStates(output: string, requested: readonly Server[]): BalancerServer[] {
+    const lines = output.split("\n").filter((line) => line.trim() !== "");
+    const reported = new Map(lines.map((line) => parseLine(line)));
+    return requested.map((server) => {
+        const state = reported.get(label(server));
+        if (state === undefined)
+            throw new Error(`the balancer hook printed no line for ${label(server)}; expected its state`);
+        return { ...server, ...state };
+    });
+}
+
+/** A server's name in HAProxy's form, `backend/server`. */
+function label({ backend, name }: Pick<Server, "backend" | "name">): string {
+    return `${backend}/${name}`;
+}
+
+type State = Omit<BalancerServer, keyof Server>;
+
+function parseLine(line: string): readonly [string, State] {
+    const [, backend = "", name = "", administrative, operational, sessions] = LINE.exec(line.trim()) ?? [];
+    if (sessions === undefined)
+        throw new Error(
+            `the balancer hook printed ${JSON.stringify(line.slice(0, 200))}; expected FRONTEND HOST ` +
+                "ready|drain up|down CONNECTIONS",
+        );
+    const state = {
+        administrative: administrative === "ready" ? "ready" : "drain",
+        operational: operational === "up" ? "up" : "down",
+        sessions: Number(sessions),
+        lastCheck: "",
+    } as const;
+    return [label({ backend, name }), state];
 }

@@ -4,7 +4,7 @@ import { OWN_BALANCER, type BalancerServer } from "../../../../maintenance/ports
 import { querySucceeded, queryFailed, type QueryResult } from "../../../../maintenance/checks/facts/queryResult";
 import type { Observation } from "../../../../maintenance/checks/facts/clusterFacts";
 import { gatherFacts } from "../../../../maintenance/checks/facts/gatherFacts";
-import { serversOf } from "../../../../maintenance/adapters/loadBalancers/hook/hookOutput";
+import { serversOf } from "../../../../maintenance/adapters/loadBalancers/hook/hook";
 import { noColours } from "../../../../maintenance/report/paint";
 import { statusFindings, statusReport } from "../../../../maintenance/report/statusReport";
 import { statusTable } from "../../../../maintenance/report/statusTable";
