@@ -75,7 +75,21 @@ export function openExistingKeepalived(context: EndpointContext): Vip {
             warn?.(`the VIP stays on ${owner} until it reboots: its keepalived cannot be kept from taking it back`);
             return [];
         },
-        narrowElection: (successors) => narrowElection(context, successors),
+        /**
+         * Lets only one backup react when the owner's keepalived stops: the one with the highest priority, which no
+         * other preempts. Otherwise, backups of equal priority become master at the same moment. If the loser's
+         * gratuitous ARP is the last, clients send to it until the winner repeats its own, five seconds later. The
+         * other backups still take over if the chosen one does not.
+         */
+        async narrowElection(backups) {
+            const setups = await Promise.all(backups.map((host) => keepalivedOn(host).catch(unlessUnreachable)));
+            const ranked = backups
+                .flatMap((host, index) => (setups[index] ? [{ host, ...setups[index] }] : []))
+                .sort((one, other) => other.effectivePriority - one.effectivePriority);
+            for (const { host, routerId } of ranked.slice(1))
+                if (routerId !== undefined)
+                    await runOn(context, host, leaveElectionScript(routerId), "keeping it a backup");
+        },
         async resign(host) {
             const balancer = declared(host);
             const isAlone = balancer.kind === "keepalived" && balancer.proxy === undefined;
@@ -97,23 +111,4 @@ export function openExistingKeepalived(context: EndpointContext): Vip {
             return closeConnectionsScript(closing, API_SECONDS, LAST_REQUESTS_SECONDS);
         },
     };
-}
-
-/**
- * Lets only one backup react when the owner's keepalived stops: the one with the highest priority, which no other preempts.
- * Otherwise, backups of equal priority become master at the same moment. If the loser's gratuitous ARP is the last, clients send to
- * it until the winner repeats its own, five seconds later. The other backups still take over if the chosen one does not.
- */
-async function narrowElection(context: EndpointContext, backups: readonly string[]): Promise<void> {
-    const { remote, inventory } = context;
-    const read = async (host: string) => {
-        const on = inventoryHost(inventory, host);
-        const setup = await readKeepalived(remote, on, inventory.endpoint.address).catch(unlessUnreachable);
-        return setup === undefined ? [] : [{ host, ...setup }];
-    };
-    const ranked = (await Promise.all(backups.map(read)))
-        .flat()
-        .sort((one, other) => other.effectivePriority - one.effectivePriority);
-    for (const { host, routerId } of ranked.slice(1))
-        if (routerId !== undefined) await runOn(context, host, leaveElectionScript(routerId), "keeping it a backup");
 }

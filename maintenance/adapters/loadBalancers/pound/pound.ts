@@ -22,48 +22,42 @@ export function openPound(context: EndpointContext, balancer: InventoryPound): B
         ...server,
         name: context.inventory.absentHosts?.find(({ address }) => address === server.address)?.name ?? server.name,
     });
-    const query: Query = async (commands = []) => {
+    /** Runs `poundctl` commands, then lists Pound's servers. @param commands such as `disable /web/web/0` */
+    const query = async (commands: readonly string[] = []): Promise<PoundServer[]> => {
         const servers = backendsOfPound(balancer).flatMap((backend) => backend.servers);
         if (servers.length === 0) return [];
         const script = poundServersScript(balancer.controlSocket, servers, commands);
         const what = `Pound "${commands.join("; ") || "list"}"`;
         return parsePound(await runOn(context, balancer.host, script, what, TIMEOUT), balancer).map(named);
     };
+    /** Looks up the paths of the host's servers, sets their state, and then verifies that the right servers changed. */
+    async function setServers(host: string, state: ServerAdminState): Promise<void> {
+        const wanted = state === "ready" ? "ready" : "maint";
+        const before = await query();
+        const isMeant = ({ name }: PoundServer) => name === host;
+        const paths = before.filter(isMeant).map(({ path }) => path);
+        if (paths.length === 0) return;
+        const after = await query(paths.map((path) => `${wanted === "ready" ? "enable" : "disable"} ${path}`));
+        const wrong = after.filter((server) => {
+            const expected = isMeant(server) ? wanted : before.find(({ path }) => path === server.path)?.administrative;
+            return server.administrative !== expected;
+        });
+        if (wrong.length === 0) return;
+        const found = wrong
+            .map(({ backend, name, administrative }) => `${backend}/${name} ${administrative}`)
+            .join(", ");
+        throw new RemoteError(
+            balancer.host,
+            `Pound shows ${found} after ${host} was set to ${state}; check whether another client changes them, or whether Pound was restarted`,
+        );
+    }
     return {
         ...haproxy,
         declared: balancer,
         servers: async () => (await Promise.all([haproxy.servers(), query()])).flat(),
         async set(wanted, state, inFallback) {
             await haproxy.set(wanted, state, inFallback);
-            if (wanted.purpose === "ingress") await setServers(balancer, wanted.host, state, query);
+            if (wanted.purpose === "ingress") await setServers(wanted.host, state);
         },
     };
-}
-
-/** Runs `poundctl` commands, then lists Pound's servers. @param commands such as `disable /web/web/0` */
-type Query = (commands?: readonly string[]) => Promise<PoundServer[]>;
-
-/** Looks up the paths of the host's servers, sets their state, and then verifies that the right servers changed. */
-async function setServers(
-    balancer: InventoryPound,
-    host: string,
-    state: ServerAdminState,
-    query: Query,
-): Promise<void> {
-    const wanted = state === "ready" ? "ready" : "maint";
-    const before = await query();
-    const isMeant = ({ name }: PoundServer) => name === host;
-    const paths = before.filter(isMeant).map(({ path }) => path);
-    if (paths.length === 0) return;
-    const after = await query(paths.map((path) => `${wanted === "ready" ? "enable" : "disable"} ${path}`));
-    const wrong = after.filter((server) => {
-        const expected = isMeant(server) ? wanted : before.find(({ path }) => path === server.path)?.administrative;
-        return server.administrative !== expected;
-    });
-    if (wrong.length === 0) return;
-    const found = wrong.map(({ backend, name, administrative }) => `${backend}/${name} ${administrative}`).join(", ");
-    throw new RemoteError(
-        balancer.host,
-        `Pound shows ${found} after ${host} was set to ${state}; check whether another client changes them, or whether Pound was restarted`,
-    );
 }
