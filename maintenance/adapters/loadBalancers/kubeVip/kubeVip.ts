@@ -1,5 +1,5 @@
 import { Duration } from "../../../../model/duration";
-import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../../model/inventory";
+import { type InventoryHost, inventoryHosts } from "../../../../model/inventory";
 import { readyStatuses, readyzScript } from "../../../../steps/apiServer/apiServerScripts";
 import { extendAddressScript } from "../../../../steps/kubeVip/kubeVipScripts";
 import { closeSocketsScript } from "../../../../steps/virtualAddress/addressScripts";
@@ -117,57 +117,39 @@ async function moveObstacles(context: EndpointContext, owner: string): Promise<V
     const candidates = await readCandidates(context);
     const failures = candidates.flatMap(({ failure }) => failure ?? []);
     if (failures.length > 0)
-        return failures.map((failure) => ({
-            found: `kube-vip's state is unknown (${failure})`,
-            next: "check that host",
-        }));
+        return failures.flatMap((failure) => blockedBy(`kube-vip's state is unknown (${failure})`, "check that host"));
     const own = candidates.find(({ host }) => host === owner)?.process;
     if (own === undefined)
-        return [
-            {
-                found: `${owner} has the VIP, but runs no kube-vip for it`,
-                next: `${READ_LOGS}, or run \`quorate discover --save FILE\``,
-            },
-        ];
+        return blockedBy(
+            `${owner} has the VIP, but runs no kube-vip for it`,
+            `${READ_LOGS}, or run \`quorate discover --save FILE\``,
+        );
     if (own.unsupported !== undefined)
-        return [
-            {
-                found: `kube-vip on ${owner} ${own.unsupported}`,
-                next: "remove balancers.kubeVip from the cluster file",
-            },
-        ];
+        return blockedBy(`kube-vip on ${owner} ${own.unsupported}`, "remove balancers.kubeVip from the cluster file");
     const holder = await holderOf(context, own);
     if (!own.identities.includes(holder))
-        return [
-            { found: `${owner} has the VIP, but ${holder || "no host"} holds Lease ${own.lease}`, next: READ_LOGS },
-        ];
-    return successorObstacles(own, candidates, context.inventory.endpoint);
-}
-
-/** The winner cannot be chosen, so each host in the election must be able to serve. */
-function successorObstacles(
-    own: KubeVipProcess,
-    candidates: readonly Candidate[],
-    { address }: ClusterInventory["endpoint"],
-): VipObstacle[] {
+        return blockedBy(`${owner} has the VIP, but ${holder || "no host"} holds Lease ${own.lease}`, READ_LOGS);
+    // The winner cannot be chosen, so each host in the election must be able to serve.
+    const { address } = context.inventory.endpoint;
     const competitors = candidates.filter(({ host, process }) => host !== own.host && process?.lease === own.lease);
     if (competitors.length === 0)
-        return [
-            {
-                found: `no control plane except ${own.host} runs kube-vip with Lease ${own.lease}`,
-                next: "start kube-vip on another one",
-            },
-        ];
+        return blockedBy(
+            `no control plane except ${own.host} runs kube-vip with Lease ${own.lease}`,
+            "start kube-vip on another one",
+        );
     if (competitors.every(({ process }) => process?.peers.some((peer) => peer.startsWith(`${address}:`)))) {
         const found = `kube-vip on ${competitors.map(({ host }) => host).join(", ")} reaches the API only through the VIP`;
         const next =
             "point it at its own host's API server, with kubernetes_addr in a static pod or KUBERNETES_SERVICE_HOST in a DaemonSet";
-        return [{ found, next }];
+        return blockedBy(found, next);
     }
     return competitors
         .filter(({ isApiReady }) => !isApiReady)
-        .map(({ host }) => ({
-            found: `${host} could get the VIP, but its API server is not ready`,
-            next: "run `quorate doctor`",
-        }));
+        .flatMap(({ host }) =>
+            blockedBy(`${host} could get the VIP, but its API server is not ready`, "run `quorate doctor`"),
+        );
+}
+
+function blockedBy(found: string, next: string): VipObstacle[] {
+    return [{ found, next }];
 }
