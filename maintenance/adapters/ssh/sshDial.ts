@@ -65,7 +65,7 @@ export async function dial(
             // The last attempt often has no time left, so the previous attempt's error is more informative.
             if (systemClock.monotonic() + RETRY_PAUSE_MILLISECONDS >= end) throw seen ?? error;
             seen = error;
-            await new Promise((resolve) => setTimeout(resolve, RETRY_PAUSE_MILLISECONDS));
+            await systemClock.pause(RETRY_PAUSE_MILLISECONDS);
         }
     }
 }
@@ -77,8 +77,40 @@ async function dialOnce(
     transport?: Transport,
 ): Promise<Client> {
     const where = dialTarget(host);
-    const pin = hostKeyPin(host);
+    const [type = "", encoded = ""] = (host.ssh.hostKey ?? "").trim().split(/\s+/);
+    const pinned = Buffer.from(encoded, "base64");
+    let refused: Buffer | undefined;
+    const translate = ({ message, level }: Error & { level?: string }): RemoteError => {
+        if (refused !== undefined || /no matching host key/.test(message)) {
+            const found = refused === undefined ? "a host without a key of that type" : fingerprint(refused);
+            return new HostKeyError(
+                host.name,
+                `host key mismatch at ${where}: expected ${type} ${fingerprint(pinned)}, found ${found}; if the host was ` +
+                    "reinstalled, pin its new key in the configuration",
+            );
+        }
+        if (level !== "client-authentication" && level !== "agent")
+            return new UnreachableError(host.name, `cannot connect to SSH at ${where}: ${message}`);
+        const { advice = PASS_IDENTITY } = identity;
+        return new RemoteError(host.name, `login ${loginText(host)} refused: ${message}; ${advice}`);
+    };
     const sock = await transport?.(milliseconds);
+    const config: ConnectConfig = {
+        host: dialAddress(host),
+        port: host.ssh.port ?? DEFAULT_PORT,
+        username: host.ssh.user ?? DEFAULT_USER,
+        readyTimeout: milliseconds,
+        keepaliveInterval: KEEPALIVE_MILLISECONDS,
+        keepaliveCountMax: 2,
+        algorithms: { serverHostKey: hostKeyAlgorithms(type) as ServerHostKeyAlgorithm[] },
+        hostVerifier(key: Buffer) {
+            if (key.equals(pinned)) return true;
+            refused = key;
+            return false;
+        },
+        ...(sock === undefined ? {} : { sock }),
+        ...("privateKey" in identity ? { privateKey: identity.privateKey } : { agent: identity.agentSocket }),
+    };
     return new Promise((resolve, reject) => {
         const client = new Client();
         let settled = false;
@@ -101,82 +133,14 @@ async function dialOnce(
             client.on("error", () => client.destroy());
             resolve(client);
         });
-        client.on("error", (error) => fail(translate(error, host, pin, identity)));
+        client.on("error", (error) => fail(translate(error)));
         client.on("close", () => unreachable("the connection was closed during the handshake"));
         try {
-            client.connect(connectConfig(host, identity, pin, milliseconds, sock));
+            client.connect(config);
             // Before the handshake: with Nagle's algorithm its small packets wait for delayed ACKs, 40 ms each time.
             client.setNoDelay(true);
         } catch (error) {
             fail(new RemoteError(host.name, `cannot connect to ${where}: ${(error as Error).message}`));
         }
     });
-}
-
-function connectConfig(
-    host: RemoteHost,
-    identity: SshIdentity,
-    pin: HostKeyPin,
-    readyTimeout: number,
-    sock: Readable | undefined,
-): ConnectConfig {
-    return {
-        host: dialAddress(host),
-        port: host.ssh.port ?? DEFAULT_PORT,
-        username: host.ssh.user ?? DEFAULT_USER,
-        readyTimeout,
-        keepaliveInterval: KEEPALIVE_MILLISECONDS,
-        keepaliveCountMax: 2,
-        algorithms: { serverHostKey: pin.algorithms },
-        hostVerifier: (key: Buffer) => pin.check(key),
-        ...(sock === undefined ? {} : { sock }),
-        ...("privateKey" in identity ? { privateKey: identity.privateKey } : { agent: identity.agentSocket }),
-    };
-}
-
-interface HostKeyPin {
-    readonly algorithms: ServerHostKeyAlgorithm[];
-    check(key: Buffer): boolean;
-    /** Fingerprint of the key that was refused, if one was. */
-    refused(): string | undefined;
-    readonly expected: string;
-}
-
-function hostKeyPin(host: RemoteHost): HostKeyPin {
-    const [type = "", encoded = ""] = (host.ssh.hostKey ?? "").trim().split(/\s+/);
-    const pinned = Buffer.from(encoded, "base64");
-    let refused: string | undefined;
-    return {
-        algorithms: hostKeyAlgorithms(type) as ServerHostKeyAlgorithm[],
-        check(key) {
-            if (key.equals(pinned)) return true;
-            refused = fingerprint(key);
-            return false;
-        },
-        refused: () => refused,
-        expected: `${type} ${fingerprint(pinned)}`,
-    };
-}
-
-function translate(
-    error: Error & { level?: string },
-    host: RemoteHost,
-    pin: HostKeyPin,
-    { advice = PASS_IDENTITY }: SshIdentity,
-): RemoteError {
-    const where = dialTarget(host);
-    const refused = pin.refused();
-    const noSuchKey = /no matching host key/.test(error.message);
-    if (refused !== undefined || noSuchKey) {
-        const found = refused ?? "a host without a key of that type";
-        return new HostKeyError(
-            host.name,
-            `host key mismatch at ${where}: expected ${pin.expected}, found ${found}; if the host was ` +
-                "reinstalled, pin its new key in the configuration",
-        );
-    }
-    if (error.level === "client-authentication" || error.level === "agent") {
-        return new RemoteError(host.name, `login ${loginText(host)} refused: ${error.message}; ${advice}`);
-    }
-    return new UnreachableError(host.name, `cannot connect to SSH at ${where}: ${error.message}`);
 }
