@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { Duration } from "../../../model/duration";
 import { followCommand, forgetCommand, type DetachedRun } from "../../../steps/detached/detachedScripts";
-import { ageOf, type Clock, type ClockReading, readClock, systemClock } from "../../base/clock";
+import { ageOf, type Clock, readClock, systemClock } from "../../base/clock";
 import {
     BrokenConnectionError,
     execOk,
@@ -13,7 +13,6 @@ import {
     type Remote,
     type RemoteHost,
 } from "./remote";
-import { parseFollowed, type RunState } from "./detachedState";
 
 /** A long-running change to a host. It runs as a systemd unit, so that it survives a lost SSH connection. */
 export interface DetachedStep {
@@ -60,11 +59,11 @@ export async function runDetached(
     remote: Remote,
     host: RemoteHost,
     step: DetachedStep,
-    { clock = systemClock, report = () => undefined }: StepWatch = {},
+    watch: StepWatch = {},
 ): Promise<string> {
     const { unit, script } = step;
     const run: DetachedRun = { unit, attempt: randomUUID(), bootId: await bootId(remote, host), script };
-    const result = await follow(remote, host, step, run, { ordered: readClock(clock), clock, report });
+    const result = await follow(remote, host, step, run, watch);
     const stdout = conclude(host, step, result);
     await remote.exec(host, forgetCommand(run), { timeout: SHORT }).catch(() => undefined);
     return stdout;
@@ -81,20 +80,15 @@ async function bootId(remote: Remote, host: RemoteHost): Promise<string> {
     return text.trim();
 }
 
-interface FollowOptions {
-    readonly ordered: ClockReading;
-    readonly clock: Clock;
-    readonly report: (line: string) => void;
-}
-
 /** Starts or reattaches to the step, and returns the host's first complete response about it. */
 async function follow(
     remote: Remote,
     host: RemoteHost,
     step: DetachedStep,
     run: DetachedRun,
-    { ordered, clock, report }: FollowOptions,
+    { clock = systemClock, report }: StepWatch,
 ): Promise<ExecResult> {
+    const ordered = readClock(clock);
     let lastFailure = "";
     for (;;) {
         const left = step.deadline.milliseconds - (clock.monotonic() - ordered.monotonic);
@@ -113,7 +107,7 @@ async function follow(
             lastFailure = error.what;
         }
         if (left <= 0) throw unfinished(host, step, `timed out after ${step.deadline}; last seen: ${lastFailure}`);
-        if (lastFailure !== before) report(`${step.what}: ${lastFailure}; retrying`);
+        if (lastFailure !== before) report?.(`${step.what}: ${lastFailure}; retrying`);
         await clock.pause(REDIAL_PAUSE_MILLISECONDS);
     }
 }
@@ -142,4 +136,27 @@ function conclude(host: RemoteHost, step: DetachedStep, { code, stdout, stderr }
     if (state.status === 0) return state.stdout;
     const what = `${step.what} failed with exit status ${state.status}`;
     throw new RemoteError(host.name, what, state.status, tail(stderr || state.stdout));
+}
+/**
+ * The state of one execution of a detached step, as its host reports it:
+ * - `running`: it is still running after the wait.
+ * - `killed`: it left no exit status.
+ * - `stopping`: it left no exit status, and the host is shutting down, so systemd may no longer respond.
+ * - `rebooted`: the host has another boot ID.
+ * - `not begun`: it does not exist, and it is too late to start it.
+ */
+export type RunState =
+    | { readonly kind: "ended"; readonly status: number; readonly stdout: string }
+    | { readonly kind: "running" | "killed" | "stopping" | "rebooted" | "not begun" };
+
+const OTHER_STATES = ["running", "killed", "stopping", "rebooted", "not begun"] as const;
+
+/** Parses the output of `followCommand`; undefined for any other text. */
+export function parseFollowed(stdout: string): RunState | undefined {
+    const end = stdout.indexOf("\n");
+    const first = stdout.slice(0, end);
+    const status = /^ended (\d+)$/.exec(first)?.[1];
+    if (status !== undefined) return { kind: "ended", status: Number(status), stdout: stdout.slice(end + 1) };
+    const kind = OTHER_STATES.find((state) => state === first);
+    return kind === undefined ? undefined : { kind };
 }

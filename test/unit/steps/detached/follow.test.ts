@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { parseFollowed, type RunState } from "../../../../maintenance/adapters/ssh/detachedState";
+import { parseFollowed, type RunState } from "../../../../maintenance/adapters/ssh/detachedStep";
 import { Duration } from "../../../../model/duration";
 import { followCommand, forgetCommand, type DetachedRun } from "../../../../steps/detached/detachedScripts";
 import { bashHost } from "../bashHost";
