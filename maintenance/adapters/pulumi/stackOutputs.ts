@@ -37,6 +37,7 @@ const OUTPUTS_FILE = {
 
 const outputsSchema = z.object({ inventory: z.unknown().optional(), kubeconfig: z.string().optional() });
 
+const stacksSchema = z.array(z.object({ name: z.string() }));
 const inventorySchema = z.object({ schemaVersion: z.number() });
 
 const properties = z.record(z.string(), z.unknown()).optional();
@@ -186,27 +187,20 @@ export function pulumiErrorText(error: unknown): string {
 
 /** The names of a project's stacks. @throws the error of `pulumi`, for {@link pulumiErrorText} */
 export async function stackNames(cwd: string): Promise<string[]> {
-    const { stdout } = await promisify(execFile)("pulumi", [
-        "stack",
-        "ls",
-        "--json",
-        "--non-interactive",
-        "--cwd",
-        cwd,
-    ]);
-    return z
-        .array(z.object({ name: z.string() }))
-        .parse(JSON.parse(stdout))
-        .map(({ name }) => name);
+    const listed: unknown = JSON.parse(await pulumi(["stack", "ls", "--json", "--non-interactive", "--cwd", cwd]));
+    return stacksSchema.parse(listed).map(({ name }) => name);
 }
 
 /** What `pulumi stack` prints. @throws the error of `pulumi`, for {@link pulumiErrorText} */
-export async function pulumiStack(
+export function pulumiStack(
     { stack, cwd }: Pick<StackSource, "stack" | "cwd">,
     words: readonly string[],
     flags: readonly string[] = [],
 ): Promise<string> {
-    const args = ["stack", ...words, "--non-interactive", "--stack", stack, "--cwd", cwd, ...flags];
+    return pulumi(["stack", ...words, "--non-interactive", "--stack", stack, "--cwd", cwd, ...flags]);
+}
+
+async function pulumi(args: readonly string[]): Promise<string> {
     return (await promisify(execFile)("pulumi", args, { maxBuffer: 256 * 1024 * 1024 })).stdout;
 }
 
