@@ -1,6 +1,6 @@
 import type { Duration } from "../../../model/duration";
 import { type ClusterInventory, inventoryHosts } from "../../../model/inventory";
-import { openMachines } from "../power/machineControl";
+import { openMachines } from "../power/powerControl";
 import { readAdminAccess } from "../kubernetes/client/accessOverSsh";
 import { openApiCaller } from "../kubernetes/client/apiCaller";
 import { apiServers } from "../kubernetes/client/kubeconfig";
