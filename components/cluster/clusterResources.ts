@@ -11,10 +11,7 @@ import { renderInventoryRecord } from "../../steps/cluster/inventoryRecord";
 import { servingSteps } from "../../steps/cluster/servingSteps";
 import { renderNodes } from "../../steps/cluster/nodesScript";
 import { renderVerify, renderVerifyNode, verifiedConfig } from "../../steps/cluster/verifyScript";
-import { onlyFields } from "../../steps/controlPlane/handedOut";
 import { formedCluster, isRecordedMachine, mustTrustFirst } from "../../steps/machines";
-import { renderJoinToken, renderWithdrawTokens } from "../../steps/workers/joinTokenScripts";
-import { populatedPools } from "../../steps/workers/pools";
 import type { HostScript } from "../../steps/hostScript";
 import { answer, hostCommand } from "../command/hostCommand";
 import type { ClusterContext } from "../command/quorateCommand";
@@ -24,7 +21,6 @@ import { clusterDeparture, departure, endedRemovals } from "./departure";
 import { Etcd } from "./etcd";
 import { founding } from "./founding";
 import { Host } from "./host";
-import { joinTokenStep } from "./joinTokens";
 import { LoadBalancer } from "./loadBalancer";
 import { type Departures, LocalBalancers } from "./localBalancers";
 import { Network } from "./network";
@@ -34,18 +30,13 @@ import { runtimes } from "./runtimes";
 import type { HaClusterArgs } from "./settings/clusterArgs";
 import { Snapshots } from "./snapshots";
 import { pendingChangeId, upGuard } from "./upGuard";
-import { WorkerPool } from "./workerPool";
+import { joinWorkers } from "./workerPool";
 
 /** The outputs of HaCluster. */
 export interface ClusterOutputs {
     readonly inventory: pulumi.Output<StackInventory>;
     readonly kubeconfig: pulumi.Output<string>;
     readonly clusterIdentifier: pulumi.Output<string>;
-}
-
-/** Resource options for the component's children. */
-interface ChildOptions {
-    readonly parent: pulumi.Resource;
 }
 
 /**
@@ -71,7 +62,7 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
     // The keys may have been rotated since an attempt that failed, so each attempt reads them again.
     const isJoining = hostsWithRole(config, "control-plane").some((host) => joining.has(host.name));
     const joinAttempt = formed && isJoining ? randomUUID() : formed?.joinAttempt;
-    const context = { config, cluster: { name: config.name, foundingId }, access };
+    const context = { config, foundingId, access };
     const removals = endedRemovals(`${name}-removals`, context, childOptions);
     const afterRemovals = { ...childOptions, dependsOn: formed ? [removals] : [] };
     const locked = upGuard(`${name}-turn`, { ...context, turn }, afterRemovals);
@@ -104,15 +95,16 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
     const controlPlane = new ControlPlane(
         `${name}-control-plane`,
         {
-            ...context,
+            ...args,
+            foundingId,
             turn,
-            first,
-            joining,
-            recordedCaHash: formed?.caHash,
             kubeconfigEdition,
             joinAttempt,
             runtimes: ready,
-            keepEtcd: (identity) => etcdMembers(name, args, hosts, identity, childOptions),
+            keepEtcd: (identity) =>
+                config.etcd.topology === "stacked"
+                    ? []
+                    : new Etcd(`${name}-etcd`, { ...args, identity, hosts }, childOptions).members,
             balance: (joined, certificates) =>
                 sequentialBalancers(args, certificates, hosts, isServing, {
                     ...childOptions,
@@ -124,11 +116,10 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
     const workers = joinWorkers(name, args, controlPlane, hosts, ready, childOptions);
     const { members } = controlPlane;
     const balancing = localBalancers.ofOthers(members);
-    const network = new Network(
-        `${name}-network`,
-        { host: first, access, config },
-        { ...childOptions, dependsOn: [controlPlane.formed, ...balancing] },
-    );
+    const network = new Network(`${name}-network`, args, {
+        ...childOptions,
+        dependsOn: [controlPlane.formed, ...balancing],
+    });
     const nodes = hostCommand(
         `${name}-nodes`,
         { host: first, access, script: () => renderNodes(config) },
@@ -153,10 +144,8 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
         { host: first, access, script: () => inventory.apply(renderInventoryRecord) },
         childOptions,
     );
-    if (takesSnapshots(config)) {
-        const secrets = args.snapshotSecrets ?? {};
-        new Snapshots(`${name}-snapshots`, { config, access, inventory, verified, stored, secrets }, childOptions);
-    }
+    if (takesSnapshots(config))
+        new Snapshots(`${name}-snapshots`, { ...args, inventory, verified, stored }, childOptions);
     return {
         // These fields are added last, so that a change to one does not rerun the steps that store the inventory.
         inventory: inventory.apply((created) => ({
@@ -172,62 +161,12 @@ export function clusterResources(name: string, given: HaClusterArgs, parent: pul
     };
 }
 
-/** Joins new workers with a bootstrap token that is deleted afterwards. Returns the workers' join steps. */
-function joinWorkers(
-    name: string,
-    { config, access, first, joining }: HaClusterArgs,
-    controlPlane: ControlPlane,
-    hosts: ReadonlyMap<string, Host>,
-    ready: ReadonlyMap<string, pulumi.Resource>,
-    childOptions: ChildOptions,
-): pulumi.Resource[] {
-    const newWorkers = hostsWithRole(config, "worker").filter((host) => joining.has(host.name));
-    const needed = newWorkers.length > 0;
-    const token = joinTokenStep(
-        `${name}-join-token`,
-        { host: first, access, needed, render: renderJoinToken },
-        // Depends on the workers' hosts, so that --target-dependents of a worker's machine includes the token.
-        {
-            ...childOptions,
-            dependsOn: [controlPlane.formed, ...newWorkers.flatMap(({ name }) => hosts.get(name)?.accepted ?? [])],
-        },
-    );
-    const joinSecret = pulumi
-        // The hash is awaited because it fails for a PKI that must not be distributed.
-        .all([answer(token), controlPlane.caHash])
-        .apply(([text]) => onlyFields(text, ["token", "authority"]));
-    const pools = populatedPools(config).map(
-        ({ pool, hosts: members }) =>
-            new WorkerPool(
-                `${name}-pool-${pool.name}`,
-                {
-                    hosts: members,
-                    pool,
-                    access,
-                    config,
-                    joinSecret,
-                    joining,
-                    runtimes: ready,
-                    formed: controlPlane.formed,
-                },
-                childOptions,
-            ),
-    );
-    const joined = pools.flatMap((pool) => pool.joined);
-    joinTokenStep(
-        `${name}-withdraw-tokens`,
-        { host: first, access, needed, render: renderWithdrawTokens },
-        { ...childOptions, dependsOn: [token, ...joined] },
-    );
-    return joined;
-}
-
 /** Verifies the cluster, and then each node. Returns the step that verifies the cluster. */
 function verification(
     name: string,
     { config, access, first, recorded }: HaClusterArgs,
     dependsOn: pulumi.Resource[],
-    childOptions: ChildOptions,
+    childOptions: pulumi.CustomResourceOptions,
 ) {
     const verified = hostCommand(
         `${name}-verify`,
@@ -252,22 +191,18 @@ function prepareDepartures(
     context: ClusterContext,
     hosts: ReadonlyMap<string, Host>,
     replacing: ReplacementResources,
-    { parent }: ChildOptions,
+    { parent }: { readonly parent: pulumi.Resource },
 ): Departures {
     const { config } = context;
     const whole = clusterDeparture(`${name}-departure`, context, { parent, protect: config.protect });
     const hostDeparture = (host: HostConfig, dependsOn: pulumi.Resource[]) =>
-        departure(
-            `${host.name}-departure`,
-            { ...context, host },
-            {
-                parent,
-                dependsOn: [...dependsOn, ...replacing.before(host.name), hosts.get(host.name)?.accepted].filter(
-                    (item) => item !== undefined,
-                ),
-                deletedWith: whole,
-            },
-        );
+        departure(`${host.name}-departure`, host, context, {
+            parent,
+            dependsOn: [...dependsOn, ...replacing.before(host.name), hosts.get(host.name)?.accepted].filter(
+                (item) => item !== undefined,
+            ),
+            deletedWith: whole,
+        });
     // Hosts with an etcd member or an API server are removed one at a time. Each removal depends on all earlier ones,
     // because a chain through a host that is not removed would impose no order. Other hosts are removed in any order.
     const byHost = new Map<string, pulumi.Resource>();
@@ -287,7 +222,7 @@ function sequentialBalancers(
     certificates: pulumi.Output<string> | undefined,
     hosts: ReadonlyMap<string, Host>,
     isServing: (host: HostConfig) => boolean,
-    { parent, dependsOn: first }: ChildOptions & { readonly dependsOn: readonly pulumi.Resource[] },
+    { parent, dependsOn: first }: { readonly parent: pulumi.Resource; readonly dependsOn: readonly pulumi.Resource[] },
 ): pulumi.Resource[] {
     const balancers = balancerHosts(config);
     const ordered = [...balancers.filter(isServing), ...balancers.filter((host) => !isServing(host))];
@@ -296,16 +231,4 @@ function sequentialBalancers(
         const args = { host, access, config, certificates };
         return new LoadBalancer(`${host.name}-load-balancer`, args, { parent, dependsOn }).ready;
     });
-}
-
-function etcdMembers(
-    name: string,
-    { config, access, joining }: HaClusterArgs,
-    hosts: ReadonlyMap<string, Host>,
-    identity: pulumi.Output<string>,
-    { parent }: ChildOptions,
-): readonly pulumi.Resource[] {
-    if (config.etcd.topology === "stacked") return [];
-    const prepared = new Map([...hosts].map(([host, { prepared }]) => [host, prepared]));
-    return new Etcd(`${name}-etcd`, { config, access, identity, joining, prepared }, { parent }).members;
 }

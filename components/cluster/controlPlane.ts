@@ -1,6 +1,6 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { type HostConfig, hostsWithRole } from "../../model/clusterConfig";
+import { type HostConfig, hostsWithRole, balancerHosts } from "../../model/clusterConfig";
 import {
     renderFinalize,
     renderBootstrap,
@@ -8,26 +8,22 @@ import {
     renderInitialise,
     renderMember,
     renderPki,
+    configurationHash,
 } from "../../steps/controlPlane/controlPlaneScripts";
 import { caHashOf, identityOf } from "../../steps/controlPlane/handedOut";
 import { operatorKubeconfig } from "../../steps/controlPlane/operatorKubeconfig";
 import { renderEtcdWatchdog } from "../../steps/etcd/watchdogScript";
 import { renderMakeCertificates } from "../../steps/loadBalancer/balancerCertificates";
 import type { HostScript } from "../../steps/hostScript";
+import { apiBackend } from "../../steps/loadBalancer/haproxyConfig";
+import { formedCluster } from "../../steps/machines";
 import { answer, hostCommand } from "../command/hostCommand";
+import { quorateCommand, reachable } from "../command/quorateCommand";
 import { rendered } from "../command/rendered";
-import { apiDrain } from "./apiDrain";
+import type { HaClusterArgs } from "./settings/clusterArgs";
 import type { UpGuardArgs } from "./upGuard";
 
-export interface ControlPlaneArgs extends UpGuardArgs {
-    /**
-     * The control plane that holds the cluster's CAs and keys: an existing member, or the first host of a new cluster.
-     */
-    readonly first: HostConfig;
-    /** Names of the hosts that have not joined yet. Only they receive the current output of the PKI step. */
-    readonly joining: ReadonlySet<string>;
-    /** The CA hash that the last successful `pulumi up` recorded; undefined for a new cluster. */
-    readonly recordedCaHash: string | undefined;
+export interface ControlPlaneArgs extends UpGuardArgs, HaClusterArgs {
     /** A counter. Incrementing it fetches the admin kubeconfig from its host again. */
     readonly kubeconfigEdition: number;
     /** Changing it reads the cluster's keys from `first` again. */
@@ -66,7 +62,8 @@ export class ControlPlane extends pulumi.ComponentResource {
 
     constructor(name: string, args: ControlPlaneArgs, options?: pulumi.ComponentResourceOptions) {
         super("quorate:index:ControlPlane", name, {}, options);
-        const { config, access, first, joining, recordedCaHash } = args;
+        const { config, access, first, joining } = args;
+        const recordedCaHash = formedCluster(args.recorded)?.caHash;
         const hosts = hostsWithRole(config, "control-plane");
         const pki = hostCommand(
             `${name}-pki`,
@@ -124,14 +121,12 @@ export class ControlPlane extends pulumi.ComponentResource {
                 { parent: this, dependsOn: [this.formed, ...stepOf(memberSteps, host)] },
             ),
         );
-        if (config.etcd.topology === "external") this.watchEtcd(hosts, args);
+        if (config.etcd.topology === "external") {
+            const script = (): HostScript => renderEtcdWatchdog(config);
+            const afterMembers = { parent: this, dependsOn: [...this.members] };
+            for (const host of hosts) hostCommand(`${host.name}-etcd-watchdog`, { host, access, script }, afterMembers);
+        }
         this.registerOutputs({ caHash: this.caHash, kubeconfig: this.kubeconfig });
-    }
-
-    private watchEtcd(hosts: readonly HostConfig[], { config, access }: ControlPlaneArgs): void {
-        const script = (): HostScript => renderEtcdWatchdog(config);
-        const options = { parent: this, dependsOn: [...this.members] };
-        for (const host of hosts) hostCommand(`${host.name}-etcd-watchdog`, { host, access, script }, options);
     }
 
     /** The TLS certificates for Pound, as a secret; undefined for other load balancers. */
@@ -212,4 +207,25 @@ export class ControlPlane extends pulumi.ComponentResource {
 
 function stepOf(steps: ReadonlyMap<string, pulumi.Resource>, host: HostConfig): pulumi.Resource[] {
     return [steps.get(host.name)].filter((step) => step !== undefined);
+}
+
+/**
+ * Runs before a control plane's `member` step, and drains its API server if that step will restart it. It is a separate
+ * resource because a control plane cannot log in to the load balancers. It is omitted unless the cluster has managed
+ * load balancers and a second API server.
+ */
+function apiDrain(host: HostConfig, args: UpGuardArgs, options: pulumi.CustomResourceOptions): pulumi.Resource[] {
+    const { config, access, turn } = args;
+    if (balancerHosts(config).length === 0 || hostsWithRole(config, "control-plane").length === 1) return [];
+    const request = (): object => ({
+        purpose: "drain-api",
+        host: reachable(host, access),
+        loadBalancers: balancerHosts(config).map((balancer) => reachable(balancer, access)),
+        backend: apiBackend(config).name,
+        port: config.endpoint.port,
+        configuration: configurationHash(config, host),
+        // Never read. A new value reruns the drain when a failed `pulumi up` is repeated.
+        turn,
+    });
+    return [quorateCommand(`${host.name}-api-drain`, args, { on: "create", request }, options)];
 }

@@ -4,24 +4,25 @@ import { type HostConfig, hostsWithRole } from "../../model/clusterConfig";
 import { isInService, outOfServiceNames } from "../../model/hosts";
 import { type ClusterContext, quorateCommand, reachable } from "../command/quorateCommand";
 
-export interface DepartureArgs extends ClusterContext {
-    readonly host: HostConfig;
-}
-
 /**
  * Removes a host when it is deleted from the configuration: `quorate leave` drains it, removes its etcd member if
  * quorum allows, and resets it. This runs on the operator's machine, because a remote command would always fail for a
  * host that no longer exists (pulumi-command issue 104). Creating the resource does nothing.
  */
-export function departure(name: string, args: DepartureArgs, options: pulumi.CustomResourceOptions): local.Command {
-    const { host, config, cluster, access } = args;
+export function departure(
+    name: string,
+    host: HostConfig,
+    args: ClusterContext,
+    options: pulumi.CustomResourceOptions,
+): local.Command {
+    const { config, access } = args;
     const request = (): object => ({
         purpose: "leave",
         host: reachable(host, access),
         controlPlanes: hostsWithRole(config, "control-plane").map((other) => reachable(other, access)),
         ...(!isInService(host) && { outOfService: true }),
     });
-    return quorateCommand(name, { on: "delete", request, hosts: [host], cluster, access }, options);
+    return quorateCommand(name, args, { on: "delete", request, hosts: [host] }, options);
 }
 
 /**
@@ -30,16 +31,17 @@ export function departure(name: string, args: DepartureArgs, options: pulumi.Cus
  */
 export function clusterDeparture(
     name: string,
-    { config, cluster, access }: ClusterContext,
+    args: ClusterContext,
     options: pulumi.CustomResourceOptions,
 ): local.Command {
+    const { config, access } = args;
     const outOfService = outOfServiceNames(config);
     const request = (): object => ({
         purpose: "destroy",
         hosts: config.hosts.filter(isInService).map((host) => reachable(host, access)),
         ...(outOfService.length > 0 && { outOfService }),
     });
-    return quorateCommand(name, { on: "delete", request, hosts: config.hosts, cluster, access }, options);
+    return quorateCommand(name, args, { on: "delete", request, hosts: config.hosts }, options);
 }
 
 /**
@@ -48,13 +50,14 @@ export function clusterDeparture(
  */
 export function endedRemovals(
     name: string,
-    { config, cluster, access }: ClusterContext,
+    args: ClusterContext,
     options: pulumi.CustomResourceOptions,
 ): local.Command {
+    const { config, access } = args;
     const request = (): object => ({
         purpose: "end-removals",
         controlPlanes: hostsWithRole(config, "control-plane").map((host) => reachable(host, access)),
         hosts: config.hosts.filter(isInService).map((host) => reachable(host, access)),
     });
-    return quorateCommand(name, { on: "create", request, hosts: [], cluster, access }, options);
+    return quorateCommand(name, args, { on: "create", request }, options);
 }

@@ -1,20 +1,17 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { type ClusterConfig, type HostConfig, etcdHosts } from "../../model/clusterConfig";
+import { type HostConfig, etcdHosts } from "../../model/clusterConfig";
 import { renderEtcdBootstrap, renderEtcdIdentity, renderEtcdRollingUpdate } from "../../steps/etcd/etcdHostScripts";
 import type { HostScript } from "../../steps/hostScript";
-import { type ClusterAccess, hostCommand } from "../command/hostCommand";
+import { hostCommand } from "../command/hostCommand";
+import type { Host } from "./host";
 import { oneAtATime } from "./oneAtATime";
+import type { HaClusterArgs } from "./settings/clusterArgs";
 
-export interface EtcdArgs {
-    readonly config: ClusterConfig;
-    readonly access: ClusterAccess;
-    /** The certificates and keys that etcd hosts need; secret. */
+export interface EtcdArgs extends Pick<HaClusterArgs, "config" | "access" | "joining"> {
+    /** The certificates and keys that etcd hosts need; secret. Only joining hosts receive its current value. */
     readonly identity: pulumi.Output<string>;
-    /** Names of the hosts that have not joined yet. Only they receive the current value of `identity`. */
-    readonly joining: ReadonlySet<string>;
-    /** The preparation step of each host, by host name. Every other step on the host waits for it. */
-    readonly prepared: ReadonlyMap<string, pulumi.Resource>;
+    readonly hosts: ReadonlyMap<string, Host>;
 }
 
 /**
@@ -39,8 +36,8 @@ export class Etcd extends pulumi.ComponentResource {
         this.registerOutputs({});
     }
 
-    private bootstrap(host: HostConfig, { config, access, identity, joining, prepared }: EtcdArgs): remote.Command {
-        const ready = [prepared.get(host.name)].filter((step) => step !== undefined);
+    private bootstrap(host: HostConfig, { config, access, identity, joining, hosts }: EtcdArgs): remote.Command {
+        const ready = [hosts.get(host.name)?.prepared].filter((step) => step !== undefined);
         const identityStep = hostCommand(
             `${host.name}-identity`,
             {

@@ -3,7 +3,6 @@ import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { type AcceptRequest, COMPARED_VARIABLE, PREFLIGHT_VARIABLE } from "../../model/acceptRequest";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
-import type { ClusterInventory } from "../../model/inventory";
 import { comparedNodes, recordedHost, renderAccept } from "../../steps/host/acceptScript";
 import { renderPrepare } from "../../steps/host/prepareScript";
 import { type HostScript, renderSettings } from "../../steps/hostScript";
@@ -11,10 +10,11 @@ import { formedCluster, isRecordedMachine } from "../../steps/machines";
 import { renderFirewall } from "../../steps/firewall/firewallScript";
 import { renderEtcdInstall, renderInstall } from "../../steps/release/installScript";
 import { sharedScriptsDigest } from "../../steps/shared/sharedScripts";
-import { type ClusterAccess, hostCommand } from "../command/hostCommand";
+import { hostCommand } from "../command/hostCommand";
 import { reachable } from "../command/quorateCommand";
 import { rendered, secretFor, secretIfAnyIs, secretOutputsIfAnyIs } from "../command/rendered";
 import { withoutStackTrace } from "../command/withoutStackTrace";
+import type { HaClusterArgs } from "./settings/clusterArgs";
 
 /** Enough connection attempts to wait about four minutes for a host that is still booting (TRAPS 61). */
 const FIRST_DIAL_ATTEMPTS = 60;
@@ -24,18 +24,14 @@ const FIRST_DIAL_ATTEMPTS = 60;
  */
 const ACCEPT = `node -e "require('quorate/accept')"`;
 
-export interface HostArgs {
+export interface HostArgs extends Pick<HaClusterArgs, "config" | "access" | "recorded"> {
     readonly host: HostConfig;
-    readonly access: ClusterAccess;
-    readonly config: ClusterConfig;
     /** The cluster ID. */
     readonly founding: pulumi.Output<string>;
-    /** The inventory of the last successful `pulumi up`; undefined for a new cluster. */
-    readonly recorded: ClusterInventory | undefined;
     /** The step that ends interrupted removals, which may reset a host that is not recorded. */
     readonly removals: pulumi.Resource;
     /** Resources that must finish before the host is prepared. */
-    readonly after?: readonly pulumi.Input<pulumi.Resource>[];
+    readonly after: readonly pulumi.Input<pulumi.Resource>[];
 }
 
 /**
@@ -52,7 +48,7 @@ export class Host extends pulumi.ComponentResource {
 
     constructor(name: string, args: HostArgs, options?: pulumi.ComponentResourceOptions) {
         super("quorate:index:Host", name, {}, options);
-        const { host, access, config, after = [] } = args;
+        const { host, access, config, after } = args;
         this.accepted = accept(`${name}-accept`, args, { parent: this });
         this.prepared = hostCommand(
             `${name}-prepare`,

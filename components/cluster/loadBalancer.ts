@@ -1,14 +1,13 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
+import type { HostConfig } from "../../model/clusterConfig";
 import { renderLoadBalancer } from "../../steps/loadBalancer/loadBalancerScript";
 import { renderTakeCertificates } from "../../steps/loadBalancer/balancerCertificates";
-import { type ClusterAccess, hostCommand } from "../command/hostCommand";
+import { hostCommand } from "../command/hostCommand";
+import type { HaClusterArgs } from "./settings/clusterArgs";
 
-export interface LoadBalancerArgs {
+export interface LoadBalancerArgs extends Pick<HaClusterArgs, "config" | "access"> {
     readonly host: HostConfig;
-    readonly access: ClusterAccess;
-    readonly config: ClusterConfig;
     /** For Pound, which terminates TLS; a secret. */
     readonly certificates?: pulumi.Output<string> | undefined;
 }

@@ -33,7 +33,7 @@ export function replacement(
     args: ReplacementArgs,
     options: pulumi.CustomResourceOptions,
 ): ReplacementResources {
-    const { config, recorded, cluster, access, turn, accepted } = args;
+    const { config, recorded, access, turn, accepted } = args;
     const replaced = removedFirst(config, recorded);
     const successors = replaced.map(({ successor }) => successor.name);
     const isNeeded = replaced.length > 0;
@@ -51,7 +51,8 @@ export function replacement(
     const preflights = successors.map((host) => Promise.resolve().then(() => accepted(host) ?? turn));
     const step = quorateCommand(
         name,
-        { on: "create", request, hosts: [], cluster, access },
+        args,
+        { on: "create", request },
         { ...options, ...(isNeeded ? { dependsOn: [turn, ...preflights] } : { ignoreChanges: ["stdin"] }) },
     );
     return { admitted: isNeeded ? step : turn, before: (host) => (successors.includes(host) ? [step] : []) };

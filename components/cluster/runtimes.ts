@@ -28,14 +28,11 @@ export interface RuntimesArgs extends HaClusterArgs {
  */
 export function runtimes(
     args: RuntimesArgs,
-    options: pulumi.CustomResourceOptions,
+    options: { readonly parent: pulumi.Resource },
 ): ReadonlyMap<string, pulumi.Resource> {
     const { config, access, registryPasswords = {}, first, joining, admitted, hosts } = args;
     const prepared = ({ name }: HostConfig): pulumi.Resource[] => [hosts.get(name)?.prepared ?? []].flat();
-    const optionsFor = ({ name }: HostConfig): pulumi.CustomResourceOptions => {
-        const parent = hosts.get(name);
-        return parent ? { parent } : options;
-    };
+    const optionsFor = ({ name }: HostConfig) => ({ parent: hosts.get(name) ?? options.parent });
     const approvers = (securityOf(config).verifyKubelets ? hostsWithRole(config, "control-plane") : []).map((host) =>
         hostCommand(
             `${host.name}-approver`,

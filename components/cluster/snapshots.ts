@@ -1,33 +1,28 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { ClusterConfig } from "../../model/clusterConfig";
 import type { ClusterInventory } from "../../model/inventory";
-import type { SnapshotSecrets } from "../../model/snapshotSecrets";
 import {
     credentialsInput,
     renderSnapshotCredentials,
     renderSnapshots,
     snapshotHosts,
 } from "../../steps/snapshot/snapshotScripts";
-import { type ClusterAccess, hostCommand } from "../command/hostCommand";
+import { hostCommand } from "../command/hostCommand";
 import { rendered } from "../command/rendered";
+import type { HaClusterArgs } from "./settings/clusterArgs";
 
-export interface SnapshotsArgs {
-    readonly config: ClusterConfig;
-    readonly access: ClusterAccess;
+export interface SnapshotsArgs extends Pick<HaClusterArgs, "config" | "access" | "snapshotSecrets"> {
     readonly inventory: pulumi.Output<ClusterInventory>;
     /** The step that verifies the cluster. */
     readonly verified: pulumi.Resource;
     /** The step that stores the inventory in the cluster. The first snapshot must contain it. */
     readonly stored: pulumi.Resource;
-    /** Plain text here; every resource receives them as a secret. */
-    readonly secrets: SnapshotSecrets;
 }
 
 /** Scheduled etcd snapshots. Every control plane has a timer, and one of them takes each snapshot. */
 export class Snapshots extends pulumi.ComponentResource {
     constructor(name: string, args: SnapshotsArgs, options?: pulumi.ComponentResourceOptions) {
         super("quorate:index:Snapshots", name, {}, options);
-        const { config, access, inventory, verified, stored, secrets } = args;
+        const { config, access, inventory, verified, stored, snapshotSecrets: secrets = {} } = args;
         const hasCredentials = config.snapshots.stores.length > 0 || secrets.webhook !== undefined;
         // With a shared store, the first host takes the first snapshot, and the others find it there.
         let first: pulumi.Resource | undefined;

@@ -14,11 +14,8 @@ export interface UpGuardArgs extends ClusterContext {
  * of them changes. If a maintenance run is in progress, it fails and names the run, so that none of those hosts is
  * changed. It also moves the virtual IP (VIP) away from load balancers that are about to be removed.
  */
-export function upGuard(
-    name: string,
-    { config, cluster, access, turn }: UpGuardArgs,
-    options: pulumi.CustomResourceOptions,
-): local.Command {
+export function upGuard(name: string, args: UpGuardArgs, options: pulumi.CustomResourceOptions): local.Command {
+    const { config, access, turn } = args;
     const request = (): object => ({
         purpose: "change",
         controlPlanes: hostsWithRole(config, "control-plane").map((host) => reachable(host, access)),
@@ -29,7 +26,7 @@ export function upGuard(
         // Never read. A new value reruns the step.
         turn,
     });
-    return quorateCommand(name, { on: "create", request, hosts: [], cluster, access }, options);
+    return quorateCommand(name, args, { on: "create", request }, options);
 }
 
 /**

@@ -13,16 +13,11 @@ import { withoutStackTrace } from "./withoutStackTrace";
  */
 const LEAVE = `node -e "require('quorate/leave')"`;
 
-/** The content of every host's ownership marker. quorate changes nothing on a host that lacks it. */
-export interface ClusterIdentity {
-    readonly name: string;
-    readonly foundingId: pulumi.Output<string>;
-}
-
 /** What a step needs to run quorate against a cluster. */
 export interface ClusterContext {
     readonly config: ClusterConfig;
-    readonly cluster: ClusterIdentity;
+    /** With the cluster's name, the content of every host's ownership marker. quorate changes nothing on a host that lacks it. */
+    readonly foundingId: pulumi.Output<string>;
     readonly access: ClusterAccess;
 }
 
@@ -32,9 +27,7 @@ export interface QuorateCommandArgs {
     /** The request (model/leaveRequest.ts), without the cluster's identity, the bastion and the private key. */
     readonly request: () => object;
     /** Hosts whose machines Pulumi must delete only after this resource. */
-    readonly hosts: readonly HostConfig[];
-    readonly cluster: ClusterIdentity;
-    readonly access: ClusterAccess;
+    readonly hosts?: readonly HostConfig[];
 }
 
 /**
@@ -42,15 +35,16 @@ export interface QuorateCommandArgs {
  */
 export function quorateCommand(
     name: string,
-    { on, request, hosts, cluster, access }: QuorateCommandArgs,
+    { config, foundingId, access }: ClusterContext,
+    { on, request, hosts = [] }: QuorateCommandArgs,
     options: pulumi.CustomResourceOptions,
 ): local.Command {
     const { proxy } = access.ssh;
     const stdin = rendered(access, () =>
-        pulumi.all([cluster.foundingId, access.privateKey]).apply(([foundingId, privateKey]) =>
+        pulumi.all([foundingId, access.privateKey]).apply(([id, privateKey]) =>
             JSON.stringify({
                 ...request(),
-                cluster: { name: cluster.name, foundingId },
+                cluster: { name: config.name, foundingId: id },
                 ...(proxy && { proxy }),
                 ...(privateKey !== undefined && { privateKey }),
             }),
