@@ -1,12 +1,11 @@
 import { remote, types } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import type { ClusterConfig, HostConfig } from "../../model/clusterConfig";
-import { sshLogin } from "../../model/hosts";
+import { sshLogin, sshAddressOf } from "../../model/hosts";
 import { hasExtraFiles } from "../../steps/controlPlane/componentFiles";
 import { type HostScript, renderHostScript } from "../../steps/hostScript";
 import { answerOf, remoteCommand, remoteInput } from "../../steps/remoteCommand";
 import { compactSteps, inlineSteps } from "../../steps/shared/sharedScripts";
-import { connectionTo } from "./connection";
 import { rendered, secretFor, secretIfAnyIs, secretOutputsIfAnyIs, type SettingInputs } from "./rendered";
 import { withoutStackTrace } from "./withoutStackTrace";
 
@@ -75,7 +74,7 @@ export function hostCommand(
         }),
     );
     const attempts = args.dialAttempts ?? DIAL_ATTEMPTS;
-    const connection = rendered(access, () => connectionTo(host, access.ssh, access.privateKey, attempts));
+    const connection = rendered(access, () => connectionTo(host, access, attempts));
     return withoutStackTrace(
         remote.Command,
         name,
@@ -95,10 +94,7 @@ export function hostCommand(
     );
 }
 
-function scriptOf(
-    steps: readonly HostScript[],
-    { host, access, on }: HostCommandArgs,
-): { readonly text: string; readonly isSecret: boolean } {
+function scriptOf(steps: readonly HostScript[], { host, access, on }: HostCommandArgs) {
     const texts = steps.map((step) => renderHostScript(step, { cluster: access.cluster, host: host.name }));
     // A delete step may run long after the last `pulumi up`, so it must not rely on scripts that were copied to the
     // host.
@@ -124,4 +120,37 @@ export function answer(step: remote.Command): pulumi.Output<string> {
                 "without --target; otherwise check whether sshd forces a command for ssh.user (ForceCommand)",
         );
     });
+}
+
+/**
+ * The SSH connection settings for one host. Build connections only here, and never spread another object into one: the
+ * command plugin rejects unknown properties, and then prints the whole object, including the private key.
+ *
+ * The caller must mark the result as a secret. The host key is always pinned (TRAPS 60). Without a private key, the
+ * operator's SSH agent is used.
+ *
+ * @param attempts connection attempts before giving up; each retry waits up to 5 s (TRAPS 61)
+ */
+function connectionTo(
+    host: HostConfig,
+    { ssh, privateKey }: ClusterAccess,
+    attempts: number,
+): pulumi.Output<types.input.remote.ConnectionArgs> {
+    const server = { host: sshAddressOf(host), hostKey: host.hostKey, ...sshLogin({ ssh }, host) };
+    return pulumi.output(privateKey).apply((key) => ({
+        ...login(server, key, attempts),
+        ...(ssh.proxy === undefined ? {} : { proxy: login(ssh.proxy, key, 10) }),
+    }));
+}
+
+function login(server: NonNullable<ClusterConfig["ssh"]["proxy"]>, key: string | undefined, attempts: number) {
+    return {
+        host: server.host,
+        port: server.port,
+        user: server.user,
+        hostKey: server.hostKey,
+        dialErrorLimit: attempts,
+        perDialTimeout: 15,
+        ...(key === undefined ? {} : { privateKey: key }),
+    };
 }
