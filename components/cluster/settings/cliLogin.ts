@@ -1,16 +1,12 @@
 import { createConnection } from "node:net";
 import type { Duplex } from "node:stream";
 import { Client, type ServerHostKeyAlgorithm, utils } from "ssh2";
-import type { ClusterConfig, HostConfig } from "../../../model/clusterConfig";
+import type { ClusterConfig } from "../../../model/clusterConfig";
 import { ConfigError } from "../../../model/configError";
 import { fieldsOf, hostKeyAlgorithms } from "../../../model/hostKey";
 import { sshAddressOf, sshLogin } from "../../../model/hosts";
 
-/** How to reach the hosts of a cluster. */
-export interface SshTargets {
-    readonly ssh: ClusterConfig["ssh"];
-    readonly hosts: readonly Pick<HostConfig, "name" | "address" | "hostKey" | "sshAddress" | "sshUser" | "sshPort">[];
-}
+type SshTargets = Pick<ClusterConfig, "ssh" | "hosts">;
 
 type Server = NonNullable<ClusterConfig["ssh"]["proxy"]>;
 

@@ -1,4 +1,7 @@
+import { existsSync, readFileSync } from "node:fs";
+import { resolve } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import { parseDocument } from "yaml";
 import { type ClusterConfig, parseKnownConfig } from "../../../model/clusterConfig";
 import { ConfigError, type ConfigProblem } from "../../../model/configError";
 import { SECRET_FILES } from "../../../model/cluster/extraSettings";
@@ -8,14 +11,16 @@ import { withPresetOf } from "../../../model/cluster/security";
 import { takesSnapshots } from "../../../model/cluster/snapshots";
 import { domainSchema } from "../../../model/fields";
 import type { ClusterInventory } from "../../../model/inventory";
+import { privateKeyProblem } from "../../../model/privateKey";
 import { isRecord } from "../../../model/records";
 import { parseSnapshotSecrets, SNAPSHOT_SECRETS, type SnapshotSecrets } from "../../../model/snapshotSecrets";
+import { PROJECT_FILES, stackFilePath } from "../../../model/stackFilePath";
 import { parses } from "../../../model/storedValues";
+import { encodingOf } from "../../../model/textEncoding";
+import { droppedTagProblems } from "../../../model/yamlTags";
 import { releaseProblems } from "../../../steps/artifacts/catalogue";
 import { digestProblems } from "../../../steps/artifacts/digests";
 import type { ClusterAccess } from "../../command/hostCommand";
-import { checkedPrivateKey, type GivenKey, readPrivateKey } from "./sshKey";
-import { refuseDroppedTags } from "./stackFileTags";
 
 /**
  * A cluster's configuration and its secrets. The secrets are plain text here, so every resource must mark them as
@@ -149,4 +154,63 @@ function rsaHostKeyProblems(config: ClusterConfig, recorded: ClusterInventory | 
         { path: "ssh.proxy.hostKey", hostKey: config.ssh.proxy?.hostKey },
     ];
     return pins.filter(({ hostKey }) => isRsa(hostKey)).map(({ path }) => ({ path, message: RSA_MESSAGE }));
+}
+
+const KEY = "quorate:sshPrivateKey";
+
+/**
+ * The SSH private key from the stack's configuration; undefined if the SSH agent is used.
+ * @param isNew whether the cluster is new, so that `pulumi up` will connect to every host
+ * @throws ConfigError if no login could succeed, which would otherwise take minutes to fail; it does not show the key
+ */
+function readPrivateKey(isNew: boolean): pulumi.Output<string> | undefined {
+    const settings = new pulumi.Config("quorate");
+    const text = settings.get("sshPrivateKey");
+    // Pulumi.yaml gives the key an empty default, because Pulumi requires a value for a key that has no default.
+    if (!text) {
+        if (isNew && !pulumi.runtime.isDryRun() && !process.env["SSH_AUTH_SOCK"]) {
+            throw keyError(
+                `is empty, and no SSH agent is running (SSH_AUTH_SOCK is empty); start an agent, or store a private key without passphrase: pulumi config set --stack ${pulumi.getStack()} --secret ${KEY} < FILE`,
+            );
+        }
+        return undefined;
+    }
+    const problem = privateKeyProblem(text);
+    if (problem === undefined) return settings.requireSecret("sshPrivateKey");
+    throw keyError(
+        `${problem}; store a private key without passphrase, or load it into the SSH agent and run \`pulumi config rm ${KEY}\``,
+    );
+}
+
+/** A key that a program passes to HaCluster. */
+interface GivenKey {
+    readonly input: pulumi.Input<string>;
+    readonly isKnown: boolean;
+    readonly value: unknown;
+}
+
+/** @throws ConfigError when the key is known and could not log in; it does not show the key */
+function checkedPrivateKey({ input, isKnown, value }: GivenKey): pulumi.Output<string> {
+    const problem = typeof value === "string" ? privateKeyProblem(value) : "is not text";
+    if (!isKnown || problem === undefined) return pulumi.secret(input);
+    const message = `${problem}; pass a private key without passphrase, or omit it to use the SSH agent`;
+    throw new ConfigError("HaCluster", [{ path: "sshPrivateKey", message }]);
+}
+
+function keyError(message: string): ConfigError {
+    return new ConfigError("configuration of the stack", [{ path: KEY, message }]);
+}
+
+/** Pulumi drops YAML tags before the program sees a value, so this reads the stack's file, if it has one. @throws ConfigError */
+export function refuseDroppedTags(projectDirectory: string, stack: string): void {
+    const exists = (file: string): boolean => existsSync(resolve(projectDirectory, file));
+    const read = (file: string): string => {
+        const bytes = readFileSync(resolve(projectDirectory, file));
+        return new TextDecoder(encodingOf(bytes)).decode(bytes);
+    };
+    const project = PROJECT_FILES.find(exists);
+    if (project === undefined) return;
+    const file = stackFilePath(parseDocument(read(project)), stack, project);
+    const problems = exists(file) ? droppedTagProblems(read(file), ["config", "quorate:cluster"]) : [];
+    if (problems.length > 0) throw new ConfigError(file, problems);
 }

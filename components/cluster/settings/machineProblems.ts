@@ -13,13 +13,6 @@ import { formedCluster, hasNewAddress, type Replacement, replacements } from "..
 
 // Refuses changes to `hosts` that replace more machines at once than a running cluster survives.
 
-/** The parts of the configuration that {@link machineProblems} reads. */
-export interface MachineSettings {
-    readonly hosts: ClusterConfig["hosts"];
-    readonly etcd: Pick<ClusterConfig["etcd"], "topology">;
-    readonly endpoint: Pick<ClusterConfig["endpoint"], "kind" | "placement">;
-}
-
 /**
  * An environment variable that lists, with commas, the hosts whose replacement the operator has confirmed. It is needed
  * because a preview cannot see that `quorate recover` has already removed them. It is not a configuration key, which
@@ -35,7 +28,7 @@ const ONE_AT_A_TIME =
  * Reports machine changes that a running cluster would not survive. Messages never quote a new address or host key,
  * which may be a placeholder in a preview.
  */
-export function machineProblems(config: MachineSettings, recorded: ClusterInventory | undefined): ConfigProblem[] {
+export function machineProblems(config: ClusterConfig, recorded: ClusterInventory | undefined): ConfigProblem[] {
     if (recorded === undefined) return [];
     const problems = [...changedTopology(config, recorded), ...changedRoles(config, recorded)];
     if (formedCluster(recorded) === undefined) return problems;
@@ -49,7 +42,7 @@ export function machineProblems(config: MachineSettings, recorded: ClusterInvent
  * Reports replacements that would lose etcd's quorum or every copy of the CA. A member that is only removed from
  * `hosts` does not count as lost, because it keeps running until its successor has joined.
  */
-function lostState(config: MachineSettings, recorded: ClusterInventory, replaced: readonly Replacement[]): string[] {
+function lostState(config: ClusterConfig, recorded: ClusterInventory, replaced: readonly Replacement[]): string[] {
     const members = inventoryMembers(recorded);
     const controlPlanes = inventoryHosts(recorded, "control-plane");
     const left = members.length - namesAmong(members, replaced).length;
@@ -74,7 +67,7 @@ function lostState(config: MachineSettings, recorded: ClusterInventory, replaced
  * Reports replacements that would leave no load balancer, worker or ingress host. All machines whose successors have
  * new addresses are removed before the first successor serves.
  */
-function lostService(config: MachineSettings, recorded: ClusterInventory, replaced: readonly Replacement[]): string[] {
+function lostService(config: ClusterConfig, recorded: ClusterInventory, replaced: readonly Replacement[]): string[] {
     const moved = replaced.filter((each) => hasNewAddress(each) && isInService(each.successor));
     const serving = inService(recorded);
     const backends = [...serving.loadBalancers, serving.balancerHook].flatMap((balancer) => balancer?.backends ?? []);
@@ -105,7 +98,7 @@ function namesAmong(hosts: readonly InventoryHost[], replaced: readonly Replacem
     return replaced.map(({ before }) => before.name).filter((name) => hosts.some((host) => host.name === name));
 }
 
-function stays(host: InventoryHost, { hosts }: MachineSettings, replaced: readonly Replacement[]): boolean {
+function stays(host: InventoryHost, { hosts }: ClusterConfig, replaced: readonly Replacement[]): boolean {
     return hosts.some(({ name }) => name === host.name) && namesAmong([host], replaced).length === 0;
 }
 
@@ -113,7 +106,7 @@ function stays(host: InventoryHost, { hosts }: MachineSettings, replaced: readon
  * etcd members and load balancers cannot move to another kind of host while the cluster depends on them. A restore
  * cannot migrate the state either: it is meant for a new cluster that takes over the address of a lost one.
  */
-function changedTopology({ etcd, endpoint }: MachineSettings, recorded: ClusterInventory): ConfigProblem[] {
+function changedTopology({ etcd, endpoint }: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
     const settings: readonly (readonly [path: string, now: string, before: string])[] = [
         ["endpoint.kind", endpoint.kind, recorded.endpoint.kind],
         ["endpoint.placement", endpoint.placement, placementOf(recorded)],
@@ -138,7 +131,7 @@ function placementOf(recorded: ClusterInventory): ClusterConfig["endpoint"]["pla
  * Reports hosts whose role has changed. Such a host would be set up in its new role, and never cleaned of the previous
  * one.
  */
-function changedRoles({ hosts }: MachineSettings, recorded: ClusterInventory): ConfigProblem[] {
+function changedRoles({ hosts }: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
     return hosts.flatMap(({ name, role }, index) => {
         const before = recorded.hosts.find((known) => known.name === name);
         if (before === undefined || before.role === role) return [];

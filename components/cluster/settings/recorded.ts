@@ -5,7 +5,7 @@ import { PRESETS, nodeTimes } from "../../../model/cluster/failureDetection";
 import { hasKubeProxy } from "../../../model/cluster/kubeProxy";
 import { issuerChangeProblems } from "../../../model/cluster/serviceAccounts";
 import { type ClusterConfig, type HostConfig, hostsWithRole, ingressHosts } from "../../../model/clusterConfig";
-import { ConfigError, type ConfigProblem } from "../../../model/configError";
+import { ConfigError, type ConfigProblem, problemIf } from "../../../model/configError";
 import { Duration } from "../../../model/duration";
 import { tooLongFor } from "../../../model/failureRules";
 import { isInService, outOfServiceNames } from "../../../model/hosts";
@@ -30,8 +30,7 @@ export function refuseUnsafeChanges(config: ClusterConfig, recorded: ClusterInve
         ...movedIngress(config, recorded),
         ...slowerKubelets(config, recorded),
         ...(formedCluster(recorded) ? issuerChangeProblems(config, recorded) : []),
-        ...newNodesWithoutBalancer(config, recorded),
-        ...unreachableLocalBalancers(config, recorded),
+        ...disabledLocalBalancers(config, recorded),
     ];
     if (problems.length > 0) throw new ConfigError("quorate:cluster", problems);
 }
@@ -163,25 +162,20 @@ function slowerKubelets(config: ClusterConfig, { nodeGracePeriodMs }: ClusterInv
 /**
  * Nodes cannot join while node-local load balancers are being disabled. kube-proxy has one configuration for all nodes,
  * and is pointed back at the endpoint last, so on a new node it would connect to a load balancer that does not exist.
+ * Disabling them also runs a step on every node, so every node must be in service.
  */
-function newNodesWithoutBalancer(config: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
+function disabledLocalBalancers(config: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
     if (config.endpoint.localBalancer || recorded.endpoint.localBalancerPort === undefined) return [];
-    const joining = [...joiningHosts(config, recorded)];
-    if (joining.length === 0) return [];
-    const message =
-        `false, but ${joining.join(", ")} would join while the other nodes still have node-local load balancers. ` +
+    const joining = [...joiningHosts(config, recorded)].join(", ");
+    const absent = outOfServiceNames(config).join(", ");
+    const wouldJoin =
+        `false, but ${joining} would join while the other nodes still have node-local load balancers. ` +
         "Revert to true, run `pulumi up`, then set false";
-    return [{ path: "endpoint.localBalancer", message }];
-}
-
-/** Disabling node-local load balancers runs a step on every node, so every node must be in service. */
-function unreachableLocalBalancers(config: ClusterConfig, recorded: ClusterInventory): ConfigProblem[] {
-    const names = outOfServiceNames(config).join(", ");
-    if (config.endpoint.localBalancer || recorded.endpoint.localBalancerPort === undefined || names === "") return [];
-    const message =
-        `false, but the node-local load balancer cannot be removed from a worker that is out of service (${names}). ` +
+    const wouldStay =
+        `false, but the node-local load balancer cannot be removed from a worker that is out of service (${absent}). ` +
         "Revert to true until the worker is back or removed";
-    return [{ path: "endpoint.localBalancer", message }];
+    const path = "endpoint.localBalancer";
+    return [...problemIf(joining !== "", path, wouldJoin), ...problemIf(absent !== "", path, wouldStay)];
 }
 
 /**

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { refuseDroppedTags } from "../../../components/cluster/settings/stackFileTags";
+import { refuseDroppedTags } from "../../../components/cluster/settings/config";
 import { readClusterFile } from "../../../maintenance/adapters/readClusterFile";
 import { CLUSTER_FILE } from "../../fakes/existingCluster";
 
