@@ -1,20 +1,37 @@
 import type { z } from "zod";
 import { ConfigError, type ConfigProblem, keyPath } from "../../model/configError";
+import type { KeyAdvice } from "../../model/misplacedKeys";
+import { parseConfig } from "../../model/parseConfig";
 import { type DeepInput, type ResolvedInput, type WithInputs, withValues } from "../inputs";
-import type { Rule } from "../../model/rules";
+import { type Rule, withRules } from "../../model/rules";
 import { standInsFor } from "./standIns";
 
 /** Arguments that may be Outputs at any depth. The `Plain` ones may only contain Outputs. */
 export type ArgsWithInputs<T, Plain> = { [K in keyof T]: K extends Plain ? WithInputs<T[K]> : DeepInput<T[K]> };
 
 /** How a component reads its arguments. */
-export interface ArgsReader<Args, Parsed> {
+export interface ArgsReader<Parsed> {
     readonly component: string;
-    readonly fields: z.ZodType;
+    readonly fields: z.ZodType<Parsed> & { readonly shape: object };
     readonly rules: readonly Rule<Parsed>[];
     /** The arguments that decide which resources are created. */
     readonly plain: readonly string[];
-    readonly parse: (componentName: string, args: Args, rules: readonly Rule<Parsed>[]) => Parsed;
+    readonly advice?: KeyAdvice;
+}
+
+/**
+ * Validates a component's arguments and fills in the defaults. An argument `name` defaults to the component's name.
+ * @throws ConfigError with every problem at once, each with its key path, the reason and the fix
+ */
+export function parseArgs<Parsed>(
+    reader: ArgsReader<Parsed>,
+    name: string,
+    args: unknown,
+    rules = reader.rules,
+): Parsed {
+    const { component, fields, advice } = reader;
+    const input = "name" in fields.shape ? { name, ...(args as object) } : args;
+    return parseConfig<z.ZodType<Parsed>>(withRules(fields, rules), input, `${component} ${name}`, advice);
 }
 
 /** The problems that a function throws as a ConfigError; empty if it returns. */

@@ -3,15 +3,15 @@ import { z } from "zod";
 import type { Duration } from "../../model/duration";
 import { POD_END } from "../../model/podEnd";
 import { type Rule, problemIf } from "../../model/rules";
-import { secondsSchema, secondsWithDefault } from "./fields";
+import { secondsSchema } from "./fields";
 
 /** Graceful termination: a pod keeps serving while it is removed from endpoints, then gets SIGTERM, then SIGKILL. */
 export const drainSchema = z
     .strictObject({
         /** Delay between the start of a pod's termination and SIGTERM, or the time that your own preStop hook needs. */
-        preStop: secondsWithDefault(POD_END.preStop.toString()),
+        preStop: secondsSchema.prefault(POD_END.preStop.toString()),
         /** Time that the application needs after SIGTERM to finish requests in flight. */
-        app: secondsWithDefault(POD_END.app.toString()),
+        app: secondsSchema.prefault(POD_END.app.toString()),
         /**
          * Total time until SIGKILL; defaults to `preStop` plus `app` plus 5 s. If a host shuts down without a drain,
          * pods get at most `kubelet.shutdownGracePeriod`.

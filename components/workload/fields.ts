@@ -60,9 +60,6 @@ function wholeSeconds(value: Duration | string): Duration {
     throw new RangeError(`${time} cannot be set; write whole seconds, 1s or more`);
 }
 
-/** {@link secondsSchema} with a default. */
-export const secondsWithDefault = (text: string) => secondsSchema.prefault(text);
-
 /** Labels in addition to those that the component sets. */
 export const labelsSchema = z
     .record(labelKeySchema, labelValueSchema)

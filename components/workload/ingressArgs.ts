@@ -2,19 +2,10 @@ import { z } from "zod";
 import { Duration } from "../../model/duration";
 import { httpPathSchema } from "../../model/fields";
 import { imageSchema } from "../../model/image";
-import { parseConfig } from "../../model/parseConfig";
 import { repeated } from "../../model/repeated";
-import { type Rule, problemIf, withRules } from "../../model/rules";
+import { problemIf } from "../../model/rules";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
-import {
-    requiredBecause,
-    objectName,
-    portName,
-    portNumber,
-    secondsSchema,
-    secondsWithDefault,
-    type WithoutName,
-} from "./fields";
+import { requiredBecause, objectName, portName, portNumber, secondsSchema, type WithoutName } from "./fields";
 import { podFields } from "./podTemplate";
 import { burstableExceedsRequests } from "./resources";
 import { rootMatchesUser } from "./security";
@@ -132,18 +123,10 @@ const fields = z.strictObject({
      * How long a new pod must be ready before the pod on the next node is replaced. Must cover the time until the load
      * balancers return it to rotation.
      */
-    minReady: secondsWithDefault("10s"),
+    minReady: secondsSchema.prefault("10s"),
     /** PriorityClass of the pods; defaults to `system-node-critical`, the higher one. */
     priorityClassName: z.enum(["system-node-critical", "system-cluster-critical"]).default("system-node-critical"),
 });
-
-const RULES: readonly Rule<IngressProxy>[] = [
-    balancersNoticeInTime,
-    graceOutlastsProxyDrain,
-    proxyPortsDiffer,
-    burstableExceedsRequests,
-    rootMatchesUser,
-];
 
 /** The validated arguments of an ingress controller, with defaults. */
 export type IngressProxy = z.output<typeof fields>;
@@ -160,21 +143,18 @@ const PLAIN = ["admission"] as const;
 export type HaIngressArgs = ArgsWithInputs<PlainIngressArgs, (typeof PLAIN)[number]>;
 
 /** How {@link HaIngress} reads its arguments. */
-export const INGRESS_READER: ArgsReader<PlainIngressArgs, IngressProxy> = {
+export const INGRESS_READER: ArgsReader<IngressProxy> = {
     component: "HaIngress",
     fields,
-    rules: RULES,
+    rules: [
+        balancersNoticeInTime,
+        graceOutlastsProxyDrain,
+        proxyPortsDiffer,
+        burstableExceedsRequests,
+        rootMatchesUser,
+    ],
     plain: PLAIN,
-    parse: parseIngressProxy,
 };
-
-/**
- * Validates the arguments of an ingress controller and fills in the defaults.
- * @throws ConfigError with every problem at once, each with its key path, the reason and the fix
- */
-export function parseIngressProxy(componentName: string, args: PlainIngressArgs, rules = RULES): IngressProxy {
-    return parseConfig(withRules(fields, rules), { name: componentName, ...args }, `HaIngress ${componentName}`);
-}
 
 /** The time from SIGTERM to SIGKILL. */
 export function proxyGrace({ drain, grace }: IngressProxy): Duration {

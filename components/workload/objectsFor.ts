@@ -15,7 +15,7 @@ import {
     withValues,
 } from "../inputs";
 import { programError } from "../programError";
-import { type ArgsReader, inputAwareRule, problemsIn, withStandIns } from "./argsWithInputs";
+import { type ArgsReader, inputAwareRule, problemsIn, withStandIns, parseArgs } from "./argsWithInputs";
 import { standInsFor } from "./standIns";
 
 // Lets components render their Kubernetes objects from plain values, although their arguments may contain Pulumi
@@ -43,21 +43,19 @@ interface Variant {
  * @param warnings rules whose problems are logged, and do not fail the program
  * @throws ConfigError with every problem of the plain values. A problem of an Output fails the program later
  */
-export function objectsFor<Args, Parsed, Objects extends object>(
-    reader: ArgsReader<Args, Parsed>,
+export function objectsFor<Parsed, Objects extends object>(
+    reader: ArgsReader<Parsed>,
     render: (parsed: Parsed) => Objects,
     name: string,
     args: unknown,
     warnings?: Promise<readonly Rule<Parsed>[]>,
 ): Pending<Objects> {
-    const { component, fields, rules, plain, parse } = reader;
+    const { component, fields, rules, plain } = reader;
     const found = findInputs(args);
-    const validated = (values: unknown, inputs: readonly ResolvedInput[]) =>
-        parse(
-            name,
-            values as Args,
-            rules.map((rule) => inputAwareRule(inputs, rule)),
-        );
+    const validated = (values: unknown, inputs: readonly ResolvedInput[]) => {
+        const aware = rules.map((rule) => inputAwareRule(inputs, rule));
+        return parseArgs(reader, name, values, aware);
+    };
     const checkedObjects = (values: unknown, inputs: readonly ResolvedInput[]) => {
         const parsed = validated(values, inputs);
         void warnings?.then(async (advice) => {
@@ -73,8 +71,8 @@ export function objectsFor<Args, Parsed, Objects extends object>(
     const problems = [...plainValueProblems(found, plain), ...problemsIn(() => validated(draft, unresolved))];
     if (problems.length > 0) throw new ConfigError(`${component} ${name}`, problems);
 
-    const rendered = (values: unknown) => render(parse(name, values as Args, []));
-    const isValid = (values: unknown) => problemsIn(() => parse(name, values as Args, [])).length === 0;
+    const rendered = (values: unknown) => render(parseArgs(reader, name, values, []));
+    const isValid = (values: unknown) => problemsIn(() => parseArgs(reader, name, values, [])).length === 0;
     const resolved = resolveInputs(found).then((inputs) => {
         const values = withStandIns(fields, args, inputs);
         try {

@@ -3,7 +3,7 @@ import { z } from "zod";
 import type { Duration } from "../../model/duration";
 import { argumentSchema, httpPathSchema } from "../../model/fields";
 import { type Rule, problemIf } from "../../model/rules";
-import { portName, portNumber, secondsWithDefault, wholeNumber } from "./fields";
+import { portName, portNumber, wholeNumber, secondsSchema } from "./fields";
 
 const NO_READINESS =
     "is missing; without a readiness path, requests go to pods that cannot serve them; set path, or one of " +
@@ -39,9 +39,9 @@ const readinessSchema = z.strictObject({
     path: httpPathSchema.optional(),
     ...handlerFields,
     /** Interval between probes; defaults to 2 s. */
-    period: secondsWithDefault("2s"),
+    period: secondsSchema.prefault("2s"),
     /** Timeout of a probe; defaults to 1 s. */
-    timeout: secondsWithDefault("1s"),
+    timeout: secondsSchema.prefault("1s"),
     /** Consecutive failures before the pod is removed from the Service; defaults to 2. */
     failures: wholeNumber(1).default(2),
 });
@@ -56,9 +56,9 @@ const livenessSchema = z
         path: httpPathSchema.optional(),
         ...handlerFields,
         /** Interval between probes, longer than that of the readiness probe; defaults to 10 s. */
-        period: secondsWithDefault("10s"),
+        period: secondsSchema.prefault("10s"),
         /** Timeout of a probe, also at startup; defaults to 5 s. */
-        timeout: secondsWithDefault("5s"),
+        timeout: secondsSchema.prefault("5s"),
         /**
          * Consecutive failures before a restart; defaults to 6. They must take longer than the readiness probe's
          * failures.
@@ -70,9 +70,9 @@ const livenessSchema = z
 const startupSchema = z
     .strictObject({
         /** How long a container may take to pass its liveness check for the first time. */
-        limit: secondsWithDefault("60s"),
+        limit: secondsSchema.prefault("60s"),
         /** Interval between probes; defaults to 1 s. */
-        period: secondsWithDefault("1s"),
+        period: secondsSchema.prefault("1s"),
     })
     .prefault({});
 

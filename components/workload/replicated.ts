@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { Spread } from "../../model/spread";
 import { maxUnavailableSchema, type ReplicaCount } from "./disruptionBudget";
 import { drainSchema } from "./drain";
-import { namespaceSchema, secondsWithDefault, wholeNumber } from "./fields";
+import { namespaceSchema, wholeNumber, secondsSchema } from "./fields";
 import { kubernetesFields } from "./kubernetesFields";
 import type { Identity } from "./labels";
 import { podFields } from "./podTemplate";
@@ -37,7 +37,7 @@ export const replicatedFields = {
      * How long a new pod must be ready before a rollout counts it as available and continues. This covers the 2 to 4 s
      * that its endpoint takes to propagate, and lets pods that crash right after starting stop the rollout.
      */
-    minReady: secondsWithDefault("5s"),
+    minReady: secondsSchema.prefault("5s"),
     /** Mounts the workload's service account token. Enable it only for workloads that use the Kubernetes API. */
     apiToken: z.boolean().default(false),
 };

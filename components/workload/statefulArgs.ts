@@ -1,10 +1,8 @@
 import { z } from "zod";
 import { folderSchema } from "../../model/fields";
-import { parseConfig } from "../../model/parseConfig";
 import { memorySchema } from "../../model/quantity";
 import { repeated } from "../../model/repeated";
 import { spreadSchema } from "../../model/spread";
-import { type Rule, withRules } from "../../model/rules";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import { requiredBecause, objectName, otherObject, type WithoutName } from "./fields";
 import { type KubernetesArgs, misplacedKeyAdvice } from "./kubernetesFields";
@@ -49,12 +47,6 @@ const fields = z.strictObject({
     quorum: z.boolean().default(true),
 });
 
-const RULES: readonly Rule<StatefulWorkload>[] = [
-    ...REPLICATED_RULES,
-    volumesDiffer,
-    (args) => volumeProblems(args, () => args.volumes.map(({ name }) => name)),
-];
-
 /** The validated arguments of a stateful workload, with defaults. */
 export type StatefulWorkload = z.output<typeof fields>;
 
@@ -74,22 +66,17 @@ export type HaStatefulWorkloadArgs = ArgsWithInputs<
     KubernetesArgs;
 
 /** How {@link HaStatefulWorkload} reads its arguments. */
-export const STATEFUL_READER: ArgsReader<PlainStatefulArgs, StatefulWorkload> = {
+export const STATEFUL_READER: ArgsReader<StatefulWorkload> = {
     component: "HaStatefulWorkload",
     fields,
-    rules: RULES,
+    rules: [
+        ...REPLICATED_RULES,
+        volumesDiffer,
+        (args) => volumeProblems(args, () => args.volumes.map(({ name }) => name)),
+    ],
     plain: PLAIN,
-    parse: parseStatefulWorkload,
+    advice: misplacedKeyAdvice,
 };
-
-/**
- * Validates the arguments of a stateful workload and fills in the defaults.
- * @throws ConfigError with every problem at once, each with its key path, the reason and the fix
- */
-export function parseStatefulWorkload(componentName: string, args: PlainStatefulArgs, rules = RULES): StatefulWorkload {
-    const subject = `HaStatefulWorkload ${componentName}`;
-    return parseConfig(withRules(fields, rules), { name: componentName, ...args }, subject, misplacedKeyAdvice);
-}
 
 function volumesDiffer({ volumes }: StatefulWorkload) {
     return [...repeated("volumes", volumes, "name"), ...repeated("volumes", volumes, "mountPath")];

@@ -2,10 +2,9 @@ import { z } from "zod";
 import { s3StoreSchema } from "../../model/cluster/snapshots";
 import { parseSchedule } from "../../model/cron";
 import { imageSchema } from "../../model/image";
-import { parseConfig } from "../../model/parseConfig";
 import { parsedWith } from "../../model/refinements";
 import { secretSchema } from "../../model/snapshotSecrets";
-import { problemIf, type Rule, withRules } from "../../model/rules";
+import { problemIf, type Rule } from "../../model/rules";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import { environmentSchema } from "./environment";
 import { requiredBecause, wholeNumber } from "./fields";
@@ -95,8 +94,6 @@ const volumesChosen: Rule<Backups> = ({ volumes, volumePassword }) =>
         "is required without a volumePassword; for new backups, run `openssl rand -hex 32 | pulumi config set --secret quorate:volumePassword`, and in your own program pass that as volumePassword; write true if the store already has volume backups, which need Velero's public password, or false to restore claims without their data",
     );
 
-const RULES: readonly Rule<Backups>[] = [burstableExceedsRequests, volumesChosen];
-
 /** The validated arguments, with defaults. */
 export type Backups = z.output<typeof fields>;
 
@@ -109,18 +106,9 @@ const PLAIN = ["volumes"] as const;
 export type VeleroBackupsArgs = ArgsWithInputs<PlainBackupsArgs, (typeof PLAIN)[number]>;
 
 /** How {@link VeleroBackups} reads its arguments. */
-export const BACKUPS_READER: ArgsReader<PlainBackupsArgs, Backups> = {
+export const BACKUPS_READER: ArgsReader<Backups> = {
     component: "VeleroBackups",
     fields,
-    rules: RULES,
+    rules: [burstableExceedsRequests, volumesChosen],
     plain: PLAIN,
-    parse: parseBackups,
 };
-
-/**
- * Validates the arguments and fills in the defaults.
- * @throws ConfigError with every problem at once, each with its key path, the reason and the fix
- */
-export function parseBackups(componentName: string, args: PlainBackupsArgs, rules = RULES): Backups {
-    return parseConfig(withRules(fields, rules), args, `VeleroBackups ${componentName}`);
-}

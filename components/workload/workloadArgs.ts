@@ -2,9 +2,8 @@ import type { types } from "@pulumi/kubernetes";
 import type { Input, Unwrap } from "@pulumi/pulumi";
 import { z } from "zod";
 import { httpPathSchema, servedNameSchema } from "../../model/fields";
-import { parseConfig } from "../../model/parseConfig";
 import { spreadSchema } from "../../model/spread";
-import { type Rule, problemIf, withRules } from "../../model/rules";
+import { problemIf } from "../../model/rules";
 import type { ArgsReader, ArgsWithInputs } from "./argsWithInputs";
 import { type AutoscalingArgs, autoscalingSchema, metricsHaveSources, needsRequests } from "./autoscaling";
 import { annotationsSchema, requiredBecause, objectName, otherObject, portName, type WithoutName } from "./fields";
@@ -64,15 +63,6 @@ const fields = z.strictObject({
     ingress: ingressSchema.optional(),
 });
 
-const RULES: readonly Rule<ParsedWorkloadArgs>[] = [
-    ...REPLICATED_RULES,
-    replicasOrAutoscaling,
-    autoscalerCanWork,
-    metricsHaveSources,
-    ingressPortExists,
-    (args) => volumeProblems(args, () => []),
-];
-
 /** The validated arguments of a workload, with defaults. */
 export type ParsedWorkloadArgs = z.output<typeof fields>;
 
@@ -95,22 +85,20 @@ export type HaWorkloadArgs = ArgsWithInputs<
     };
 
 /** How {@link HaWorkload} reads its arguments. */
-export const WORKLOAD_READER: ArgsReader<PlainWorkloadArgs, ParsedWorkloadArgs> = {
+export const WORKLOAD_READER: ArgsReader<ParsedWorkloadArgs> = {
     component: "HaWorkload",
     fields,
-    rules: RULES,
+    rules: [
+        ...REPLICATED_RULES,
+        replicasOrAutoscaling,
+        autoscalerCanWork,
+        metricsHaveSources,
+        ingressPortExists,
+        (args) => volumeProblems(args, () => []),
+    ],
     plain: PLAIN,
-    parse: parseWorkload,
+    advice: misplacedKeyAdvice,
 };
-
-/**
- * Validates the arguments of a workload and fills in the defaults.
- * @throws ConfigError with every problem at once, each with its key path, the reason and the fix
- */
-export function parseWorkload(componentName: string, args: PlainWorkloadArgs, rules = RULES): ParsedWorkloadArgs {
-    const subject = `HaWorkload ${componentName}`;
-    return parseConfig(withRules(fields, rules), { name: componentName, ...args }, subject, misplacedKeyAdvice);
-}
 
 function replicasOrAutoscaling({ replicas, autoscaling }: ParsedWorkloadArgs) {
     return problemIf(

@@ -3,7 +3,6 @@ import { readFileSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
 import { clusterInventory } from "../../steps/cluster/inventory";
-import { parseWorkload } from "../../components/workload/workloadArgs";
 import {
     type ClusterConfig,
     balancerHosts,
@@ -15,6 +14,7 @@ import { type WorkloadsConfig, parseWorkloadsConfig } from "../../model/workload
 import { applicationArgs } from "../../stacks/application";
 import { proxyWarnings } from "../../stacks/onCluster";
 import { withRecipient } from "../fakes/ageKeys";
+import { parseWorkload } from "./components/workload/parsed";
 
 const directory = path.resolve(__dirname, "../../examples");
 const files = readdirSync(directory).filter((name) => name.endsWith(".yaml"));

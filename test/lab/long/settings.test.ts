@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { parseWorkload } from "../../../components/workload/workloadArgs";
 import { workloadObjects } from "../../../components/workload/workloadObjects";
 import { imageReference } from "../../../lab/artifacts/imageCatalogue";
 import { applicationHost } from "../../../lab/cluster/workloadsConfig";
 import { labCaPath, TLS_SECRET } from "../../../lab/cluster/tls";
 import { labNetwork } from "../../../lab/topology";
 import { until } from "../../../lab/wait";
+import { parseWorkload } from "../../unit/components/workload/parsed";
 import { memberNames } from "../cluster/changed";
 import { kubeletConfig } from "../cluster/cis";
 import { succeeds } from "../cluster/hardened";

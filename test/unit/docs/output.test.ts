@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { withRecipient } from "../../fakes/ageKeys";
-import { parseWorkload } from "../../../components/workload/workloadArgs";
 import { refuseMissingHook } from "../../../maintenance/adapters/loadBalancers/hook/refuseMissingHook";
 import { messageOf } from "../../../maintenance/base/exitCodes";
 import { statusReport } from "../../../maintenance/report/statusReport";
@@ -9,6 +8,7 @@ import { parseClusterConfig } from "../../../model/clusterConfig";
 import { refuseNewerFormat } from "../../../model/storedFormat";
 import { budgetPresent } from "../../../policies/rules/budgetPresent";
 import { NOW, observation, sampleBackups } from "../../fakes/sampleFacts";
+import { parseWorkload } from "../components/workload/parsed";
 import { workloadArgs } from "../components/workload/sampleArgs";
 import { kubernetes } from "../maintenance/checks/changes";
 import { deployment, findingsOf } from "../policies/sample";

@@ -4,12 +4,11 @@ import path from "node:path";
 import ts from "typescript";
 import { DEFAULT_REPLICAS } from "../../../components/workload/disruptionBudget";
 import { gracePeriod } from "../../../components/workload/drain";
-import { parseStatefulWorkload } from "../../../components/workload/statefulArgs";
-import { type PlainWorkloadArgs, parseWorkload } from "../../../components/workload/workloadArgs";
+import type { PlainWorkloadArgs } from "../../../components/workload/workloadArgs";
 import { Duration } from "../../../model/duration";
 import { parse } from "yaml";
-import { parseBackups } from "../../../components/workload/veleroArgs";
 import { parseWorkloadsConfig } from "../../../model/workloadsConfig";
+import { parseStatefulWorkload, parseWorkload, parseBackups } from "../components/workload/parsed";
 import { backupsArgs, statefulArgs, workloadArgs } from "../components/workload/sampleArgs";
 import { codeRows, fenced, read, root } from "./manualText";
 

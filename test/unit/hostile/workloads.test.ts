@@ -1,9 +1,6 @@
 import assert from "node:assert/strict";
-import { parseIngressProxy } from "../../../components/workload/ingressArgs";
 import { ingressObjects } from "../../../components/workload/ingressObjects";
-import { parseBackups } from "../../../components/workload/veleroArgs";
 import { veleroObjects } from "../../../components/workload/veleroObjects";
-import { parseWorkload } from "../../../components/workload/workloadArgs";
 import { workloadObjects } from "../../../components/workload/workloadObjects";
 import { ConfigError } from "../../../model/configError";
 import { parseWorkloadsConfig, workloadsSchema } from "../../../model/workloadsConfig";
@@ -12,6 +9,7 @@ import { backupsArgs } from "../../../stacks/backups";
 import { referenceTo } from "../../../stacks/onCluster";
 import { skipperArgs } from "../../../stacks/skipper";
 import { clusterInventory } from "../../../steps/cluster/inventory";
+import { parseIngressProxy, parseBackups, parseWorkload } from "../components/workload/parsed";
 import { backupsArgs as sampleBackups } from "../components/workload/sampleArgs";
 import { configWith } from "../model/sampleConfig";
 import { acceptedTexts, validText } from "./acceptedTexts";

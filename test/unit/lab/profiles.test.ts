@@ -5,7 +5,6 @@ import os from "node:os";
 import path from "node:path";
 import { labClusterConfig } from "../../../lab/cluster/stackConfig";
 import { labWorkloadsConfig } from "../../../lab/cluster/workloadsConfig";
-import { parseWorkload } from "../../../components/workload/workloadArgs";
 import { LabError } from "../../../lab/errors";
 import { chooseProfile, labProfile, profiles } from "../../../lab/profiles";
 import { findHost, labHosts } from "../../../lab/topology";
@@ -13,6 +12,7 @@ import { parseClusterConfig } from "../../../model/clusterConfig";
 import { parseWorkloadsConfig } from "../../../model/workloadsConfig";
 import { applicationArgs } from "../../../stacks/application";
 import { testKey } from "../../fakes/sshServer";
+import { parseWorkload } from "../components/workload/parsed";
 
 describe("the profile of a lab", () => {
     const before = process.env["QUORATE_LAB_STATE"];

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { parseBackups } from "../../../components/workload/veleroArgs";
 import { veleroObjects } from "../../../components/workload/veleroObjects";
 import { parseClusterConfig } from "../../../model/clusterConfig";
+import { parseBackups } from "../components/workload/parsed";
 import { backupsArgs } from "../components/workload/sampleArgs";
 import { validClusters } from "../hostile/rightConfigs";
 import { problemsOf } from "./refusals";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { backupsArgs } from "../../../stacks/backups";
 import { s3Access } from "../../../stacks/s3Access";
-import { parseBackups } from "../../../components/workload/veleroArgs";
 import { veleroObjects } from "../../../components/workload/veleroObjects";
 import { parseWorkloadsConfig } from "../../../model/workloadsConfig";
 import { RECIPIENTS } from "../../fakes/ageKeys";
 import { testCa } from "../../fakes/testCertificates";
+import { parseBackups } from "../components/workload/parsed";
 import { HOST_KEY, configWith } from "../model/sampleConfig";
 
 const SECRET = "wJalrXUtnFEMI/K7MDENG";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { parseIngressProxy } from "../../../components/workload/ingressArgs";
 import { ingressObjects } from "../../../components/workload/ingressObjects";
 import type { ClusterInventory } from "../../../model/inventory";
 import { parseWorkloadsConfig } from "../../../model/workloadsConfig";
 import { skipperArgs } from "../../../stacks/skipper";
 import { DISABLED_FILTERS, HARMLESS_FILTERS, SKIPPER_ADMISSION, filtersPattern } from "../../../stacks/skipperFilters";
+import { parseIngressProxy } from "../components/workload/parsed";
 
 function args(more = {}) {
     const { ingress, ingressClass } = parseWorkloadsConfig({

@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
-import { parseStatefulWorkload } from "../../../components/workload/statefulArgs";
 import { statefulObjects } from "../../../components/workload/statefulObjects";
-import { parseWorkload } from "../../../components/workload/workloadArgs";
 import { workloadObjects } from "../../../components/workload/workloadObjects";
 import type { ClusterConfig, ClusterConfigInput } from "../../../model/clusterConfig";
 import { controlPlaneTaints } from "../../../steps/controlPlane/kubeadmConfig";
 import { corednsObjects } from "../../../steps/network/coredns";
 import { poolOf } from "../../../steps/workers/pools";
+import { parseStatefulWorkload, parseWorkload } from "../components/workload/parsed";
 import { statefulArgs, workloadArgs } from "../components/workload/sampleArgs";
 import { configWith } from "../model/sampleConfig";
 import { type Replicas, type SimNode, SmallScheduler } from "./smallScheduler";

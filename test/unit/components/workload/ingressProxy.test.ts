@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
-import { type PlainIngressArgs, parseIngressProxy } from "../../../../components/workload/ingressArgs";
+import type { PlainIngressArgs } from "../../../../components/workload/ingressArgs";
 import { ingressObjects } from "../../../../components/workload/ingressObjects";
 import { Duration } from "../../../../model/duration";
+import { parseIngressProxy } from "./parsed";
 import { type Changeable, accepts, ingressArgs, refuses } from "./sampleArgs";
 
 const parse = (args: PlainIngressArgs) => parseIngressProxy("proxy", args);

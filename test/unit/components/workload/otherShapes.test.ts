@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
-import { parseStatefulWorkload } from "../../../../components/workload/statefulArgs";
 import { statefulObjects } from "../../../../components/workload/statefulObjects";
-import { parseWorkload } from "../../../../components/workload/workloadArgs";
 import { workloadObjects } from "../../../../components/workload/workloadObjects";
+import { parseStatefulWorkload, parseWorkload } from "./parsed";
 import { sidecar } from "./sampleApplications";
 import { type Changeable, refuses, statefulArgs, workloadArgs } from "./sampleArgs";
 

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { type PlainWorkloadArgs, parseWorkload } from "../../../../components/workload/workloadArgs";
+import type { PlainWorkloadArgs } from "../../../../components/workload/workloadArgs";
 import { workloadObjects } from "../../../../components/workload/workloadObjects";
 import { ConfigError } from "../../../../model/configError";
+import { parseWorkload } from "./parsed";
 import { type Changeable, workloadArgs } from "./sampleArgs";
 
 /** The generated arguments: small numbers, so that valid and invalid combinations are both common. */

@@ -1,5 +1,5 @@
-import { parseWorkload } from "../../../../components/workload/workloadArgs";
 import { workloadObjects } from "../../../../components/workload/workloadObjects";
+import { parseWorkload } from "./parsed";
 import { type Changeable, workloadArgs } from "./sampleArgs";
 
 type Change = (args: Changeable) => void;

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { type PlainStatefulArgs, parseStatefulWorkload } from "../../../../components/workload/statefulArgs";
+import type { PlainStatefulArgs } from "../../../../components/workload/statefulArgs";
 import { statefulObjects } from "../../../../components/workload/statefulObjects";
+import { parseStatefulWorkload } from "./parsed";
 import { type Changeable, accepts, refuses, statefulArgs } from "./sampleArgs";
 import { REPLICATED_REFUSALS } from "./sharedRefusals";
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { parseBackups, type PlainBackupsArgs } from "../../../../components/workload/veleroArgs";
+import type { PlainBackupsArgs } from "../../../../components/workload/veleroArgs";
 import { veleroObjects } from "../../../../components/workload/veleroObjects";
+import { parseBackups } from "./parsed";
 import { type Changeable, accepts, backupsArgs, refuses } from "./sampleArgs";
 
 const parse = (args: PlainBackupsArgs) => parseBackups("velero", args);

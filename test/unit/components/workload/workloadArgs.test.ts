@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { type PlainWorkloadArgs, parseWorkload } from "../../../../components/workload/workloadArgs";
+import type { PlainWorkloadArgs } from "../../../../components/workload/workloadArgs";
 import { Duration } from "../../../../model/duration";
+import { parseWorkload } from "./parsed";
 import { type Changeable, accepts, problemsOf, refuses, workloadArgs } from "./sampleArgs";
 import { METRICS } from "./sampleAutoscaling";
 import { REPLICATED_REFUSALS } from "./sharedRefusals";

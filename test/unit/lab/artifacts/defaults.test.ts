@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { artifactVersions } from "../../../../lab/artifacts/versions";
-import { parseBackups } from "../../../../components/workload/veleroArgs";
 import { Version } from "../../../../model/version";
 import { veleroImages } from "../../../lab/veleroImages";
+import { parseBackups } from "../../components/workload/parsed";
 import { backupsArgs } from "../../components/workload/sampleArgs";
 import { configWith } from "../../model/sampleConfig";
 
