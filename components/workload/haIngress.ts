@@ -2,7 +2,7 @@ import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { type HaIngressArgs, INGRESS_READER } from "./ingressArgs";
 import { ingressObjects } from "./ingressObjects";
-import { objectsFor, type Pending } from "./objectsFor";
+import { objectsFor } from "./objectsFor";
 import { replacedOn } from "./sharedResources";
 
 export type { HaIngressArgs };
@@ -36,30 +36,23 @@ export class HaIngress extends pulumi.ComponentResource {
             ...below,
             ...replacedOn("spec.controller"),
         });
-        const admission = admissionPolicy(name, objects.admission, below);
+        const needed: pulumi.Resource[] = [account, binding, ingressClass];
+        if (objects.admission !== undefined) {
+            // The policy must be in effect before the controller serves its first Ingress.
+            const { ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding } = kubernetes.admissionregistration.v1;
+            const policy = new ValidatingAdmissionPolicy(`${name}-admission`, objects.admission.policy, below);
+            const after = { ...below, dependsOn: [policy] };
+            needed.push(
+                new ValidatingAdmissionPolicyBinding(`${name}-admission-binding`, objects.admission.binding, after),
+            );
+        }
         const daemonSet = new kubernetes.apps.v1.DaemonSet(`${name}-proxy`, objects.daemonSet, {
             ...below,
-            dependsOn: [account, binding, ingressClass, ...admission],
+            dependsOn: needed,
         });
         this.daemonSetName = daemonSet.metadata.name;
         this.ingressClassName = ingressClass.metadata.name;
         this.ready = daemonSet;
         this.registerOutputs({ daemonSetName: this.daemonSetName, ingressClassName: this.ingressClassName });
     }
-}
-
-/** The admission policy, which must be in effect before the controller serves its first Ingress. */
-function admissionPolicy(
-    name: string,
-    objects: Pending<ReturnType<typeof ingressObjects>>["admission"],
-    below: pulumi.ComponentResourceOptions,
-): readonly pulumi.Resource[] {
-    if (objects === undefined) return [];
-    const { ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding } = kubernetes.admissionregistration.v1;
-    const policy = new ValidatingAdmissionPolicy(`${name}-admission`, objects.policy, below);
-    const binding = new ValidatingAdmissionPolicyBinding(`${name}-admission-binding`, objects.binding, {
-        ...below,
-        dependsOn: [policy],
-    });
-    return [binding];
 }

@@ -1,7 +1,7 @@
 import { certificatesIn } from "../../model/caCertificates";
 import { scheduleForVelero } from "../../model/cron";
 import type { types } from "@pulumi/kubernetes";
-import { metadataOf, selectorOf } from "./labels";
+import { metadataOf, selectorOf, clusterWide } from "./labels";
 import { podMetadata, serviceAccount } from "./podTemplate";
 import type { Backups } from "./veleroArgs";
 import { agentPod, serverPod } from "./veleroPods";
@@ -19,17 +19,15 @@ const HOURS_OF_DAY = 24;
 
 /** Velero's Kubernetes manifests, modelled on those of `velero install` (pkg/install in its module). */
 export function veleroObjects(backups: Backups) {
-    const metadata = metadataOf(identity(VELERO));
-    const { namespace: _, ...clusterWide } = metadata;
     return {
         serviceAccount: serviceAccount(identity(VELERO), { token: true }),
         binding: {
-            metadata: clusterWide,
+            metadata: clusterWide(identity(VELERO)),
             roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "cluster-admin" },
             subjects: [{ kind: "ServiceAccount", name: VELERO, namespace: NAMESPACE }],
         } satisfies types.input.rbac.v1.ClusterRoleBinding,
         credentials: {
-            metadata,
+            metadata: metadataOf(identity(VELERO)),
             stringData: { [CREDENTIALS.key]: credentialsFile(backups) },
         } satisfies types.input.core.v1.Secret,
         password: password(backups),
