@@ -1,3 +1,5 @@
+import type { LeavingHost } from "./leaveRequest";
+
 /** The environment variable that has the settings of the preflight checks, as lines of shell. */
 export const PREFLIGHT_VARIABLE = "QUORATE_PREFLIGHT";
 
@@ -9,16 +11,7 @@ export const COMPARED_VARIABLE = "QUORATE_COMPARED_NODES";
  * a private key.
  */
 export interface AcceptRequest {
-    readonly host: {
-        readonly name: string;
-        readonly address: string;
-        readonly ssh: {
-            readonly user: string;
-            readonly port: number;
-            readonly hostKey: string;
-            readonly address?: string;
-        };
-    };
+    readonly host: Omit<LeavingHost, "role">;
     /** Digest of the shared scripts that the steps refer to. */
     readonly scripts: string;
     readonly proxy?: { readonly host: string; readonly port: number; readonly user: string; readonly hostKey: string };

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { checkedWith } from "./refinements";
 
 /** The grammar of an image reference, from distribution/reference. */
 const HOST_LABEL = /^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?$/;
@@ -7,13 +8,8 @@ const TAG = /^\w[\w.-]{0,127}$/;
 const DIGEST = /^sha256:[0-9a-f]{64}$/;
 const LONGEST_NAME = 255;
 
-interface ImageParts {
-    readonly tag?: string | undefined;
-    readonly digest?: string | undefined;
-}
-
 /** The tag and digest of an image reference; undefined if the text is not a valid reference. */
-function partsOf(reference: string): ImageParts | undefined {
+function partsOf(reference: string) {
     const [tagged = "", digest, ...more] = reference.split("@");
     const colon = tagged.indexOf(":", tagged.lastIndexOf("/") + 1);
     const name = colon === -1 ? tagged : tagged.slice(0, colon);
@@ -53,18 +49,16 @@ export const imageReferenceSchema = z.string().refine((text) => partsOf(text) !=
 /**
  * An image that is pinned to a version or digest. With a mutable tag, a node could pull an image that was never tested.
  */
-export const imageSchema = z.string().superRefine((image, context) => {
+export const imageSchema = z.string().superRefine(checkedWith(unpinnedProblem));
+
+function unpinnedProblem(image: string): string | undefined {
+    const refused = (found: string) => `${JSON.stringify(image)} ${found}; write a version, or a digest as @sha256:...`;
     const parts = partsOf(image);
-    if (parts?.digest !== undefined || (parts?.tag !== undefined && parts.tag !== "latest")) return;
-    const found =
-        parts === undefined
-            ? "is not an image reference"
-            : parts.tag === undefined
-              ? "has no tag"
-              : 'has the mutable tag "latest"';
-    const message = `${JSON.stringify(image)} ${found}; write a version, or a digest as @sha256:...`;
-    context.addIssue({ code: "custom", message });
-});
+    if (parts === undefined) return refused("is not an image reference");
+    if (parts.digest !== undefined) return undefined;
+    if (parts.tag === undefined) return refused("has no tag");
+    return parts.tag === "latest" ? refused('has the mutable tag "latest"') : undefined;
+}
 
 /** A tag by itself. */
 export const imageTagSchema = z.string().regex(TAG, {

@@ -55,12 +55,6 @@ const CONFIGURATION: Limit = {
     instead: { kubeadm: "use kubeadm or your configuration management", kubespray: "use Kubespray's playbooks" },
 };
 
-const CREDENTIALS: Limit = {
-    commands: ["kubeconfig"],
-    reason: "a cluster file contains no credentials",
-    instead: "copy /etc/kubernetes/admin.conf from a control plane",
-};
-
 const KUBESPRAY_UPGRADE = {
     reason: "Kubespray's inventory declares the version, and its next run would revert an upgrade by another tool",
     instead: "change the Kubernetes version with Kubespray's upgrade-cluster.yml",
@@ -74,7 +68,11 @@ const KUBESPRAY_ROTATION = {
 /** Why the others are refused. */
 export const LIMITS: readonly Limit[] = [
     CONFIGURATION,
-    CREDENTIALS,
+    {
+        commands: ["kubeconfig"],
+        reason: "a cluster file contains no credentials",
+        instead: "copy /etc/kubernetes/admin.conf from a control plane",
+    },
     {
         commands: ["upgrade"],
         reason: "a cluster file declares no release, and operating system updates need --packages",

@@ -3,20 +3,10 @@ import { atLeast, Duration, optionalDuration, optionalSeconds } from "../duratio
 import { defined } from "../records";
 
 /** Leader election timings of kube-scheduler and kube-controller-manager. */
-export interface LeaderTimes {
-    readonly leaseDuration: Duration;
-    readonly renewDeadline: Duration;
-    readonly retryPeriod: Duration;
-}
+export type LeaderTimes = typeof PRESETS.default.leader;
 
 /** The timings that decide when a node counts as failed, and the kubelet's timings, which must fit within them. */
-export interface NodeTimes {
-    readonly nodeGracePeriod: Duration;
-    readonly evictAfter: Duration;
-    readonly nodeLeaseDuration: Duration;
-    readonly nodeStatusInterval: Duration;
-    readonly connectionTimeout: Duration;
-}
+export type NodeTimes = typeof PRESETS.default.node;
 
 const seconds = (count: number) => Duration.seconds(count);
 
@@ -46,7 +36,7 @@ export const PRESETS = {
             connectionTimeout: seconds(12),
         },
     },
-} as const satisfies Readonly<Record<string, { readonly leader: LeaderTimes; readonly node: NodeTimes }>>;
+} as const;
 
 const { leader, node } = PRESETS.default;
 const fast = { ...PRESETS.fast.leader, ...PRESETS.fast.node };

@@ -22,10 +22,7 @@ function nestedGroups(claim: string | undefined): string | undefined {
 }
 
 /** An entry of `claimValidationRules`. */
-export interface ClaimRule {
-    readonly expression: string;
-    readonly message?: string | undefined;
-}
+export type ClaimRule = z.output<typeof ruleSchema>;
 
 /** A rule for a boolean or number, which `requiredValue` cannot express. Some issuers send these as text, which matches, too. */
 function typedClaimRule(claim: string, value: boolean | number): ClaimRule {
