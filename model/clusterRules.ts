@@ -1,3 +1,4 @@
+import { alarmAge, takesSnapshots } from "./cluster/snapshots";
 import type { ClusterConfig } from "./clusterFields";
 import { Duration } from "./duration";
 import { evictionOutlastsReturn, graceOutlastsReports, leaseTimes } from "./failureRules";
@@ -17,7 +18,6 @@ import { type ConfigProblem, problem, problemIf } from "./configError";
 import { noticesWithin } from "./healthCheck";
 import { ingressHosts, isInService, nodeHosts } from "./hosts";
 import { POD_GRACE } from "./podEnd";
-import { alarmOutlastsInterval, recipientsForStores, uniqueStores } from "./snapshotRules";
 import {
     hookOfOwnBalancer,
     oddVoters,
@@ -39,7 +39,8 @@ import { Version } from "./version";
 export const RULES: readonly ((config: ClusterConfig) => ConfigProblem[])[] = [
     oddVoters,
     rolesInUse,
-    uniqueHosts,
+    ({ hosts }) => repeated("hosts", hosts, "name", "each host needs its own"),
+    ({ hosts }) => repeated("hosts", hosts, "address", "each host needs its own"),
     ownSshAddresses,
     twoLoadBalancers,
     placementOfPound,
@@ -54,7 +55,7 @@ export const RULES: readonly ((config: ClusterConfig) => ConfigProblem[])[] = [
     roomForServices,
     dnsProblems,
     kubeProxyProblems,
-    uniquePools,
+    ({ pools }) => repeated("pools", pools, "name", "merge the two"),
     uniqueTaints,
     knownPools,
     knownIngressHosts,
@@ -72,21 +73,18 @@ export const RULES: readonly ((config: ClusterConfig) => ConfigProblem[])[] = [
     electionTimeoutProblems,
     noProxyNeedsProxy,
     registryProblems,
-    uniqueIssuers,
+    ({ apiServer }) =>
+        repeated("apiServer.oidc", apiServer.oidc ?? [], "issuer", "list all its audiences in one entry"),
     separateIssuers,
     extraFilesExist,
     metricsFromVerifiedKubelets,
     oneAdmissionConfiguration,
     nodeShutdownProblems,
-    uniqueStores,
+    // Secrets and listings refer to a store by name.
+    ({ snapshots }) => repeated("snapshots.stores", snapshots.stores, "name"),
     alarmOutlastsInterval,
     recipientsForStores,
 ];
-
-function uniqueHosts({ hosts }: ClusterConfig): ConfigProblem[] {
-    const next = "each host needs its own";
-    return [...repeated("hosts", hosts, "name", next), ...repeated("hosts", hosts, "address", next)];
-}
 
 function knownPools({ hosts, pools }: ClusterConfig): ConfigProblem[] {
     const names = ["default", ...pools.map((pool) => pool.name)];
@@ -183,14 +181,6 @@ export function minimumVersions({
     ];
 }
 
-function uniquePools({ pools }: ClusterConfig): ConfigProblem[] {
-    return repeated("pools", pools, "name", "merge the two");
-}
-
-function uniqueIssuers({ apiServer }: ClusterConfig): ConfigProblem[] {
-    return repeated("apiServer.oidc", apiServer.oidc ?? [], "issuer", "list all its audiences in one entry");
-}
-
 /**
  * Rejects a second admission configuration: the API server reads one file for all plugins, and Pod Security already
  * uses it.
@@ -253,4 +243,18 @@ function nodeShutdownProblems({ apiServer, kubelet }: ClusterConfig): ConfigProb
                 `pods; write ${least} or more`,
         ),
     ];
+}
+
+/** `alarmAge` must exceed the interval, or a snapshot would be reported as overdue before the next one is due. */
+function alarmOutlastsInterval({ snapshots }: ClusterConfig): ConfigProblem[] {
+    const age = alarmAge(snapshots);
+    if (age.isLongerThan(snapshots.interval)) return [];
+    const message = `${age} is not longer than snapshots.interval ${snapshots.interval}, so each snapshot would be late; write ${snapshots.interval.times(2)}, or leave it out`;
+    return [problem("snapshots.alarmAge", message)];
+}
+
+function recipientsForStores({ snapshots }: ClusterConfig): ConfigProblem[] {
+    if (snapshots.stores.length === 0 || takesSnapshots({ snapshots })) return [];
+    const message = "there is nobody who could open a snapshot; write a public key that `age-keygen` has made";
+    return [problem("snapshots.recipients", message)];
 }

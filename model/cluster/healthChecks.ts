@@ -4,6 +4,7 @@ import { expressionProblem } from "../expression";
 import { nameSchema } from "../fields";
 import { gateKind } from "../gates";
 import { labelKeySchema, labelValueSchema } from "../labels";
+import { defined } from "../records";
 import { checkedWith } from "../refinements";
 import { BUILT_IN_CHECKS, HEALTH_TIMEOUT, storedResourceCheck } from "../resourceChecks";
 import { gateKeys } from "./gates";
@@ -89,6 +90,5 @@ export const healthChecksSchema = z.array(check).superRefine((checks, context) =
 
 /** An entry for the inventory. It has only the keys that are set, so that the others keep a built-in check's values. */
 export function storedCheck(declared: z.output<typeof check>): z.output<typeof storedResourceCheck> {
-    const entries = Object.entries({ ...declared, timeout: declared.timeout?.toString() });
-    return storedResourceCheck.parse(Object.fromEntries(entries.filter(([, value]) => value !== undefined)));
+    return storedResourceCheck.parse(defined({ ...declared, timeout: declared.timeout?.toString() }));
 }
