@@ -15,12 +15,11 @@ import { sharedHosts, pulumiActivity } from "../checks/facts/pulumiActivity";
 import type { Context, RollingContext } from "../phases/hostScope";
 import type { RunSettings } from "../phases/runSettings";
 import type { Planned, PlannedRun } from "./preflight/check";
-import { announcedOutages } from "./preflight/acceptedOutages";
 import { runsToSettle } from "./preflight/earlierFaults";
 import { refuseUnknownGates } from "./preflight/gates";
 import { operatorAddress } from "../base/operator";
 import type { OfferedLosses } from "../drain/checks/losses";
-import { offeredLosses, plannedImpact } from "./preflight/losses";
+import { offeredLosses } from "./preflight/losses";
 import { preflight, refuseProblems } from "./preflight/preflight";
 import { tryVerification, type Verification } from "./preflight/verification";
 import { selectionAdvice } from "./affordableHosts";
@@ -36,11 +35,9 @@ import {
 } from "./outOfService";
 import { planNotice } from "./planNotice";
 import { announcedServices } from "./serviceOutages";
-import { servingPodLines } from "./servingPodNotice";
 import { planHeading, planText } from "./planText";
 import { lanesOf, openRolling, refuseUnknownHosts, type RollingAction } from "./rolling";
 import { longestWaitingFirst, type UnattendedRequest } from "./unattendedOrder";
-import type { Finding } from "../base/check";
 
 // Builds the job for a new rolling run: selects the hosts in service, plans, and runs the preflight checks.
 
@@ -157,124 +154,67 @@ export function leaseJob(
             const start = clock.monotonic();
             drained = await readDrains(fullCluster);
             const serving = withoutDrained(fullCluster, drained, action.takesDrainedHosts && request.host);
-            const hosts = await withoutDownWorkers(serving, wanted, warn);
-            const made = await makePlan(hosts.context, runId, report);
-            skipWarnings(hosts.context.inventory, hosts.skipped).forEach((warning) => warn(warning));
-            const draft = draftOf(made, hosts, { wanted, runId, report, start, cluster: fullCluster });
-            const settledRuns = draft.run && (await runsToSettle(draft.run));
-            if (draft.run && isAsked) offered ??= await offeredLosses(draft.run);
+            const { context, declared, skipped, needed } = await withoutDownWorkers(serving, wanted, warn);
+            const { inventory, ports } = context;
+            const { plan, text, findings, disruption, ...made } = await makePlan(context, runId, report);
+            skipWarnings(inventory, skipped).forEach((warning) => warn(warning));
+
+            const settings: RunSettings = {
+                ...made.settings,
+                ...(disruption && { baseline: disruption.facts.baseline }),
+                // Do not store drained servers here: a resumed run reads them from the cluster again.
+                outOfService: inventory.outOfService?.filter((name) => !drainOf(inventory, name)?.duties.length),
+                ignoredGates: request.ignoreGate,
+                hostDelay: request.hostDelay,
+                ...(inventory.acceptDowntime && { acceptedOutages: unavoidableOutages(fullCluster.inventory) }),
+            };
+            const planned = { ...context, settings, action, plan, runId, findings, report };
+            // The input of the preflight. Missing for a run that no check may prevent.
+            const run: PlannedRun | undefined = disruption && {
+                ...planned,
+                ...disruption,
+                declared,
+                acceptedFaults: request.acceptFaults ?? [],
+                isUnattended: request.unattended === true,
+                tokenExpiry: fullCluster.tokenExpiry?.(),
+                remaining: ({ milliseconds }) =>
+                    Duration.milliseconds(Math.max(0, Math.round(milliseconds - (ports.clock.monotonic() - start)))),
+            };
+
+            const settledRuns = run && (await runsToSettle(run));
+            if (run && isAsked) offered ??= await offeredLosses(run);
             const confirmed = offered?.ids.length ? { confirmedLosses: offered.ids } : {};
-            const found = await checkPlan(draft, confirmed, request, io);
-            const trial = await tryVerification(draft.planned, made.verification);
+            const found = run ? await preflight({ ...run, settings: { ...settings, ...confirmed } }) : findings;
+            const selection = run ? selectionAdvice(run, request.role !== undefined && request.host.length === 0) : "";
+            if (request.dryRun && plan.steps.length > 0 && found.some(({ severity }) => severity === "problem"))
+                io.stderr.write(`quorate: this plan is refused\n${text}\n`);
+            refuseProblems(action.noun, found, skipAdvice(needed) + selection);
+            const trial = await tryVerification(planned, made.verification);
             refuseProblems(action.noun, [...found, ...trial.findings]).forEach((warning) => warn(warning));
-            const { announced, lines = [] } = (draft.run && (await announcedServices(draft.run))) ?? {};
-            const learned = { ...trial.stored, ...confirmed, ...(settledRuns && { settledRuns }), announced };
+
+            const { announced, lines = [] } = (run && (await announcedServices(run))) ?? {};
+            const hasConsent = settings.disposable ?? confirmed.confirmedLosses;
+            const stored: RunSettings = {
+                ...settings,
+                ...trial.stored,
+                ...confirmed,
+                ...(settledRuns && { settledRuns }),
+                announced,
+                ...(hasConsent && { operator: operatorAddress(io.environment) }),
+                healthWarnings: run?.drains ? run.facts.health && healthWarnings(run.facts.health) : undefined,
+            };
             return {
                 ...opened,
-                context: {
-                    ...hosts.context,
-                    settings: storedSettings(draft, learned, io),
-                    // Missing for a run that no check may prevent.
-                    tokenExpiry: draft.run?.tokenExpiry,
-                },
+                context: { ...context, settings: stored, tokenExpiry: run?.tokenExpiry },
                 action,
-                plan: made.plan,
-                text: [made.text, ...(offered?.lines ?? [])].join("\n"),
+                plan,
+                text: [text, ...(offered?.lines ?? [])].join("\n"),
                 disposable: offered?.entries,
                 heading: planHeading(action),
-                ...(await describeImpact(draft, found, lines)),
+                ...(await planNotice(planned, run, found, lines)),
             };
         },
     };
-}
-
-/** A plan that has not been checked yet. */
-interface Draft {
-    readonly planned: Pick<PlannedRun, keyof RollingContext | "action" | "plan" | "runId" | "findings" | "report">;
-    /** The input of the preflight. Missing for a run that no check may prevent. */
-    readonly run: PlannedRun | undefined;
-    readonly text: string;
-    /** The workers that the run needs, and that are down. */
-    readonly needed: readonly DownWorker[];
-}
-
-/** One attempt to plan a run. */
-interface Planning extends Pick<PlannedRun, "runId" | "report"> {
-    /** With the hosts that are out of service. */
-    readonly cluster: MaintenanceCluster;
-    readonly wanted: NewRun;
-    /** On the monotonic clock. */
-    readonly start: number;
-}
-
-function draftOf(
-    { plan, text, findings, disruption, ...own }: DescribedPlan & Scope,
-    { context, declared, needed }: InService,
-    { wanted: { action, request }, runId, report, start, cluster }: Planning,
-): Draft {
-    const { inventory, ports } = context;
-    const settings: RunSettings = {
-        ...own.settings,
-        ...(disruption && { baseline: disruption.facts.baseline }),
-        // Do not store drained servers here: a resumed run reads them from the cluster again.
-        outOfService: inventory.outOfService?.filter((name) => !drainOf(inventory, name)?.duties.length),
-        ignoredGates: request.ignoreGate,
-        hostDelay: request.hostDelay,
-        ...(inventory.acceptDowntime && { acceptedOutages: unavoidableOutages(cluster.inventory) }),
-    };
-    const planned = { ...context, settings, action, plan, runId, findings, report };
-    const run: PlannedRun | undefined = disruption && {
-        ...planned,
-        ...disruption,
-        declared,
-        acceptedFaults: request.acceptFaults ?? [],
-        isUnattended: request.unattended === true,
-        tokenExpiry: cluster.tokenExpiry?.(),
-        remaining: ({ milliseconds }) =>
-            Duration.milliseconds(Math.max(0, Math.round(milliseconds - (ports.clock.monotonic() - start)))),
-    };
-    return { planned, run, text, needed };
-}
-
-/** Runs the preflight. @returns its warnings @throws RefusedError, after a dry run has shown its plan */
-async function checkPlan(
-    { planned: { action, plan, settings, findings }, run, text, needed }: Draft,
-    confirmed: Pick<RunSettings, "confirmedLosses">,
-    request: NewRun["request"],
-    { stderr }: Io,
-): Promise<readonly Finding[]> {
-    const found = run ? await preflight({ ...run, settings: { ...settings, ...confirmed } }) : findings;
-    const selection = run ? selectionAdvice(run, request.role !== undefined && request.host.length === 0) : "";
-    if (request.dryRun && plan.steps.length > 0 && found.some(({ severity }) => severity === "problem"))
-        stderr.write(`quorate: this plan is refused\n${text}\n`);
-    refuseProblems(action.noun, found, skipAdvice(needed) + selection);
-    return found;
-}
-
-/** The settings for the journal. @param learned what the checks have added */
-function storedSettings({ planned, run }: Draft, learned: Partial<RunSettings>, { environment }: Io): RunSettings {
-    const settings = { ...planned.settings, ...learned };
-    const facts = run?.drains ? run.facts : undefined;
-    return {
-        ...settings,
-        ...((settings.disposable ?? learned.confirmedLosses) && { operator: operatorAddress(environment) }),
-        healthWarnings: facts?.health && healthWarnings(facts.health),
-    };
-}
-
-/** What users will notice of the run, as it is printed below the plan. */
-async function describeImpact({ planned, run }: Draft, found: readonly Finding[], services: readonly string[]) {
-    const outages = run ? announcedOutages(run) : [];
-    if (!run?.drains) return planNotice(planned, outages, undefined, services, undefined);
-    const lines = [...(await servingPodLines(run)), ...services];
-    return planNotice(planned, outages, run.facts, lines, await plannedImpact(run, found));
-}
-
-/** The hosts that a new run relies on, and the workers that are down. */
-interface InService extends Pick<PlannedRun, "declared"> {
-    readonly context: RollingContext;
-    readonly skipped: readonly DownWorker[];
-    readonly needed: readonly DownWorker[];
 }
 
 /** Leaves out the workers that are down and that the run does not need. @throws ConfigError for an unknown host or gate */
@@ -282,7 +222,7 @@ async function withoutDownWorkers(
     serving: MaintenanceCluster,
     { settings, request, needs }: NewRun,
     warn: (line: string) => void,
-): Promise<InService> {
+) {
     const cluster = withoutDeclared(serving, request);
     refuseUnknownHosts(request.host, cluster.inventory);
     refuseUnknownGates(request.ignoreGate ?? [], cluster.inventory);

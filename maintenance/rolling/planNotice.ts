@@ -1,26 +1,38 @@
 import type { Duration } from "../../model/duration";
+import { isNode } from "../../model/hosts";
+import type { Finding } from "../base/check";
+import { errorLine } from "../base/errors";
 import { shortList } from "../base/shortList";
+import { servingPods } from "../drain/servingPods";
 import { healthSummaries, type HealthSummary } from "../ports/health";
-import type { Impact } from "../ports/impact";
-import { isSingleNode, type Outage } from "../ports/outages";
-import { sleepsFor } from "../ports/pods";
+import { isSingleNode } from "../ports/outages";
+import { type ServingPod, sleepsFor } from "../ports/pods";
 import type { DisruptionFacts } from "../ports/disruptionFacts";
 import type { RollingContext, DisruptionSettings } from "../phases/hostScope";
 import { impactText } from "../report/impactText";
 import { drainedHosts, type Plan } from "../engine/plan";
+import { benefitsFromWithdrawal } from "../phases/pods/leaveServices";
+import { behindBalancers } from "../phases/traffic/behindBalancers";
+import { announcedOutages } from "./preflight/acceptedOutages";
+import type { PlannedRun } from "./preflight/check";
+import { plannedImpact } from "./preflight/losses";
 
 /** What a plan means for the cluster's users: the text that follows its steps, and the whole plan for `-o json`. */
-export function planNotice(
+export async function planNotice(
     { inventory, settings, plan }: RollingContext & { readonly plan: Plan },
-    downtime: readonly Outage[],
-    facts: DisruptionFacts | undefined,
+    run: PlannedRun | undefined,
+    found: readonly Finding[],
     services: readonly string[],
-    impact: readonly Impact[] | undefined,
-): { readonly notice: string; readonly data: object } {
+): Promise<{ readonly notice: string; readonly data: object }> {
+    const downtime = run ? announcedOutages(run) : [];
+    const facts = run?.drains ? run.facts : undefined;
+    const serving = run?.drains ? await servingPodLines(run) : [];
+    const impact = run?.drains ? await plannedImpact(run, found) : undefined;
     const healthChecks = healthSummaries(facts?.health ?? []);
     const lines = [
-        ...outageLines(downtime),
+        ...(downtime.length === 0 ? [] : ["Downtime:", ...downtime.map(({ detail }) => `  ${detail}`)]),
         ...(isSingleNode(inventory) ? [] : sigtermLines(plan, settings, facts)),
+        ...serving,
         ...services,
         ...healthChecks.map(healthLine),
         impactText(impact ?? []),
@@ -34,10 +46,6 @@ export function planNotice(
             ...(healthChecks.length > 0 && { healthChecks }),
         },
     };
-}
-
-function outageLines(outages: readonly Outage[]): string[] {
-    return outages.length === 0 ? [] : ["Downtime:", ...outages.map(({ detail }) => `  ${detail}`)];
 }
 
 /** What happens to evicted pods, if the plan drains a node. */
@@ -70,4 +78,46 @@ function undelayedLines(drained: readonly string[], delay: Duration, { pods, ris
 function healthLine({ name, objects, warnings }: HealthSummary): string {
     const existing = warnings.length === 0 ? "" : `; existing warnings: ${shortList(warnings)}`;
     return `Health check ${name}: ${objects} ${objects === 1 ? "object" : "objects"}${existing}`;
+}
+
+/** For the plan: what happens to the DaemonSet and static pods behind Services when their hosts shut down. Changes nothing. */
+async function servingPodLines(run: PlannedRun): Promise<string[]> {
+    const { inventory, ports, restarts } = run;
+    const goingDown = new Set(restarts.filter(({ boots }) => boots || isDrainOnly(run)).map(({ host }) => host));
+    const nodes = inventory.hosts.filter((host) => isNode(host) && goingDown.has(host.name));
+    if (nodes.length === 0 || isSingleNode(inventory)) return [];
+    try {
+        const found = await servingPods(
+            ports.reads,
+            nodes.map(({ name }) => name),
+        );
+        const pods = found.filter(({ nodeWorkload }) => nodeWorkload !== undefined);
+        const first = pods.find(({ isReplaceable }) => isReplaceable);
+        const refusal = first === undefined ? "" : await ports.pods.markUnready(first, { dryRun: true });
+        const lines = [...Map.groupBy(pods, (pod) => outcomeOf(run, pod, refusal))].map(([outcome, same]) => {
+            const workloads = new Set(same.map(({ nodeWorkload }) => nodeWorkload ?? ""));
+            return `  ${shortList([...workloads])}: ${outcome}`;
+        });
+        return lines.length === 0 ? [] : ["DaemonSet and static pods behind a Service:", ...lines];
+    } catch (error) {
+        return [`DaemonSet and static pods behind a Service could not be checked: ${errorLine(error)}`];
+    }
+}
+
+/** After `quorate drain`, the operator shuts the host down, at a time that the run does not know. */
+function isDrainOnly({ action }: PlannedRun): boolean {
+    return action.name === "drain";
+}
+
+function outcomeOf(run: PlannedRun, pod: ServingPod, refusal: string): string {
+    const { inventory, settings } = run;
+    const host = inventory.hosts.find(({ name }) => name === pod.node);
+    const fails = "requests fail when the host shuts down";
+    if (!pod.isReplaceable) return `${fails}, because the Service does not fail over to another node`;
+    if (host === undefined || !benefitsFromWithdrawal(pod, behindBalancers({ ...run, host })))
+        return "stays ready for its load balancer (a NodePort with externalTrafficPolicy: Local), so requests from inside the cluster can fail";
+    if (isDrainOnly(run) && host.role === "worker") return `${fails}, unless you stop its kubelet a minute earlier`;
+    if (!settings.sigtermDelay?.milliseconds) return `${fails} (--sigterm-delay)`;
+    if (refusal !== "") return `${fails}; allow this kubeconfig to patch pods/status (${refusal})`;
+    return `marked unready ${settings.sigtermDelay} before the host shuts down`;
 }
