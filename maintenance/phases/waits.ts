@@ -1,5 +1,5 @@
 import { Duration } from "../../model/duration";
-import { BlockedError, errorLine, LockLostError } from "../base/errors";
+import { BlockedError, RefusedError, unlessLockLost } from "../base/errors";
 import { DeadlineError, until } from "../base/until";
 import type { HostScope } from "./hostScope";
 
@@ -29,11 +29,7 @@ export async function awaitNonePending({ ports, progress }: HostScope, wait: Wai
         deadline: wait.deadline,
         interval: wait.interval ?? INTERVAL,
         clock: ports.clock,
-        observe: () =>
-            wait.missing().catch((error: unknown) => {
-                if (error instanceof LockLostError) throw error;
-                return [errorLine(error)];
-            }),
+        observe: () => wait.missing().catch((error: unknown) => [unlessLockLost(error)]),
         satisfied: (missing) => missing.length === 0,
         describe: (missing) => summary(missing),
         report: (line) => progress.report(line),
@@ -82,13 +78,14 @@ export function ifTimedOut<T>(handle: (timeout: DeadlineError) => T): (error: un
  * Runs a wait whose timeout rolls the host back, because that may help the pods. Policy `force` continues instead.
  * @param next advice for the operator
  */
-export async function orBlocked(scope: HostScope, next: string, wait: () => Promise<void>): Promise<void> {
-    try {
-        await wait();
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-        if (scope.settings.policy !== "force")
-            throw new BlockedError(`${scope.action.noun} of ${scope.host.name}`, [error.message], next);
-        scope.progress.warn(error.message);
-    }
+export function orBlocked(scope: HostScope, next: string, wait: () => Promise<void>): Promise<void> {
+    const warn = ifTimedOut(({ message }) => scope.progress.warn(message));
+    return wait().catch(scope.settings.policy === "force" ? warn : refuseAtTimeout(scope, next, BlockedError));
+}
+
+/** An error handler that turns a wait's timeout into a refusal of the host. @param next advice for the operator */
+export function refuseAtTimeout({ action, host }: HostScope, next: string, Refusal = RefusedError) {
+    return ifTimedOut(({ message }): never => {
+        throw new Refusal(`${action.noun} of ${host.name}`, [message], next);
+    });
 }

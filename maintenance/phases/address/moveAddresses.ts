@@ -1,12 +1,10 @@
 import { Duration } from "../../../model/duration";
 import { electsServiceAddresses, type MovePoint, vipOf } from "../../adapters/loadBalancers/design";
 import { HAND_OVER_DEADLINE } from "../../adapters/loadBalancers/forwarding";
-import { RefusedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
-import { DeadlineError } from "../../base/until";
 import { onlyOwner } from "../../ports/address";
 import { acceptsApiDowntime } from "../acceptedDowntime";
-import { awaitNonePending } from "../waits";
+import { awaitNonePending, refuseAtTimeout } from "../waits";
 import type { HostScope } from "../hostScope";
 import { withdrawDrained } from "../traffic/withdrawDrained";
 
@@ -66,20 +64,14 @@ export function mayHaveAddress({ host, ports, settings, progress }: HostScope): 
 async function knownOwner(scope: HostScope): Promise<string | undefined> {
     const words = vipOf(scope.inventory)?.words;
     let owner: string | undefined;
-    try {
-        await awaitNonePending(scope, {
-            what: `exactly one ${words?.candidate} to hold the virtual IP`,
-            deadline: SETTLE,
-            missing: async () => {
-                owner = onlyOwner(await scope.ports.virtualAddress.owners());
-                return owner === undefined ? [`no ${words?.candidate} holds it, or several do`] : [];
-            },
-        });
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-        const next = `${words?.withoutOwner}, then run again`;
-        throw new RefusedError(`${scope.action.noun} of ${scope.host.name}`, [error.message], next);
-    }
+    await awaitNonePending(scope, {
+        what: `exactly one ${words?.candidate} to hold the virtual IP`,
+        deadline: SETTLE,
+        missing: async () => {
+            owner = onlyOwner(await scope.ports.virtualAddress.owners());
+            return owner === undefined ? [`no ${words?.candidate} holds it, or several do`] : [];
+        },
+    }).catch(refuseAtTimeout(scope, `${words?.withoutOwner}, then run again`));
     return owner;
 }
 

@@ -1,7 +1,7 @@
 import { isNode } from "../../../model/hosts";
 import { BALANCER_DEADLINE } from "../../../steps/certificates/balancerScripts";
 import { IN_PLACE_DEADLINE, RENEWAL_DEADLINE } from "../../../steps/certificates/certificateScripts";
-import { errorLine, LockLostError, RefusedError } from "../../base/errors";
+import { RefusedError, unlessLockLost } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import { ensureNotLeader } from "../etcd/moveLeaderAway";
 import type { HostScope } from "../hostScope";
@@ -26,9 +26,8 @@ export const prepareCertificates: Phase<HostScope> = {
         try {
             await ports.certificates.prepare(host.name);
         } catch (error) {
-            if (error instanceof LockLostError) throw error;
             const next = `its certificates are unchanged; fix this, then run \`${action.command}\` again`;
-            throw new RefusedError(`${action.noun} of ${host.name}`, [errorLine(error)], next);
+            throw new RefusedError(`${action.noun} of ${host.name}`, [unlessLockLost(error)], next);
         }
     },
 };

@@ -1,11 +1,10 @@
 import { Duration } from "../../../model/duration";
 import { inventoryHosts } from "../../../model/inventory";
 import type { LeaseFacts } from "../../ports/leaders";
-import { errorLine } from "../../base/errors";
 import type { Phase } from "../../base/phase";
-import { until } from "../../base/until";
 import { gatherHostnames, possibleHolders } from "../../checks/facts/hostnames";
 import type { HostScope } from "../hostScope";
+import { awaitNonePending } from "../waits";
 
 /** Time for the other candidates, which poll every few seconds, to notice a free Lease on busy machines. */
 const MARGIN = Duration.seconds(30);
@@ -20,7 +19,8 @@ export const moveLeasesAway: Phase<HostScope> = {
     purpose: "control-plane",
     title: ({ host }) => `move scheduler and controller-manager leadership away from ${host.name}`,
 
-    async run({ host, inventory, ports, progress }) {
+    async run(scope) {
+        const { host, inventory, ports } = scope;
         const leases = () => ports.leaders.leases();
         const names = [...new Set([host, ...inventoryHosts(inventory, "control-plane")].map(({ name }) => name))];
         const [first, hostnames] = await Promise.all([leases(), gatherHostnames(names, ports.hosts)]);
@@ -31,22 +31,17 @@ export const moveLeasesAway: Phase<HostScope> = {
             const before = first.find(({ name }) => name === lease.name);
             return holders.length > 1 && lease.renewedAt?.getTime() !== before?.renewedAt?.getTime();
         };
-        await until({
+        await awaitNonePending(scope, {
             what: `scheduler and controller-manager leadership to move away from ${host.name}`,
             deadline: longest(first).plus(MARGIN),
-            clock: ports.clock,
-            observe: () => leases().then((seen) => describeLeases(seen.filter((lease) => !hasMoved(lease))), errorLine),
-            satisfied: (why) => why === "",
-            describe: (why) => why,
-            report: (line) => progress.report(line),
+            interval: Duration.seconds(1),
+            missing: async () => (await leases()).filter((lease) => !hasMoved(lease)).map(describeLease),
         });
     },
 };
 
-function describeLeases(leases: readonly LeaseFacts[]): string {
-    return leases
-        .map(({ name, holder }) => (holder === "" ? `${name} has no holder` : `${holder} holds ${name}`))
-        .join("; ");
+function describeLease({ name, holder }: LeaseFacts): string {
+    return holder === "" ? `${name} has no holder` : `${holder} holds ${name}`;
 }
 
 /** The longest duration among the Leases. */

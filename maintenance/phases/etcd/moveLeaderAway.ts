@@ -2,10 +2,8 @@ import { Duration } from "../../../model/duration";
 import { hasMember } from "../../../model/inventory";
 import type { HostContext, HostScope } from "../hostScope";
 import type { Phase } from "../../base/phase";
-import { RefusedError } from "../../base/errors";
-import { DeadlineError } from "../../base/until";
 import { needsEveryMember } from "../../ports/outages";
-import { retryUntilAccepted } from "../waits";
+import { refuseAtTimeout, retryUntilAccepted } from "../waits";
 
 /**
  * A single request to etcd may fail if it goes through a control plane that has just booted, so it is retried this
@@ -21,14 +19,9 @@ export const moveLeaderAway: Phase<HostScope> = {
     deadline: () => DEADLINE,
     shouldRun: (scope) => runsMember(scope) && !losesQuorum(scope),
 
-    async run(scope) {
-        try {
-            await ensureNotLeader(scope);
-        } catch (error) {
-            if (!(error instanceof DeadlineError)) throw error;
-            const next = "check `quorate etcd members` and the members' disks, then run again";
-            throw new RefusedError(`${scope.action.noun} of ${scope.host.name}`, [error.message], next);
-        }
+    run(scope) {
+        const next = "check `quorate etcd members` and the members' disks, then run again";
+        return ensureNotLeader(scope).catch(refuseAtTimeout(scope, next));
     },
 };
 

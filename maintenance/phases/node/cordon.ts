@@ -1,9 +1,8 @@
 import { BlockedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
-import { DeadlineError } from "../../base/until";
 import type { HostScope } from "../hostScope";
 import { refuseLosses, withdrawLosses } from "../pods/losses";
-import { retryUntilAccepted } from "../waits";
+import { refuseAtTimeout, retryUntilAccepted } from "../waits";
 import { serviceAddresses, withdrawOrDefer } from "../traffic/entryPoint";
 import { recordWorkloads } from "../workloadRecord";
 import { requireVerifiableNetwork } from "./verifyNetwork";
@@ -31,16 +30,17 @@ export const cordonForDrain: Phase<HostScope> = {
     ...cordon,
     undo: (scope) => uncordon.run(scope).then(() => withdrawLosses(scope.notes, scope.ports)),
     async run(scope) {
+        const block = (next: string) => refuseAtTimeout(scope, next, BlockedError);
         // Skip this in a resumed run, which has already checked the network, and may have stopped kubelet since.
         if (scope.settings.strict && !scope.hasFinished(cordon.name))
-            await blockAtTimeout(scope, "fix that, or run without --strict", () => requireVerifiableNetwork(scope));
+            await requireVerifiableNetwork(scope).catch(block("fix that, or run without --strict"));
         await orRollBack(scope, `the workloads of ${scope.host.name}`, "check why their pods are not ready", () =>
             recordWorkloads(scope, scope.settings.baseline),
         );
         await cordonNode(scope);
         // The scheduler adds no pod from here on.
-        await blockAtTimeout(scope, "check the API, then run again", () => refuseLosses(scope));
-        await blockAtTimeout(scope, NEXT, () => withdrawOrDefer(scope, serviceAddresses));
+        await refuseLosses(scope).catch(block("check the API, then run again"));
+        await withdrawOrDefer(scope, serviceAddresses).catch(block(NEXT));
     },
 };
 
@@ -51,16 +51,7 @@ function cordonNode(scope: HostScope): Promise<void> {
 
 function orRollBack(scope: HostScope, what: string, next: string, attempt: () => Promise<void>): Promise<void> {
     const deadline = scope.settings.deadlines.drain;
-    return blockAtTimeout(scope, next, () => retryUntilAccepted(scope, { what, deadline }, attempt));
-}
-
-async function blockAtTimeout({ host, action }: HostScope, next: string, wait: () => Promise<void>): Promise<void> {
-    try {
-        await wait();
-    } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-        throw new BlockedError(`${action.noun} of ${host.name}`, [error.message], next);
-    }
+    return retryUntilAccepted(scope, { what, deadline }, attempt).catch(refuseAtTimeout(scope, next, BlockedError));
 }
 
 /** Uncordons the node, if this run has cordoned it (TRAPS 36). */

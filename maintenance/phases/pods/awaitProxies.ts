@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { errorLine, LockLostError } from "../../base/errors";
+import { unlessLockLost } from "../../base/errors";
 import { shortList } from "../../base/shortList";
 import { untilOrLast } from "../../base/until";
 import type { LastSync, ProxyControl, ServiceProxy } from "../../ports/proxies";
@@ -125,8 +125,7 @@ class SyncRounds {
 
     private attempt<T>(request: () => Promise<T>): Promise<T | undefined> {
         return request().catch((error: unknown) => {
-            if (error instanceof LockLostError) throw error;
-            this.failures = [...this.failures, errorLine(error)];
+            this.failures = [...this.failures, unlessLockLost(error)];
             return undefined;
         });
     }

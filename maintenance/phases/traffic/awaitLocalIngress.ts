@@ -14,13 +14,15 @@ import { CONVERGENCE } from "./entryPoint";
  * @returns those backends
  */
 export async function awaitLocalIngress(scope: HostScope): Promise<readonly MovableIngress[]> {
-    const { host, ports, settings } = scope;
+    const { host, ports, progress, settings } = scope;
+    const waitOrWarn = (what: string, deadline: Duration, missing: () => Promise<readonly string[]>) =>
+        awaitNonePending(scope, { what, deadline, missing }).catch(ifTimedOut(({ message }) => progress.warn(message)));
     let movable: readonly MovableIngress[] = [];
     const isUnserved = ({ backend }: { readonly backend: string }): boolean =>
         hasNoReadyPod(movable, { backend, host: host.name });
     const isExpected = ({ uid, node }: IngressPod): boolean =>
         node === undefined ? !unscheduledBefore(scope).has(uid) : node === host.name;
-    await waitOrWarn(scope, `the ingress controller on ${host.name}`, settings.deadlines.ready, async () => {
+    await waitOrWarn(`the ingress controller on ${host.name}`, settings.deadlines.ready, async () => {
         movable = await ports.services.movableIngress();
         return movable
             .filter((each) => isUnserved(each) && each.pods.some(isExpected))
@@ -30,7 +32,7 @@ export async function awaitLocalIngress(scope: HostScope): Promise<readonly Mova
     if (down.length === 0 && !movable.some(isUnserved)) return movable;
     // HAProxy counts a server that leaves maint as up until a check fails. In drain, it is checked and gets no requests.
     await ports.balancers.setIngress(host.name, "drain");
-    await waitOrWarn(scope, `the health checks of ${host.name}`, CONVERGENCE, async () => {
+    await waitOrWarn(`the health checks of ${host.name}`, CONVERGENCE, async () => {
         movable = await ports.services.movableIngress();
         return (await ports.balancers.ingressServers(host.name))
             .filter((server) => server.up && (isUnserved(server) || (isAmong(down, server) && server.lastCheck !== "")))
@@ -48,15 +50,4 @@ async function downBefore(scope: HostScope): Promise<ServerName[]> {
         ...(settings.baseline?.downServers ?? []).filter((server) => server.host === host.name),
         ...servers.filter((server) => failed.includes(notUpText(server))),
     ];
-}
-
-async function waitOrWarn(
-    scope: HostScope,
-    what: string,
-    deadline: Duration,
-    missing: () => Promise<readonly string[]>,
-): Promise<void> {
-    await awaitNonePending(scope, { what, deadline, missing }).catch(
-        ifTimedOut(({ message }) => scope.progress.warn(message)),
-    );
 }
