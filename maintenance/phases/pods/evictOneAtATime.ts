@@ -4,7 +4,7 @@ import { isStateless } from "../../drain/checks/evictions";
 import { consentOf, dataVolumes } from "../../drain/checks/losses";
 import { isServingOwner, kindToAwait, ownerLabel, ownerKey } from "../../drain/objects/podOwners";
 import type { EvictablePod, EvictionResult } from "../../ports/pods";
-import { errorLine, LockLostError } from "../../base/errors";
+import { errorLine, unlessLockLost } from "../../base/errors";
 import { DeadlineError } from "../../base/until";
 import { requestEviction, evictOnce } from "./requestEviction";
 import { awaitSwitchover } from "./awaitSwitchover";
@@ -29,22 +29,15 @@ const KUBECTL_RETRY_MILLISECONDS = 5000;
  */
 const STEP_DOWN_MILLISECONDS = 5000;
 
-/** A pod whose eviction was still blocked at the timeout. */
-export interface HeldPod {
-    readonly pod: EvictablePod;
-    /** The reason, including the pod's name. */
-    readonly why: string;
-}
-
 /**
  * Evicts pods of different owners concurrently, and those of one owner one at a time, each after the owner has all its
  * replicas again. So a workload without a PDB does not lose all its pods at once (kubernetes#48307). Pods without state
  * overlap as far as their owner has spare replicas, and pods that serve no traffic do not wait.
  * The drain timeout applies to each wait of each pod. Once a pod is blocked, no more evictions
  * start. With policy `force`, a blocked pod is deleted instead, and an owner that timed out is not waited for again.
- * @returns the blocked pods. No eviction is in flight when this returns or throws.
+ * @returns why each blocked pod stays, with its name. No eviction is in flight when this returns or throws.
  */
-export async function evictOneAtATime(scope: DrainScope, pods: readonly EvictablePod[]): Promise<readonly HeldPod[]> {
+export async function evictOneAtATime(scope: DrainScope, pods: readonly EvictablePod[]): Promise<readonly string[]> {
     const evictions = new Evictions(scope);
     await Promise.all(pods.map((pod) => evictions.evict(pod)));
     return evictions.result();
@@ -54,7 +47,8 @@ export async function evictOneAtATime(scope: DrainScope, pods: readonly Evictabl
 export class Evictions {
     private readonly limit = pLimit(CONCURRENCY);
     private readonly failure = new AbortController();
-    private readonly held: HeldPod[] = [];
+    /** Why evictions were still blocked at their timeout. */
+    private readonly held: string[] = [];
     /** The owners whose replicas, or whose pod's eviction, timed out. */
     private readonly timedOut = { whole: new Set<string>(), granted: new Set<string>() };
     /** By pod UID, when a refused dry run is next followed by a real request. */
@@ -66,7 +60,7 @@ export class Evictions {
     }
 
     /** @throws the first failure */
-    async result(): Promise<readonly HeldPod[]> {
+    async result(): Promise<readonly string[]> {
         await this.delay.finish().catch((error: unknown) => this.failure.abort(error));
         this.failure.signal.throwIfAborted();
         return this.held;
@@ -104,16 +98,11 @@ export class Evictions {
             if (result.kind === "evicted" || result.kind === "gone") owners.noteLeaving(pod);
             return result;
         };
-        const why = await requestEviction(
-            this.scope,
-            pod,
-            () => end,
-            () => this.oneAtATime(pod, attempt),
-        );
+        const deadline = () => end;
+        const why = await requestEviction(this.scope, pod, deadline, () => this.oneAtATime(pod, attempt));
         if (why === undefined) return;
         this.timedOut.granted.add(ownerKey(pod));
-        if (settings.policy !== "force" && !isForced(consentOf(this.scope), pod))
-            return void this.held.push({ pod, why });
+        if (settings.policy !== "force" && !isForced(consentOf(this.scope), pod)) return void this.held.push(why);
         await this.oneAtATime(pod, async () => {
             if (this.isAdmitted(pod, left) || (await this.awaitOwner(pod))) await this.delete(pod, why);
         });
@@ -133,7 +122,7 @@ export class Evictions {
         };
         const isGuarded = workloadOf(this.scope, pod).guarded?.includes(pod.uid) ?? false;
         const needsDelay = await this.delay.isNeeded(pod);
-        const scheduled = (): Promise<EvictionResult> => this.delay.schedule(pod, { needsDelay }, evict);
+        const scheduled = (): Promise<EvictionResult> => this.delay.schedule(pod, needsDelay, evict);
         if (!isGuarded && !needsDelay) return scheduled();
         const dryRun = await this.request(() => evictOnce(this.scope, pod, { dryRun: true }));
         if (dryRun.kind === "evicted") {
@@ -185,7 +174,7 @@ export class Evictions {
         });
         const why = `${inWords(pod)} is not safe to evict (${short})`;
         if (short !== "" && settings.policy === "force") progress.warn(`evicted, although ${why}`);
-        else if (short !== "") this.held.push({ pod, why });
+        else if (short !== "") this.held.push(why);
         return !this.isOver();
     }
 
@@ -221,12 +210,11 @@ export class Evictions {
                 this.scope.owners.noteLeaving(pod);
                 return { kind: "evicted" };
             } catch (error) {
-                if (error instanceof LockLostError) throw error;
-                progress.warn(`${inWords(pod)} cannot be deleted either (${errorLine(error)})`);
+                progress.warn(`${inWords(pod)} cannot be deleted either (${unlessLockLost(error)})`);
                 return { kind: "blocked", budget: "", reason: errorLine(error) };
             }
         };
-        await this.delay.schedule(pod, { needsDelay: await this.delay.isNeeded(pod) }, remove);
+        await this.delay.schedule(pod, await this.delay.isNeeded(pod), remove);
     }
 
     /** @returns what was still missing at the timeout; empty on success */

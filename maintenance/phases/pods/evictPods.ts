@@ -5,7 +5,7 @@ import { DeadlineError } from "../../base/until";
 import { awaitNonePending, orBlocked, retryUntilAccepted } from "../waits";
 import { workloadOf } from "../workloadRecord";
 import { evictedBefore, remember, type EvictionNote } from "./evictedPods";
-import { evictOneAtATime, type HeldPod } from "./evictOneAtATime";
+import { evictOneAtATime } from "./evictOneAtATime";
 import { refuseLosses } from "./losses";
 import { type DrainScope, terminationTimeout } from "./waitingPods";
 import { evictable } from "../../drain/evictablePods";
@@ -91,11 +91,11 @@ function giveUp(scope: HostScope, pods: readonly EvictablePod[]): void {
 }
 
 /** @throws BlockedError if an eviction was still blocked at its timeout */
-export function refuseHeld(scope: HostScope, held: readonly HeldPod[]): void {
+export function refuseHeld(scope: HostScope, held: readonly string[]): void {
     if (held.length === 0) return;
     throw new BlockedError(
         `${scope.action.noun} of ${scope.host.name}`,
-        held.map(({ why }) => why),
+        held,
         "check the workload and its operator, and raise --drain-timeout if they need more time; a stateless " +
             "workload may need more replicas or a less strict PodDisruptionBudget; then run again",
     );

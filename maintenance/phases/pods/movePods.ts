@@ -89,7 +89,7 @@ export async function movePods(
         (needsDelay ? delayed : others).push(pod);
     });
     if (delayed.length + others.length > 0) await awaitProxies(scope);
-    await each(delayed, (pod) => delay.schedule(pod, { needsDelay: true }, () => evict(pod)));
+    await each(delayed, (pod) => delay.schedule(pod, true, () => evict(pod)));
     await delay.finish().catch((error: unknown) => {
         if (error instanceof InterruptedError) throw error;
         unlessLockLost(error);

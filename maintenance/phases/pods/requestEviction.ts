@@ -24,12 +24,12 @@ export async function requestEviction(
     { host, action, ports, progress }: HostScope,
     pod: EvictablePod,
     deadline: () => number,
-    evict: (pod: EvictablePod) => Promise<EvictionResult | undefined>,
+    evict: () => Promise<EvictionResult | undefined>,
 ): Promise<string | undefined> {
     let reported = "";
     let extended = 0;
     for (let pause = FIRST_PAUSE_MILLISECONDS; ; pause = Math.min(pause * 1.5, LONGEST_PAUSE_MILLISECONDS)) {
-        const result = await evict(pod);
+        const result = await evict();
         if (result?.kind === "forbidden") {
             const next =
                 "the changes to the host were rolled back; use a kubeconfig that can create pods/eviction, " +

@@ -83,11 +83,7 @@ export class SigtermDelay {
      * Calls `evict` when the pod can go: if it needs the delay, once kubelet is paused, or after a warning that it cannot be.
      * Returns before the pause is over.
      */
-    schedule(
-        pod: EvictablePod,
-        { needsDelay }: Pick<QueuedEviction, "needsDelay">,
-        evict: () => Promise<EvictionResult>,
-    ): Promise<EvictionResult> {
+    schedule(pod: EvictablePod, needsDelay: boolean, evict: () => Promise<EvictionResult>): Promise<EvictionResult> {
         if (!needsDelay && !(this.isOn() && pod.isTimedByKubelet)) return evict();
         return new Promise((resolve, fail) => {
             this.failure.signal.throwIfAborted();
@@ -263,8 +259,8 @@ export class SigtermDelay {
 
     /** The Services that have the pod as a ready endpoint; undefined if the query fails. */
     private async servicesOf({ namespace, uid }: EvictablePod): Promise<ReadyEndpoints | undefined> {
-        const query = this.queries.get(namespace) ?? coalesced(() => readyEndpoints(this.scope.ports.reads, namespace));
-        this.queries.set(namespace, query);
+        const read = () => readyEndpoints(this.scope.ports.reads, namespace);
+        const query = this.queries.getOrInsertComputed(namespace, () => coalesced(read));
         return (await query().catch(() => undefined))?.filter((endpoints) => endpoints.has(uid));
     }
 }
