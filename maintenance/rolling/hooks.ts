@@ -20,67 +20,51 @@ export const HOOKS = [BEFORE, AFTER] as const;
  * before hook fails, the host is rolled back. If the after hook fails, the run stops.
  */
 export function withHooks(sequences: Sequences, { before, after }: Hooks, run: LocalCommand): Sequences {
+    const hook = (name: string, purpose: Purpose, command: string | undefined, call: Call): Phase<HostScope>[] => {
+        if (command === undefined) return [];
+        const start = ({ host, runId }: HostScope) =>
+            run(command, { HOST: host.name, ROLE: host.role, QUORATE_RUN: runId });
+        return [{ name, purpose, title: ({ host }) => `${name} of ${host.name}`, run: (scope) => call(start, scope) }];
+    };
     const added = (sequence: Sequence): Sequence => {
         if (sequence.lockstep) return sequence;
         const { away, back } = sequence;
         const [first, ...rest] = away;
         return {
             ...sequence,
-            away: [...(first ? [first] : []), hook(BEFORE, "check", before, run, asRefusal), ...rest],
-            back: [...back, hook(AFTER, "proof", after, rerunAfterInterrupt(run))],
+            away: [...(first ? [first] : []), hook(BEFORE, "check", before, refuseOnFailure), ...rest],
+            back: [...back, hook(AFTER, "proof", after, rerunAfterInterrupt)],
         };
     };
     return Object.fromEntries(Object.entries(sequences).map(([role, sequence]) => [role, added(sequence)]));
 }
 
+/** Runs a hook, and handles its failure. */
+type Call = (start: (scope: HostScope) => Promise<void>, scope: HostScope) => Promise<void>;
+
 /**
  * The terminal sends Ctrl-C to the hook as well as to quorate. A host past the point of no return must be finished, so
  * the hook is run again; only a second Ctrl-C ends it.
  */
-function rerunAfterInterrupt(run: LocalCommand): LocalCommand {
-    return async (command, environment) => {
-        try {
-            await run(command, environment);
-        } catch (error) {
-            if (!(error instanceof InterruptedError)) throw error;
-            await run(command, environment);
-        }
-    };
-}
+const rerunAfterInterrupt: Call = async (start, scope) => {
+    try {
+        await start(scope);
+    } catch (error) {
+        if (!(error instanceof InterruptedError)) throw error;
+        await start(scope);
+    }
+};
 
-/** Maps a hook's failure to the error that its phase throws. */
-type ErrorMapper = (error: unknown, scope: HostScope) => unknown;
-
-const asRefusal: ErrorMapper = (error, { host, action }) =>
-    error instanceof InterruptedError
-        ? error
-        : new RefusedError(
-              `${action.noun} of ${host.name}`,
-              [`--hook-before: ${errorLine(error)}`],
-              "the host was rolled back; see the output of the hook, and run again when it succeeds",
-          );
-
-function hook(
-    name: string,
-    purpose: Purpose,
-    command: string | undefined,
-    run: LocalCommand,
-    mapError: ErrorMapper = (error) => error,
-): Phase<HostScope>[] {
-    if (command === undefined) return [];
-    return [
-        {
-            name,
-            purpose,
-            title: ({ host }) => `${name} of ${host.name}`,
-            async run(scope) {
-                const { host, runId } = scope;
-                try {
-                    await run(command, { HOST: host.name, ROLE: host.role, QUORATE_RUN: runId });
-                } catch (error) {
-                    throw mapError(error, scope);
-                }
-            },
-        },
-    ];
-}
+const refuseOnFailure: Call = async (start, scope) => {
+    try {
+        await start(scope);
+    } catch (error) {
+        if (error instanceof InterruptedError) throw error;
+        const next = "the host was rolled back; see the output of the hook, and run again when it succeeds";
+        throw new RefusedError(
+            `${scope.action.noun} of ${scope.host.name}`,
+            [`--hook-before: ${errorLine(error)}`],
+            next,
+        );
+    }
+};
