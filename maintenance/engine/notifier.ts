@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { z } from "zod";
+import { attempt } from "../base/attempt";
 import { type Clock, systemClock } from "../base/clock";
 import { errorLine } from "../base/errors";
 import { EXIT } from "../base/exitCodes";
@@ -95,12 +96,8 @@ export class Notifier {
 
     /** A lost record only causes a repetition. */
     private readSent(): SentNotices {
-        try {
-            const sent = sentSchema.parse(JSON.parse(readFileSync(this.path(), "utf8")));
-            return sent.filter(({ at }) => Math.abs(this.clock.now().getTime() - at) < DAY_MILLISECONDS);
-        } catch {
-            return [];
-        }
+        const sent = attempt(() => sentSchema.parse(JSON.parse(readFileSync(this.path(), "utf8")))) ?? [];
+        return sent.filter(({ at }) => Math.abs(this.clock.now().getTime() - at) < DAY_MILLISECONDS);
     }
 
     private writeSent(sent: SentNotices): void {

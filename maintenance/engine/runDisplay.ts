@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { appendWholeTo } from "../base/appendWhole";
+import { attempt } from "../base/attempt";
 import { systemClock } from "../base/clock";
 import type { Io } from "../base/io";
 import { type RunReporter, combineReporters } from "../base/runReporter";
@@ -100,9 +101,5 @@ function openTable({ plan, sequences }: DisplayOptions, { stderr, environment }:
  * is written.
  */
 export function record(folder: string | undefined, file: string, text: string): void {
-    try {
-        if (folder !== undefined) appendWholeTo(join(folder, file), text);
-    } catch {
-        return;
-    }
+    if (folder !== undefined) attempt(() => appendWholeTo(join(folder, file), text));
 }

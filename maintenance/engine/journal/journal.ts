@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { refuseNewerFormat } from "../../../model/storedFormat";
+import { attempt } from "../../base/attempt";
 
 const time = z.string();
 const host = z.string();
@@ -93,9 +94,5 @@ function withoutCutEntries(line: string): string[] {
 }
 
 function readJson(line: string): unknown {
-    try {
-        return JSON.parse(line);
-    } catch {
-        return undefined;
-    }
+    return attempt((): unknown => JSON.parse(line));
 }

@@ -1,4 +1,5 @@
 import { gunzipSync, gzipSync } from "node:zlib";
+import { attempt } from "../../base/attempt";
 import { type JournalEntry, parseJournal } from "./journal";
 
 // The copy of a journal that a run publishes in the cluster, from which another machine can abort it.
@@ -29,12 +30,9 @@ export function packJournal(entries: readonly JournalEntry[]): string | undefine
  * @throws StoredFormatError for the journal of a newer version
  */
 export function unpackJournal(copy: string): JournalEntry[] | undefined {
-    let text: string;
-    try {
-        text = gunzipSync(Buffer.from(copy, "base64"), { maxOutputLength: MAX_JOURNAL_BYTES }).toString();
-    } catch {
-        return undefined;
-    }
+    const packed = Buffer.from(copy, "base64");
+    const text = attempt(() => gunzipSync(packed, { maxOutputLength: MAX_JOURNAL_BYTES }).toString());
+    if (text === undefined) return undefined;
     return parseJournal(text, "the journal in ConfigMap kube-system/quorate-run").map(withoutCommands);
 }
 

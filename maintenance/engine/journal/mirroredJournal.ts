@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { parseJson } from "../../base/attempt";
 import type { Journal, JournalEntry, NewEntry } from "./journal";
 import { packJournal } from "./journalCopy";
 import type { RunMirror } from "../../ports/runStore";
@@ -86,11 +87,7 @@ function endsSoon(work: Promise<void>): Promise<boolean> {
 
 /** Reads the published status; that of no run if it is missing or damaged. */
 export function parseRunStatus(text: string | undefined): RunStatus {
-    try {
-        return statusSchema.parse(JSON.parse(text ?? ""));
-    } catch {
-        return { runId: "", hosts: {} };
-    }
+    return parseJson(statusSchema, text ?? "") ?? { runId: "", hosts: {} };
 }
 
 /** The run and its unfinished hosts, according to the published status; none if that is missing or damaged. */

@@ -27,13 +27,12 @@ const cache = new WeakMap<readonly JournalEntry[], { count: number; hosts: Recor
  * journal grows.
  */
 export function runState(entries: readonly JournalEntry[]): Readonly<Record<string, HostRecord>> {
-    const known = cache.get(entries) ?? { count: 0, hosts: {} };
+    const known = cache.getOrInsert(entries, { count: 0, hosts: {} });
     for (; known.count < entries.length; known.count++) {
         const entry = entries[known.count];
         if (entry === undefined || !("host" in entry)) continue;
         known.hosts[entry.host] = applyEntry(known.hosts[entry.host] ?? UNTOUCHED, entry);
     }
-    cache.set(entries, known);
     return known.hosts;
 }
 
