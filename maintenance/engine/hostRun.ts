@@ -130,11 +130,7 @@ export class HostRun<C extends Context> {
                 : allPhases(this.sequence).filter(({ name }) => begun.includes(name));
         for (const phase of phases.toReversed()) {
             const undo = async () => phase.undo?.(this.scopeOf(phase));
-            if (phase.undo)
-                await this.withEvents(phase, undo, { undone: true, because }).catch(async (error: unknown) => {
-                    await this.journalPhase(phase, "failed", errorLine(causeOf(error)));
-                    throw error;
-                });
+            if (phase.undo) await this.withEvents(phase, undo, { undone: true, because });
             await this.journalPhase(phase, "undone");
         }
         await this.journalHost("put-back");
@@ -255,12 +251,7 @@ export class HostRun<C extends Context> {
         if (phase.shouldRun && !phase.shouldRun(this.scope)) return;
         await this.journalPhase(phase, "started");
         const deadlineMs = phase.deadline?.(this.scopeOf(phase)).milliseconds;
-        try {
-            await this.withEvents(phase, () => this.invoke(phase), { deadlineMs });
-        } catch (error) {
-            await this.journalPhase(phase, "failed", errorLine(causeOf(error)));
-            throw error;
-        }
+        await this.withEvents(phase, () => this.invoke(phase), { deadlineMs });
         await this.journalPhase(phase, "finished");
     }
 
@@ -277,11 +268,13 @@ export class HostRun<C extends Context> {
         }
     }
 
+    /** Reports the work as events, and records its failure in the journal. @throws HostRunFailed */
     private async withEvents(
-        { name, purpose, title, subjects, keepsServing }: Phase<HostScope<C>>,
+        running: Phase<HostScope<C>>,
         work: () => Promise<void>,
         { undone = false, deadlineMs, because }: PhaseEventOptions,
     ): Promise<void> {
+        const { name, purpose, title, subjects, keepsServing } = running;
         const phase = undone ? UNDO + name : name;
         const { reporter, ports } = this.context;
         const host = this.subject;
@@ -307,6 +300,7 @@ export class HostRun<C extends Context> {
             await (this.context.guard?.(work) ?? work());
         } catch (error) {
             event("failed", errorLine(error));
+            await this.journalPhase(running, "failed", errorLine(causeOf(error)));
             // The change may have repeated earlier phases, whose failure already names its phase.
             throw error instanceof HostRunFailed ? error : new HostRunFailed(host, phase, error, because);
         }

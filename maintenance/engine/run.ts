@@ -160,18 +160,7 @@ async function start<C extends Context>(
     const planned = { ...context, action, plan };
     if (record.folder !== undefined && plannedOutages(planned).some(stopsApi))
         clusterLock.expectOutage(record.folder, () => isInApiOutage(planned, record.journal.entries));
-    const code = await executePlan({
-        ...context,
-        ...record,
-        action,
-        plan,
-        window,
-        lanes,
-        nodeEvents,
-        lock,
-        runId,
-        session,
-    });
+    const code = await executePlan({ ...planned, ...record, window, lanes, nodeEvents, lock, runId, session });
     if (code !== EXIT.ok) return code;
     if (replan) return void replan();
     const result = proposal.result?.();

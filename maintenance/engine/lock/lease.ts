@@ -88,16 +88,13 @@ export async function lockForPulumiStep(store: RunLease, purpose: Purpose, io: I
         } catch (error) {
             // The step that holds the lock may be removing a control plane.
             if (error instanceof NoAnswerError) apiDownSince ??= clock.monotonic();
-            else if (error instanceof LockHeldError && isPartOfUp(error)) apiDownSince = undefined;
+            else if (error instanceof LockHeldError && isUpRun(parseHolder(error.holder)?.runId ?? ""))
+                apiDownSince = undefined;
             else throw error;
             if (apiDownSince !== undefined && clock.monotonic() - apiDownSince > NO_API_MILLISECONDS) throw error;
             await clock.pause(POLL_MILLISECONDS);
         }
     }
-}
-
-function isPartOfUp({ holder }: LockHeldError): boolean {
-    return isUpRun(parseHolder(holder)?.runId ?? "");
 }
 
 const INTERVAL_MILLISECONDS = 5000;

@@ -31,7 +31,6 @@ export class RunLock {
     private lost: LockLostError | undefined;
     private isReleased = false;
     private confirming: Promise<void> | undefined;
-    private confirmed: ClockReading;
     /** When the run's own outage was last seen; undefined once it is over. */
     private outageSeen: ClockReading | undefined;
 
@@ -41,10 +40,8 @@ export class RunLock {
         private holder: string,
         /** Undefined for a run that was resumed during its outage, until the API is back. */
         private record: LeaseRecord | undefined,
-        checkedAt: ClockReading,
-    ) {
-        this.confirmed = checkedAt;
-    }
+        private confirmed: ClockReading,
+    ) {}
 
     /**
      * Takes the lock if it is free, or if its holder is dead and belongs to the same run, to a run that has ended, or
@@ -213,18 +210,15 @@ async function take(options: LockOptions): Promise<{ record: LeaseRecord; checke
     const found = await options.store.read();
     if (found !== undefined && !(await isFree(found, options))) throw held(found, options);
     const checkedAt = readClock(options.clock);
-    const wanted = recordOf(options, found === undefined ? "" : lenderOf(found, options));
+    const lender = found === undefined ? "" : lenderOf(found, options);
+    const now = options.clock.now();
+    const holder = options.isPlanning === true ? planningText(options.holder) : holderText(options.holder);
+    const wanted = { holder, lender, acquiredAt: now, renewedAt: now, durationSeconds: LIFETIME.wholeSeconds };
     const record = await (found === undefined
         ? options.store.create(wanted)
         : options.store.replace({ ...wanted, resourceVersion: found.resourceVersion }));
     // If another process has written the Lease first, start over: it may have released it by now.
     return record === undefined ? take(options) : { record, checkedAt };
-}
-
-function recordOf(options: LockOptions, lender: string): Omit<LeaseRecord, "resourceVersion"> {
-    const now = options.clock.now();
-    const holder = options.isPlanning === true ? planningText(options.holder) : holderText(options.holder);
-    return { holder, lender, acquiredAt: now, renewedAt: now, durationSeconds: LIFETIME.wholeSeconds };
 }
 
 function unreleased({ runId }: LockHolder, timeout: Duration, error: unknown): Error {
