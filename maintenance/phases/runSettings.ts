@@ -6,6 +6,25 @@ import { HOST_PARTS } from "../ports/outages";
 import { runBaselineSchema } from "../ports/runBaseline";
 import type { DisruptionSettings } from "./hostScope";
 
+/** The settings that only the run itself reads. */
+const ownSettings = z.object({
+    /** Workers that the run skips. */
+    outOfService: z.array(z.string()).readonly().optional(),
+    /** The health checks' warnings when the run was planned. If this is missing, no warning stops the run. */
+    healthWarnings: z.array(z.string()).optional(),
+    /** Whose outage the plan has announced: Services as `namespace/name`, or workloads as `namespace/Kind/name`. */
+    announced: z.array(z.string()).readonly().optional(),
+    /** Names of the gates that the run does not evaluate. */
+    ignoredGates: z.array(z.string()).readonly().optional(),
+    /** Earlier runs whose faults were gone or accepted when this one was planned. */
+    settledRuns: z.array(z.string()).readonly().optional(),
+    hostDelay: storedDuration.optional(),
+    /** The maintenance window, as in `Mon-Fri 22:00-05:00 Europe/Berlin`. */
+    window: z.string().optional(),
+    hookBefore: z.string().optional(),
+    hookAfter: z.string().optional(),
+});
+
 const storedSettings = z.object({
     policy: z.enum(["block", "skip", "force"]),
     takeAddressBack: z.boolean(),
@@ -35,37 +54,14 @@ const storedSettings = z.object({
         )
         .optional(),
     failedBefore: z.record(z.string(), z.array(z.string())).optional(),
-    outOfService: z.array(z.string()).optional(),
-    healthWarnings: z.array(z.string()).optional(),
-    announced: z.array(z.string()).optional(),
-    ignoredGates: z.array(z.string()).optional(),
-    settledRuns: z.array(z.string()).optional(),
-    hostDelay: storedDuration.optional(),
-    window: z.string().optional(),
-    hookBefore: z.string().optional(),
-    hookAfter: z.string().optional(),
+    ...ownSettings.shape,
     route: z
         .object({ hostHeader: z.string().optional(), path: z.string(), isOptional: z.boolean().optional() })
         .optional(),
 });
 
 /** The settings of a run. They are fixed at its start, and stay the same whenever it is resumed. */
-export interface RunSettings extends DisruptionSettings {
-    /** Workers that the run skips. */
-    readonly outOfService?: readonly string[] | undefined;
-    /** The health checks' warnings when the run was planned. If this is missing, no warning stops the run. */
-    readonly healthWarnings?: string[] | undefined;
-    /** Whose outage the plan has announced: Services as `namespace/name`, or workloads as `namespace/Kind/name`. */
-    readonly announced?: readonly string[] | undefined;
-    /** Earlier runs whose faults were gone or accepted when this one was planned. */
-    readonly settledRuns?: readonly string[] | undefined;
-    readonly hostDelay?: Duration | undefined;
-    /** Names of the gates that the run does not evaluate. */
-    readonly ignoredGates?: readonly string[] | undefined;
-    /** The maintenance window, as in `Mon-Fri 22:00-05:00 Europe/Berlin`. */
-    readonly window?: string | undefined;
-    readonly hookBefore?: string | undefined;
-    readonly hookAfter?: string | undefined;
+export interface RunSettings extends DisruptionSettings, Readonly<z.output<typeof ownSettings>> {
     readonly route?: IngressRoute | undefined;
 }
 

@@ -2,31 +2,26 @@ import type { AddressReadings } from "../ports/address";
 import type { BalancerReadings } from "../ports/balancers";
 import type { CertificateReadings } from "../ports/certificates";
 import type { ClusterPorts } from "../ports/clusterPorts";
-import type { DrainStore } from "../ports/drains";
 import type { EtcdReadings } from "../ports/etcd";
-import type { FaultStore } from "../ports/faultRecord";
 import type { HealthReadings } from "../ports/health";
 import type { HostReadings } from "../ports/hosts";
 import type { KubeadmReadings } from "../ports/kubeadm";
-import type { AddonControl, KubernetesPackages, PackageControl, ReleaseReadings } from "../ports/releases";
+import type { ReleaseReadings } from "../ports/releases";
 import type { LeaderReadings } from "../ports/leaders";
 import type { NodeReadings } from "../ports/nodes";
-import type { PodControl } from "../ports/pods";
 import type { PowerReadings } from "../ports/power";
 import type { ProxyReadings } from "../ports/proxies";
 import type { KeyDependents, RotationReadings } from "../ports/rotation";
-import type { RunMirror } from "../ports/runStore";
 import type { ServiceReadings } from "../ports/services";
 import type { Guard } from "../engine/action";
 
 /** Lists every read-only method of a port, which the compiler enforces. All other methods count as changes. */
 type Names<Port> = Readonly<Record<keyof Port, true>>;
 
+type Guarded = Exclude<keyof ClusterPorts, "reads" | "lease" | "unattended" | "components" | "clock" | "at" | "survey">;
+
 /** A new port does not compile until it is listed here. */
-const READINGS: Record<
-    Exclude<keyof ClusterPorts, "reads" | "lease" | "unattended" | "components" | "clock" | "at" | "survey">,
-    object
-> = {
+const READINGS: { readonly [Name in Guarded]: Partial<Names<NonNullable<ClusterPorts[Name]>>> } = {
     balancers: {
         servers: true,
         unserved: true,
@@ -47,7 +42,7 @@ const READINGS: Record<
         remediators: true,
         strandedPods: true,
     } satisfies Names<NodeReadings>,
-    pods: { tryCreate: true } satisfies Names<Pick<PodControl, "tryCreate">>,
+    pods: { tryCreate: true },
     services: { movableIngress: true, loadBalanced: true } satisfies Names<ServiceReadings>,
     proxies: { list: true, lastSyncs: true } satisfies Names<ProxyReadings>,
     health: { results: true, blockers: true } satisfies Names<HealthReadings>,
@@ -93,10 +88,10 @@ const READINGS: Record<
         pulumiObjects: true,
         secretBlockers: true,
     } satisfies Names<RotationReadings & KeyDependents>,
-    packages: { updates: true } satisfies Names<Pick<PackageControl, "updates">>,
-    addons: { cluster: true } satisfies Names<Pick<AddonControl, "cluster">>,
+    packages: { updates: true },
+    addons: { cluster: true },
     releases: { inspect: true, running: true, apiObstacles: true } satisfies Names<ReleaseReadings>,
-    drains: { read: true } satisfies Names<Pick<DrainStore, "read">>,
+    drains: { read: true },
     kubeadm: {
         cluster: true,
         manifestVersions: true,
@@ -105,9 +100,9 @@ const READINGS: Record<
         checkSettings: true,
         addonEdits: true,
     } satisfies Names<KubeadmReadings>,
-    kubernetesPackages: { resolve: true } satisfies Names<Pick<KubernetesPackages, "resolve">>,
-    faultRecord: { read: true } satisfies Names<Pick<FaultStore, "read">>,
-    mirror: { read: true } satisfies Names<Pick<RunMirror, "read">>,
+    kubernetesPackages: { resolve: true },
+    faultRecord: { read: true },
+    mirror: { read: true },
 };
 
 type Method = (...args: unknown[]) => Promise<unknown>;

@@ -109,13 +109,7 @@ export function refuseUnknownGates(ignored: readonly string[], { healthChecks = 
     if (problems.length > 0) throw new ConfigError("command line", problems);
 }
 
-interface Evaluation {
-    readonly gate: Gate;
-    readonly blockers: readonly Blocker[];
-    readonly failure?: string;
-}
-
-function evaluate(run: GatedRun, isPerNode: boolean): Promise<Evaluation[]> {
+function evaluate(run: GatedRun, isPerNode: boolean) {
     const gates = (run.action.gates?.(run) ?? []).filter((gate) => gate.isPerNode === isPerNode);
     return Promise.all(
         gates.map(async (gate) => {
