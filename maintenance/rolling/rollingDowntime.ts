@@ -1,8 +1,8 @@
 import type { ClusterInventory } from "../../model/inventory";
+import type { HostReadings } from "../ports/hosts";
 import { hostLocks, lockableHosts, servingHosts } from "../ports/recoveryPorts";
 import type { Downtime } from "../engine/action";
 import { acceptsOutage } from "../phases/acceptedDowntime";
-import type { RollingContext } from "../phases/hostScope";
 
 /** The {@link Downtime} of a rolling action with these outages. */
 export function rollingDowntime(outages: Downtime["outages"]): Downtime {
@@ -28,12 +28,10 @@ const WITNESSES = 5;
  * Distinguishes a host that is down from a machine that cannot reach the cluster. That is impossible with a single
  * host.
  */
-async function reachesCluster(
-    { hosts }: ClusterInventory,
-    control: RollingContext["ports"]["hosts"],
-): Promise<boolean> {
+async function reachesCluster({ hosts }: ClusterInventory, control: HostReadings): Promise<boolean> {
     if (hosts.length === 1) return true;
-    return Promise.any(hosts.slice(0, WITNESSES).map(async ({ name }) => control.bootId(name))).then(
+    const answers = hosts.slice(0, WITNESSES).map(async ({ name }) => control.bootId(name));
+    return Promise.any(answers).then(
         () => true,
         () => false,
     );

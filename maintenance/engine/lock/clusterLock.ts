@@ -9,7 +9,6 @@ import { holderText, type LeaseRecord, parseHolder, type RunLease } from "../../
 import { lockableHosts, type RecoveryPorts } from "../../ports/recoveryPorts";
 import { runsFolder } from "../journal/runFolder";
 import type { Session } from "../session";
-import { bestEffortLease } from "./bestEffortLease";
 import { HostLock, type HostLockRequest, lockState, type LockState, type Operation, refuseHostLock } from "./hostLock";
 import { isAliveHere, keepRenewing, lockForPulumiStep, ownHolder, seemsLive, takeLock } from "./lease";
 import { RunLock } from "./runLock";
@@ -218,4 +217,39 @@ export function takeLocalLock(directory: string, runId: string): boolean {
     if (alive === undefined) return earlier.every((line) => parseHolder(line)?.machine === own.machine);
     const next = `wait until that process has finished, or stop it; if it is not quorate, delete ${path}`;
     throw new LockHeldError(alive, undefined, next);
+}
+
+/** The resourceVersion of a record that could not be written yet. */
+const UNWRITTEN = "";
+
+/**
+ * The Lease for an API that may reject all writes, because of a webhook or an etcd alarm ("database space exceeded").
+ * No other process can take it then either, so it counts as acquired, and a renewal writes it as soon as that is
+ * possible. Only for commands that also check the host locks.
+ * @param warn called with the first rejection
+ */
+export function bestEffortLease(store: RunLease, warn: (error: unknown) => void): RunLease {
+    let state: "untried" | "refused" | "written" = "untried";
+    const attempt = async (write: Promise<LeaseRecord | undefined>, otherwise: LeaseRecord) => {
+        try {
+            const written = await write;
+            if (written !== undefined) state = "written";
+            return written;
+        } catch (error) {
+            // Once the Lease was written, other processes can see it, so a failed write such as its release is an
+            // error.
+            if (state === "written") throw error;
+            if (state === "untried") warn(error);
+            state = "refused";
+            return otherwise;
+        }
+    };
+    const create = (record: Omit<LeaseRecord, "resourceVersion">) =>
+        attempt(store.create(record), { ...record, resourceVersion: UNWRITTEN });
+    return {
+        read: () => store.read(),
+        create,
+        replace: (record) =>
+            record.resourceVersion === UNWRITTEN ? create(record) : attempt(store.replace(record), record),
+    };
 }

@@ -24,7 +24,8 @@ import { lockedCommand } from "../../ports/restore";
 import { GATE_VALIDITY, type HostScope } from "../hostScope";
 import { noteLocalPods, localPodsToNote } from "../node/localPodsNote";
 import { localLosses } from "../pods/losses";
-import { podsSinceDrain } from "../pods/podsSinceDrain";
+import { evictedBefore } from "../pods/evictedPods";
+import { isBack } from "../pods/evictPods";
 
 /** How long a host that has just returned may take to settle. A problem that lasts longer is a refusal. */
 export const SETTLE = Duration.seconds(60);
@@ -162,12 +163,8 @@ function wrongMachineReasons({ nodes, bootIds }: DisruptionFacts, host: string):
 
 /** Reports a node that is no longer cordoned, whether this run or an operator had cordoned it. */
 function uncordonedReasons({ nodes }: DisruptionFacts, host: string): string[] {
-    return nodes
-        .filter(({ name, cordoned }) => name === host && !cordoned)
-        .map(
-            ({ name }) =>
-                `node ${name} was uncordoned after its drain had started: find out who uncordoned it, and why`,
-        );
+    if (!nodes.some(({ name, cordoned }) => name === host && !cordoned)) return [];
+    return [`node ${host} was uncordoned after its drain had started: find out who uncordoned it, and why`];
 }
 
 /** Queries the host and the cluster, without the other hosts of its batch. @throws when the API or the load balancers cannot be read */
@@ -223,4 +220,18 @@ async function scheduledShutdowns({ inventory, ports, batch }: HostScope): Promi
 
 function inProgress(step: string | undefined): string | undefined {
     return step && `${step} is in progress: wait until it finishes`;
+}
+
+/**
+ * Describes the pods that arrived on the host after its drain: bound just before the cordon, or after an operator
+ * uncordoned it. A reboot would stop them without regard to their PDBs. Skips pods that were already reported
+ * (abandoned, or tolerating the cordon), and those that kubelet has not started yet.
+ */
+async function podsSinceDrain(scope: HostScope): Promise<string[]> {
+    const { host, ports } = scope;
+    const known = new Set(evictedBefore(scope).map(({ uid }) => uid));
+    const pods = await evictable(ports.reads, [host.name]);
+    return pods
+        .filter((pod) => pod.started && !known.has(pod.uid) && !isBack(scope, pod))
+        .map(({ namespace, name }) => `pod ${namespace}/${name} arrived on ${host.name} after the drain`);
 }

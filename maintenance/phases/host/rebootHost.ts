@@ -60,7 +60,10 @@ export async function requestRebootOnce(scope: HostScope): Promise<string> {
     const before = noted ?? (await noteBootId(scope));
     const isDue = (await scope.confirmOut()) && (noted === undefined || (await hasNotRebootedYet(scope)));
     const isRequested = isDue && (await orReconnect(scope, () => requestWhenUninhibited(scope, noted !== undefined)));
-    if (!isRequested && noted === undefined) throw new Error(notRequestedMessage(scope.host.name));
+    if (!isRequested && noted === undefined) {
+        const why = "this run was suspended, and the host has not confirmed its boot ID since";
+        throw new Error(`no reboot of ${scope.host.name} was requested: ${why}; run \`quorate resume\``);
+    }
     return before;
 }
 
@@ -133,7 +136,10 @@ async function hasNotRebootedYet(scope: HostScope): Promise<boolean> {
 
 async function noteBootId(scope: HostScope): Promise<string> {
     const seen = await readBootIdWithRetries(scope);
-    if ("unreachable" in seen) throw new Error(noBootIdMessage(scope.host.name, seen.unreachable));
+    if ("unreachable" in seen) {
+        const why = `${scope.host.name} did not report its boot ID within ${BOOT_ID_TIMEOUT} (${seen.unreachable})`;
+        throw new Error(`${why}, so no reboot was requested; fix this, then run \`quorate resume\``);
+    }
     // Never reboot the machine that runs quorate. Plans skip it, but a resumed plan may come from an older version or
     // another machine.
     if (isOwnMachine(seen.bootId))
@@ -227,20 +233,6 @@ async function readBootId({ host, ports }: HostScope, timeout?: Duration): Promi
         if (error instanceof HostKeyError) throw error;
         return { unreachable: errorLine(error) };
     }
-}
-
-function noBootIdMessage(host: string, why: string): string {
-    return (
-        `${host} did not report its boot ID within ${BOOT_ID_TIMEOUT} (${why}), so no reboot was requested; fix this, ` +
-        "then run `quorate resume`"
-    );
-}
-
-function notRequestedMessage(host: string): string {
-    return (
-        `no reboot of ${host} was requested: this run was suspended, and the host has not confirmed its boot ID ` +
-        "since; run `quorate resume`"
-    );
 }
 
 function timeoutMessage(scope: HostScope, last: BootIdResult, before: string): string {

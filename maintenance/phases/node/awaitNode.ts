@@ -18,10 +18,13 @@ export const awaitNode: Phase<HostScope> = {
     deadline: ({ settings }) => settings.deadlines.ready,
 
     async run(scope) {
+        const { host, ports, settings } = scope;
+        const unreadyLocalPods = () =>
+            ports.nodes.unreadyLocalPods(host.name, notedLocalPods(scope), settings.baseline?.unready[host.name]);
         const missingLocalPods = watchMissingPods(scope);
-        await verify(scope, `node ${scope.host.name} to be back`, async () => {
+        await verify(scope, `node ${host.name} to be back`, async () => {
             await removeEnded(scope);
-            const present = failuresOf([...(await notReadyTaints(scope)), ...(await unreadyLocalPods(scope))]);
+            const present = failuresOf([...(await notReadyTaints(scope)), ...(await unreadyLocalPods())]);
             if (hasNewFailure(scope, present)) return present;
             const absent = await missingLocalPods();
             return { ...present, ...(hasNewFailure(scope, absent) ? absent : await serverFailures(scope)) };
@@ -60,11 +63,6 @@ async function removeEnded({ host, ports, progress }: HostScope): Promise<void> 
     const removed = await ports.nodes.removeEnded(host.name);
     if (removed.length === 0) return;
     progress.report(`the shutdown terminated ${removed.join(", ")}; deleted, to be recreated`);
-}
-
-function unreadyLocalPods(scope: HostScope): Promise<readonly string[]> {
-    const { host, ports, settings } = scope;
-    return ports.nodes.unreadyLocalPods(host.name, notedLocalPods(scope), settings.baseline?.unready[host.name]);
 }
 
 async function notReadyTaints({ host, ports }: HostContext): Promise<string[]> {

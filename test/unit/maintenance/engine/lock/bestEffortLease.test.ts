@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { bestEffortLease } from "../../../../../maintenance/engine/lock/bestEffortLease";
+import { bestEffortLease } from "../../../../../maintenance/engine/lock/clusterLock";
 import { holderText } from "../../../../../maintenance/ports/runStore";
 import { RunLock } from "../../../../../maintenance/engine/lock/runLock";
 import { ANN, BOB, setUp } from "./lockInMemory";
