@@ -1,19 +1,62 @@
 import { ConfigError } from "../../../model/configError";
 import { StoredFormatError } from "../../../model/storedFormat";
 import { errorLine, RefusedError } from "../../base/errors";
-import { blocker, type Finding, findingLines } from "../../base/check";
+import { blocker, type Finding, findingLines, joinWithAnd, warning } from "../../base/check";
+import { shortList } from "../../base/shortList";
+import { expiringToken } from "../../engine/expiringToken";
+import { plannedHosts } from "../../engine/plan";
+import { hostZones } from "../../ports/disruptionFacts";
+import { NODE_PROXY_GAP } from "../../ports/gaps";
 import { automaticReboots, bootReadiness } from "./bootReadiness";
 import type { PlannedRun, PreflightCheck } from "./check";
 import { clusterHealth } from "./clusterHealth";
 import { downtime } from "./acceptedOutages";
 import { drainedHosts } from "./drainedHosts";
 import { earlierFaults } from "./earlierFaults";
-import { etcdZones } from "./etcdZones";
 import { gates } from "./gates";
 import { losses } from "./losses";
-import { nodeProxies } from "./nodeProxies";
 import { nodeRemediation } from "./nodeRemediation";
-import { tokenLifetime } from "./tokenLifetime";
+
+/** A control plane goes down only if the proxy of each node reaches another one. */
+const nodeProxies: PreflightCheck = {
+    name: "the nodes' API proxies",
+    evaluate: ({ facts: { gaps = [] }, plan, settings }) =>
+        gaps
+            .filter(({ id }) => id === NODE_PROXY_GAP && !settings.acceptDowntime)
+            .filter(({ affects }) => affects.some((host) => plannedHosts(plan).includes(host)))
+            .map(({ hosts, problem, next }) =>
+                blocker(`on ${shortList(hosts)}, ${problem}`, `${next}, or pass --accept-downtime`),
+            ),
+};
+
+/** The kubeconfig's token outlasts the first host. The engine checks it again before each host. */
+const tokenLifetime: PreflightCheck = {
+    name: "the expiry of your token",
+    evaluate(run) {
+        const why = expiringToken(run);
+        return why === undefined ? [] : [blocker(why, "get a new token")];
+    },
+};
+
+/** In a cluster with several zones, etcd keeps its quorum without any one of them. A run is safe either way, so this is a warning. */
+export const etcdZones: PreflightCheck = {
+    name: "the zones of etcd's members",
+    evaluate({ facts }) {
+        const zones = hostZones(facts);
+        if (new Set(zones.values()).size < 2) return [];
+        const members = facts.inventory.etcd.members.map(({ host }) => host);
+        return [...Map.groupBy(members, (host) => zones.get(host))]
+            .filter(([zone, hosts]) => zone !== undefined && hosts.length * 2 >= members.length)
+            .map(([zone, hosts]) =>
+                warning({
+                    subject: "",
+                    found: `etcd loses its quorum if zone ${zone} fails, which has ${hosts.length} of its ${members.length} members (${joinWithAnd(hosts)})`,
+                    expected: "",
+                    next: "spread the members over three zones",
+                }),
+            );
+    },
+};
 
 /** Every safeguard, in the order in which findings are printed. */
 export const PREFLIGHT: readonly PreflightCheck[] = [

@@ -4,7 +4,7 @@ import { planReboot } from "../../../../maintenance/actions/reboot/planReboot";
 import { REBOOT } from "../../../../maintenance/actions/reboot/reboot";
 import { upgradeText } from "../../../../maintenance/actions/upgrade/upgradeText";
 import { plannedHosts, readPlan } from "../../../../maintenance/engine/plan";
-import { etcdZones } from "../../../../maintenance/rolling/preflight/etcdZones";
+import { etcdZones } from "../../../../maintenance/rolling/preflight/preflight";
 import { planText } from "../../../../maintenance/rolling/planText";
 import { longestWaitingFirst } from "../../../../maintenance/rolling/unattendedOrder";
 import { inventoryWithWorkers } from "../../../fakes/largeCluster";
