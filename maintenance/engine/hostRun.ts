@@ -131,7 +131,7 @@ export class HostRun<C extends Context> {
         for (const phase of phases.toReversed()) {
             const undo = async () => phase.undo?.(this.scopeOf(phase));
             if (phase.undo) await this.withEvents(phase, undo, { undone: true, because });
-            await this.journalPhase(phase, "undone");
+            await this.journalPhase(phase.name, "undone");
         }
         await this.journalHost("put-back");
     }
@@ -249,10 +249,10 @@ export class HostRun<C extends Context> {
 
     private async runPhase(phase: Phase<HostScope<C>>): Promise<void> {
         if (phase.shouldRun && !phase.shouldRun(this.scope)) return;
-        await this.journalPhase(phase, "started");
+        await this.journalPhase(phase.name, "started");
         const deadlineMs = phase.deadline?.(this.scopeOf(phase)).milliseconds;
         await this.withEvents(phase, () => this.invoke(phase), { deadlineMs });
-        await this.journalPhase(phase, "finished");
+        await this.journalPhase(phase.name, "finished");
     }
 
     /** After the point of no return, a refusal becomes an ordinary failure. */
@@ -300,19 +300,15 @@ export class HostRun<C extends Context> {
             await (this.context.guard?.(work) ?? work());
         } catch (error) {
             event("failed", errorLine(error));
-            await this.journalPhase(running, "failed", errorLine(causeOf(error)));
+            await this.journalPhase(name, "failed", errorLine(causeOf(error)));
             // The change may have repeated earlier phases, whose failure already names its phase.
             throw error instanceof HostRunFailed ? error : new HostRunFailed(host, phase, error, because);
         }
         event("finished", "");
     }
 
-    private journalPhase(
-        phase: Phase<HostScope<C>>,
-        state: "started" | "finished" | "failed" | "undone",
-        detail?: string,
-    ) {
-        const entry = { kind: "phase", host: this.key, phase: phase.name, state } as const;
+    private journalPhase(phase: string, state: "started" | "finished" | "failed" | "undone", detail?: string) {
+        const entry = { kind: "phase", host: this.key, phase, state } as const;
         return this.context.journal.append(detail === undefined ? entry : { ...entry, detail });
     }
 

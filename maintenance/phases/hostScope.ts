@@ -117,17 +117,14 @@ export interface RecoveryContext<Settings> {
 }
 
 /** What the hosts of a batch share. */
-export interface BatchScope {
-    readonly owners: EvictionQueues;
-    /** The same for the pods that are replaced first. */
-    readonly spares: EvictionQueues;
-    /** One query of the cluster for all their gates, or each host would add its own load on every control plane. */
-    readonly gates: { query?: () => Promise<GateFacts> };
-}
+export type BatchScope = Readonly<ReturnType<typeof newBatchScope>>;
 
 /** The shared state for a new batch. */
-export function newBatchScope(): BatchScope {
-    return { owners: new EvictionQueues(), spares: new EvictionQueues(), gates: {} };
+export function newBatchScope() {
+    // One query of the cluster for all their gates, or each host would add its own load on every control plane.
+    const gates: { query?: () => Promise<GateFacts> } = {};
+    // `spares` is the same as `owners`, for the pods that are replaced first.
+    return { owners: new EvictionQueues(), spares: new EvictionQueues(), gates };
 }
 
 /** What the engine adds to an action's context for each host or lockstep step. */

@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { ageOf, type ClockReading, readClock } from "../../base/clock";
 import { errorLine, LockHeldError, LockLostError } from "../../base/errors";
 import { withLockCheck } from "../../base/lockGuard";
-import { holderText, type LeaseRecord, type LockHolder, planningText } from "../../ports/runStore";
+import { holderText, type LeaseRecord, planningText } from "../../ports/runStore";
 import { held, isFree, lenderOf, type LockOptions } from "./lockClaim";
 
 /**
@@ -93,7 +93,7 @@ export class RunLock {
      * @throws LockLostError if this run had already lost the lock
      */
     async release(timeout = RELEASE_TIMEOUT): Promise<void> {
-        const { store, clock } = this.options;
+        const { store, clock, holder } = this.options;
         const end = clock.monotonic() + timeout.milliseconds;
         this.isReleased = true;
         for (let isSent = false; ;) {
@@ -107,7 +107,9 @@ export class RunLock {
                 // Only the release's response was lost: the new holder could take the lock because it was free.
                 if (error instanceof LockLostError && isSent) return;
                 if (error instanceof LockLostError) throw error;
-                if (isLast) throw unreleased(this.options.holder, timeout, error);
+                const next = `expected an API server to respond; run \`quorate unlock --run ${holder.runId}\` when one does`;
+                if (isLast)
+                    throw new Error(`the lock could not be released within ${timeout}: ${errorLine(error)}; ${next}`);
                 await clock.pause(RETRY_MILLISECONDS);
             }
         }
@@ -219,10 +221,4 @@ async function take(options: LockOptions): Promise<{ record: LeaseRecord; checke
         : options.store.replace({ ...wanted, resourceVersion: found.resourceVersion }));
     // If another process has written the Lease first, start over: it may have released it by now.
     return record === undefined ? take(options) : { record, checkedAt };
-}
-
-function unreleased({ runId }: LockHolder, timeout: Duration, error: unknown): Error {
-    return new Error(
-        `the lock could not be released within ${timeout}: ${errorLine(error)}; expected an API server to respond; run \`quorate unlock --run ${runId}\` when one does`,
-    );
 }

@@ -6,17 +6,6 @@ const BEFORE = "certificates-before";
 const RENEWED = "certificates-renewed";
 const KUBELET = "kubelet-renewed";
 
-/**
- * Records the serial numbers before the renewal. A resumed run keeps the earlier record, because the renewal may have
- * happened since.
- */
-async function recordSerials({ host, ports, notes }: HostScope): Promise<void> {
-    if (notes.read(BEFORE) !== undefined) return;
-    const found = await ports.certificates.onHost(host.name);
-    const serials = found.filter(isRenewable).map(({ path, serial }) => [path, serial]);
-    await notes.write(BEFORE, JSON.stringify(Object.fromEntries(serials)));
-}
-
 /** Describes the certificates that are missing, or still have their recorded serial number. */
 export function unrenewed({ notes }: HostScope, now: readonly CertificateFacts[]): string[] {
     const before = JSON.parse(notes.read(BEFORE) ?? "{}") as Readonly<Record<string, string>>;
@@ -50,7 +39,12 @@ export async function renewKubeletOnce(scope: HostScope, report: Report): Promis
  */
 export async function renewOnce(scope: HostScope, renew: (report: Report) => Promise<void>): Promise<void> {
     if (isRenewed(scope)) return;
-    await recordSerials(scope);
+    // A resumed run keeps the earlier record, because the renewal may have happened since.
+    if (scope.notes.read(BEFORE) === undefined) {
+        const found = await scope.ports.certificates.onHost(scope.host.name);
+        const serials = found.filter(isRenewable).map(({ path, serial }) => [path, serial]);
+        await scope.notes.write(BEFORE, JSON.stringify(Object.fromEntries(serials)));
+    }
     await scope.confirmOut();
     await renew((line) => scope.progress.report(line));
     await scope.notes.write(RENEWED, "yes");

@@ -31,9 +31,10 @@ export const moveLeasesAway: Phase<HostScope> = {
             const before = first.find(({ name }) => name === lease.name);
             return holders.length > 1 && lease.renewedAt?.getTime() !== before?.renewedAt?.getTime();
         };
+        const longest = Duration.seconds(Math.max(0, ...first.map(({ durationSeconds }) => durationSeconds)));
         await awaitNonePending(scope, {
             what: `scheduler and controller-manager leadership to move away from ${host.name}`,
-            deadline: longest(first).plus(MARGIN),
+            deadline: longest.plus(MARGIN),
             interval: Duration.seconds(1),
             missing: async () => (await leases()).filter((lease) => !hasMoved(lease)).map(describeLease),
         });
@@ -42,9 +43,4 @@ export const moveLeasesAway: Phase<HostScope> = {
 
 function describeLease({ name, holder }: LeaseFacts): string {
     return holder === "" ? `${name} has no holder` : `${holder} holds ${name}`;
-}
-
-/** The longest duration among the Leases. */
-function longest(leases: readonly LeaseFacts[]): Duration {
-    return Duration.seconds(Math.max(0, ...leases.map(({ durationSeconds }) => durationSeconds)));
 }

@@ -78,21 +78,17 @@ export function gate(name: string, options: GateOptions = {}): Phase<HostScope> 
                 describe: ({ blockers, pods }) => [...blockers, ...pods].join("; "),
                 report: (line) => scope.progress.report(line),
             });
-            if (!passes(last)) throw refusal(scope, last);
+            if (!passes(last)) {
+                const { host, action } = scope;
+                const Refusal = last.blockers.length > 0 ? RefusedError : BlockedError;
+                const next = `the changes to the host were rolled back; fix this, then run \`${action.command}\` again`;
+                throw new Refusal(`${action.noun} of ${host.name}`, [...last.blockers, ...last.pods], next);
+            }
             scope.passedGate(last.checkedAt);
             if (last.nodeLocalPods !== undefined) await noteLocalPods(scope, last.nodeLocalPods);
             if (last.pods.length > 0) scope.progress.warn(`continuing although ${last.pods.join("; ")}`);
         },
     };
-}
-
-function refusal({ host, action }: HostScope, { blockers, pods }: GateResult): RefusedError {
-    const Refusal = blockers.length > 0 ? RefusedError : BlockedError;
-    return new Refusal(
-        `${action.noun} of ${host.name}`,
-        [...blockers, ...pods],
-        `the changes to the host were rolled back; fix this, then run \`${action.command}\` again`,
-    );
 }
 
 /**

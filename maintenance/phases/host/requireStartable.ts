@@ -2,7 +2,6 @@ import { Duration } from "../../../model/duration";
 import { errorLine, RefusedError } from "../../base/errors";
 import type { Phase } from "../../base/phase";
 import { untilOrLast } from "../../base/until";
-import type { HostReadings } from "../../ports/hosts";
 import type { HostScope } from "../hostScope";
 
 /** How long problems are retried, to ride out a dropped connection or a file that is being written. */
@@ -23,10 +22,16 @@ export function requireStartable<S extends HostScope>(
             const { host, ports, action } = scope;
             const counts = (line: string): boolean =>
                 !exempt?.(scope).some((unit) => line.startsWith(`${host.name}: ${unit} `));
+            // A failed query counts as a problem. Warnings are left out, because the plan has reported them.
+            const restartProblems = () =>
+                ports.hosts.rebootObstacles(host.name, false).then(
+                    ({ problems }) => problems.map((problem) => `${host.name}: ${problem}`),
+                    (error: unknown) => [errorLine(error)],
+                );
             const obstacles = await untilOrLast({
                 deadline: RETRY_FOR,
                 clock: ports.clock,
-                observe: async () => (await restartProblems(ports.hosts, host.name)).filter(counts),
+                observe: async () => (await restartProblems()).filter(counts),
                 satisfied: (found) => found.length === 0,
             });
             if (obstacles.length > 0)
@@ -37,15 +42,4 @@ export function requireStartable<S extends HostScope>(
                 );
         },
     };
-}
-
-/**
- * Why the host's services would not restart. A failed query counts as a problem. Warnings are left out, because the
- * plan has reported them.
- */
-function restartProblems(hosts: HostReadings, host: string): Promise<string[]> {
-    return hosts.rebootObstacles(host, false).then(
-        ({ problems }) => problems.map((problem) => `${host}: ${problem}`),
-        (error: unknown) => [errorLine(error)],
-    );
 }

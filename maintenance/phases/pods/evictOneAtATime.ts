@@ -7,8 +7,8 @@ import type { EvictablePod, EvictionResult } from "../../ports/pods";
 import { errorLine, unlessLockLost } from "../../base/errors";
 import { DeadlineError } from "../../base/until";
 import { requestEviction, evictOnce } from "./requestEviction";
-import { awaitSwitchover } from "./awaitSwitchover";
-import { awaitNonePending } from "../waits";
+import { readBudgets } from "../../drain/evictions/budgets";
+import { awaitNonePending, orBlocked } from "../waits";
 import { isDeferred } from "../traffic/entryPoint";
 import { ingressRotation } from "../traffic/withdrawIngress";
 import { SigtermDelay } from "./sigtermDelay";
@@ -281,4 +281,28 @@ function hasState(pod: EvictablePod): boolean {
 
 function inWords({ namespace, name }: EvictablePod): string {
     return `pod ${namespace}/${name}`;
+}
+
+/**
+ * Waits while the PDB of a former primary selects no pod: CloudNativePG removes the primary's label when a switchover starts, and
+ * labels the successor when it ends. In between, SIGTERM can make PostgreSQL wait minutes for its clients, and the eviction of the
+ * operator leaves the primary's Service without an endpoint.
+ * @throws BlockedError at the timeout, except with policy `force`
+ */
+async function awaitSwitchover(scope: DrainScope, pod: EvictablePod): Promise<void> {
+    const { ports, settings } = scope;
+    const budget = workloadOf(scope, pod).primaries?.[pod.uid];
+    if (budget === undefined) return;
+    await orBlocked(scope, "check why the operator promotes no replica, then run again", () =>
+        awaitNonePending(scope, {
+            what: `the switchover from pod ${pod.namespace}/${pod.name}`,
+            deadline: settings.deadlines.drain,
+            missing: async () =>
+                (await readBudgets(ports.reads, pod.namespace))
+                    .filter(({ name, pods }) => name === budget && pods.length === 0)
+                    .map(
+                        ({ namespace, name }) => `PodDisruptionBudget ${namespace}/${name} selects no new primary yet`,
+                    ),
+        }),
+    );
 }
