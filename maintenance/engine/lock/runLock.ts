@@ -2,7 +2,7 @@ import { Duration } from "../../../model/duration";
 import { ageOf, type ClockReading, readClock } from "../../base/clock";
 import { errorLine, LockHeldError, LockLostError } from "../../base/errors";
 import { withLockCheck } from "../../base/lockGuard";
-import { holderText, type LeaseRecord, type LockHolder, planningText } from "../../ports/runStore";
+import { holderText, type LeaseRecord, planningText } from "../../ports/runStore";
 import { held, isFree, lenderOf, type LockOptions } from "./lockClaim";
 
 /**
@@ -31,7 +31,6 @@ export class RunLock {
     private lost: LockLostError | undefined;
     private isReleased = false;
     private confirming: Promise<void> | undefined;
-    private confirmed: ClockReading;
     /** When the run's own outage was last seen; undefined once it is over. */
     private outageSeen: ClockReading | undefined;
 
@@ -41,10 +40,8 @@ export class RunLock {
         private holder: string,
         /** Undefined for a run that was resumed during its outage, until the API is back. */
         private record: LeaseRecord | undefined,
-        checkedAt: ClockReading,
-    ) {
-        this.confirmed = checkedAt;
-    }
+        private confirmed: ClockReading,
+    ) {}
 
     /**
      * Takes the lock if it is free, or if its holder is dead and belongs to the same run, to a run that has ended, or
@@ -96,7 +93,7 @@ export class RunLock {
      * @throws LockLostError if this run had already lost the lock
      */
     async release(timeout = RELEASE_TIMEOUT): Promise<void> {
-        const { store, clock } = this.options;
+        const { store, clock, holder } = this.options;
         const end = clock.monotonic() + timeout.milliseconds;
         this.isReleased = true;
         for (let isSent = false; ;) {
@@ -110,7 +107,9 @@ export class RunLock {
                 // Only the release's response was lost: the new holder could take the lock because it was free.
                 if (error instanceof LockLostError && isSent) return;
                 if (error instanceof LockLostError) throw error;
-                if (isLast) throw unreleased(this.options.holder, timeout, error);
+                const next = `expected an API server to respond; run \`quorate unlock --run ${holder.runId}\` when one does`;
+                if (isLast)
+                    throw new Error(`the lock could not be released within ${timeout}: ${errorLine(error)}; ${next}`);
                 await clock.pause(RETRY_MILLISECONDS);
             }
         }
@@ -213,22 +212,13 @@ async function take(options: LockOptions): Promise<{ record: LeaseRecord; checke
     const found = await options.store.read();
     if (found !== undefined && !(await isFree(found, options))) throw held(found, options);
     const checkedAt = readClock(options.clock);
-    const wanted = recordOf(options, found === undefined ? "" : lenderOf(found, options));
+    const lender = found === undefined ? "" : lenderOf(found, options);
+    const now = options.clock.now();
+    const holder = options.isPlanning === true ? planningText(options.holder) : holderText(options.holder);
+    const wanted = { holder, lender, acquiredAt: now, renewedAt: now, durationSeconds: LIFETIME.wholeSeconds };
     const record = await (found === undefined
         ? options.store.create(wanted)
         : options.store.replace({ ...wanted, resourceVersion: found.resourceVersion }));
     // If another process has written the Lease first, start over: it may have released it by now.
     return record === undefined ? take(options) : { record, checkedAt };
-}
-
-function recordOf(options: LockOptions, lender: string): Omit<LeaseRecord, "resourceVersion"> {
-    const now = options.clock.now();
-    const holder = options.isPlanning === true ? planningText(options.holder) : holderText(options.holder);
-    return { holder, lender, acquiredAt: now, renewedAt: now, durationSeconds: LIFETIME.wholeSeconds };
-}
-
-function unreleased({ runId }: LockHolder, timeout: Duration, error: unknown): Error {
-    return new Error(
-        `the lock could not be released within ${timeout}: ${errorLine(error)}; expected an API server to respond; run \`quorate unlock --run ${runId}\` when one does`,
-    );
 }
