@@ -1,4 +1,4 @@
-import type { V1Pod } from "@kubernetes/client-node";
+import type { KubernetesObject, V1Pod } from "@kubernetes/client-node";
 import { ConfigError } from "../../model/configError";
 import { isNode } from "../../model/hosts";
 import { inService } from "../../model/inventory";
@@ -106,7 +106,7 @@ function scopeOf({ kind, name, namespace }: Focus, cluster: Examination): string
     // The cause of an API outage may be on any host.
     if (cluster.apiError !== "")
         return inService(cluster.inventory).hosts.flatMap((h) => [`node ${h.name}`, `host ${h.name}`]);
-    const isMeant = ({ metadata }: { readonly metadata?: { readonly name?: string; readonly namespace?: string } }) =>
+    const isMeant = ({ metadata }: KubernetesObject) =>
         metadata?.name === name && (namespace ?? metadata.namespace) === metadata.namespace;
     const services = kind === "service" ? cluster.services.filter(isMeant) : [];
     const pods = kind === "pod" ? cluster.pods.filter(isMeant) : services.flatMap((s) => podsOf(s, cluster.pods));

@@ -43,16 +43,12 @@ export function isIgnored({ metadata }: KubernetesObject, { rule }: Cause): bool
     return (metadata?.annotations?.[IGNORE_ANNOTATION] ?? "").split(/[\s,]+/).includes(rule);
 }
 
-interface Named {
-    readonly metadata?: { readonly namespace?: string; readonly name?: string };
-}
-
 /** The subject that names an object, as in `pod shop/web-0`. */
-export function subjectOf(kind: "pod" | "service", { metadata }: Named): string {
+export function subjectOf(kind: "pod" | "service", { metadata }: KubernetesObject): string {
     return `${kind} ${metadata?.namespace}/${metadata?.name}`;
 }
 
 /** A kubectl command in an object's namespace, quoted as code. */
-export function kubectl({ metadata }: Named, words: string): string {
+export function kubectl({ metadata }: KubernetesObject, words: string): string {
     return `\`kubectl -n ${metadata?.namespace} ${words}\``;
 }

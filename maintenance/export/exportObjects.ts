@@ -7,7 +7,6 @@ import {
     preferred,
     readApis,
     type ApiResource,
-    type UnreadableApi,
 } from "../adapters/kubernetes/client/apiResources";
 import { parseExact } from "../adapters/kubernetes/client/exactJson";
 import { listPages } from "../adapters/kubernetes/client/freshReads";
@@ -36,18 +35,7 @@ export interface Omission {
 }
 
 /** What an export holds, and what it does not. */
-export interface ExportSummary {
-    /** Objects by kind, such as `deployments.apps`. */
-    readonly written: Readonly<Record<string, number>>;
-    /** Objects by reason. */
-    readonly leftOut: Readonly<Record<string, number>>;
-    /** The omitted objects and fields that a user may have written. */
-    readonly omitted: readonly Omission[];
-    /** Kinds that are never read, by name, with the reason. */
-    readonly notRead: Readonly<Record<string, string>>;
-    /** The API groups and kinds that could not be read. */
-    readonly silent: readonly UnreadableApi[];
-}
+export type ExportSummary = Awaited<ReturnType<typeof exportObjects>>;
 
 const NAMESPACES: ApiResource = {
     apiVersion: "v1",
@@ -70,7 +58,7 @@ export async function exportObjects(
     choice: ExportChoice,
     write: WriteObject,
     begin: (kind: string) => void,
-): Promise<ExportSummary> {
+) {
     const { resources, silent } = await readApis(api);
     const kinds = preferred(resources).filter(({ verbs }) => NEEDED.every((verb) => verbs.includes(verb)));
     const notRead = { ...KINDS_LEFT_OUT, ...(choice.secrets ? {} : SECRETS) };
@@ -97,10 +85,15 @@ export async function exportObjects(
     }
     const served = new Set(kinds.map(groupResource));
     return {
+        /** Objects by kind, such as `deployments.apps`. */
         written: sorted(sorter.written),
+        /** Objects by reason. */
         leftOut: sorted(sorter.leftOut),
+        /** The omitted objects and fields that a user may have written. */
         omitted: sorter.omissions(),
+        /** Kinds that are never read, by name, with the reason. */
         notRead: Object.fromEntries(Object.entries(notRead).filter(([name]) => served.has(name))),
+        /** The API groups and kinds that could not be read. */
         silent: unreachable,
     };
 }
