@@ -1,8 +1,7 @@
 import { inventoryMembers } from "../../model/inventory";
-import { revisionLag } from "./facts/etcdLag";
 import { valueOf } from "./facts/queryResult";
 import { problem, warning, type Check, type Finding } from "../base/check";
-import type { Observation } from "./facts/clusterFacts";
+import { etcdLag, type Observation } from "./facts/clusterFacts";
 
 /**
  * The log entries that etcd keeps for a slow follower (its snapshot-catchup-entries). A follower further behind needs a
@@ -29,7 +28,7 @@ export const etcdDatabase: Check<Observation> = {
 };
 
 function lag({ facts }: Observation, host: string): Finding[] {
-    const behind = revisionLag(facts.etcd, host);
+    const behind = etcdLag(facts.etcd, host, "revision");
     if (behind === undefined || behind <= CATCH_UP_ENTRIES) return [];
     return [
         problem({

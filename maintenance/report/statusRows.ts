@@ -4,8 +4,7 @@ import type { Readiness } from "../ports/components";
 import { drainOf } from "../ports/drains";
 import type { EtcdMember } from "../ports/etcd";
 import { valueOf, type QueryResult } from "../checks/facts/queryResult";
-import { knownAlarms, knownMembers, type Observation } from "../checks/facts/clusterFacts";
-import { raftLag, revisionLag } from "../checks/facts/etcdLag";
+import { etcdLag, knownAlarms, knownMembers, type Observation } from "../checks/facts/clusterFacts";
 import { apiFrontendPort, apiServerPort, directBalancers } from "../checks/facts/topology";
 import { serversOf } from "../adapters/loadBalancers/serverViews";
 import type { ApiServerRow, BalancerServerRow, EtcdRow, HostRow, NodeRow } from "./statusShape";
@@ -55,8 +54,8 @@ function etcdRow({ inventory, facts }: EtcdObservation, host: string | null, mem
                 ? health.value.reason
                 : (health?.why ?? (drainOf(inventory, host ?? "") ? "drained" : "")),
         revision: status?.revision ?? null,
-        revisionLag: host === null ? null : (revisionLag(facts.etcd, host) ?? null),
-        raftLag: host === null ? null : (raftLag(facts.etcd, host) ?? null),
+        revisionLag: host === null ? null : (etcdLag(facts.etcd, host, "revision") ?? null),
+        raftLag: host === null ? null : (etcdLag(facts.etcd, host, "raftIndex") ?? null),
         databaseBytes: status?.databaseBytes ?? null,
         databaseBytesInUse: status?.databaseBytesInUse ?? null,
         version: status?.version ?? null,

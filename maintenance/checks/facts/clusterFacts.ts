@@ -124,6 +124,17 @@ export function knownAlarms({ etcd }: Pick<ClusterFacts, "etcd">): readonly Etcd
     return Object.values(etcd.alarms).find((answer) => answer.answered)?.value ?? [];
 }
 
+/**
+ * How far the host's member is behind the newest one: in revisions, or in Raft log entries, which also cover membership
+ * changes and leases. Members are queried at slightly different moments, so a busy cluster shows a small apparent lag.
+ */
+export function etcdLag({ status }: EtcdFacts, host: string, counter: "revision" | "raftIndex"): number | undefined {
+    const own = valueOf(status[host]);
+    if (own === undefined) return undefined;
+    const all = Object.values(status).flatMap((answer) => (answer.answered ? [answer.value[counter]] : []));
+    return Math.max(...all) - own[counter];
+}
+
 /** Load-balancer hosts that have the address on an interface. */
 export function ownersOf(facts: ClusterFacts, address: string): string[] {
     return Object.entries(facts.balancerAddresses).flatMap(([host, answer]) =>
