@@ -56,17 +56,6 @@ export function fields(value: Value): readonly (readonly [key: string, value: Va
     return isRecord(value) ? Object.entries(value) : [];
 }
 
-/** Whether two values are fully known and deeply equal. */
-export function isSame(one: Value, other: Value): boolean {
-    if (one === UNKNOWN || other === UNKNOWN) return false;
-    if (Array.isArray(one) && Array.isArray(other)) {
-        return one.length === other.length && one.every((item: Value, index) => isSame(item, other[index] as Value));
-    }
-    if (!isRecord(one) || !isRecord(other)) return one === other;
-    const keys = new Set([...Object.keys(one), ...Object.keys(other)]);
-    return [...keys].every((key) => isSame(one[key], other[key]));
-}
-
 /** Whether any part of the value is unknown. */
 export function hasUnknown(value: Value): boolean {
     return value === UNKNOWN || (typeof value === "object" && value !== null && Object.values(value).some(hasUnknown));

@@ -1,4 +1,5 @@
-import { type Value, at, count, isAbsent, isSame } from "../graph/value";
+import { isDeepStrictEqual } from "node:util";
+import { type Value, at, count, hasUnknown, isAbsent } from "../graph/value";
 import { containerFields, containersOf, isServiceKind, workloadOf } from "../graph/workloads";
 import { violation } from "./finding";
 import { resourceRule } from "./rule";
@@ -37,7 +38,10 @@ export const livenessPatience = resourceRule({
 });
 
 function haveSameCheck(one: Value, other: Value): boolean {
-    return HANDLERS.some((handler) => !isAbsent(at(one, handler)) && isSame(at(one, handler), at(other, handler)));
+    return HANDLERS.some((handler) => {
+        const check = at(one, handler);
+        return !isAbsent(check) && !hasUnknown(check) && isDeepStrictEqual(check, at(other, handler));
+    });
 }
 
 /** Seconds of failures until a probe acts. Kubernetes defaults to 3 failures, 10 s apart. */
