@@ -11,14 +11,16 @@ import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
 import { refuseUnwritable } from "../../base/replaceFile";
 import { describeHost } from "../../discover/hostDescription";
-import { automaticRebootWarnings } from "../../doctor/automaticReboots";
-import { blockedSourceWarnings } from "../../doctor/blockedSources";
+import {
+    automaticRebootWarnings,
+    blockedSourceWarnings,
+    bootstrapWarnings,
+    previousBootWarnings,
+} from "../../doctor/hostWarnings";
 import { diagnose, type Focus } from "../../doctor/diagnose";
 import type { Diagnosis } from "../../doctor/diagnosis";
 import { doctorText, warningsText } from "../../doctor/doctorText";
-import { bootstrapWarnings } from "../../doctor/etcdBootstrap";
 import { type Examination, examine, openProbes } from "../../doctor/examination";
-import { previousBootWarnings } from "../../doctor/previousBoot";
 import { cpuRequestWarnings, type RebootImpact, rebootImpact, rebootImpactText } from "../../doctor/rebootImpact";
 import { supportFiles, writeSupportBundle } from "../../doctor/supportBundle";
 import { distributionOf } from "../../ports/distributions/distribution";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { parse } from "yaml";
-import { blockedSourceWarnings } from "../../../maintenance/doctor/blockedSources";
+import { blockedSourceWarnings } from "../../../maintenance/doctor/hostWarnings";
 import { clusterInventory } from "../../../steps/cluster/inventory";
 import { firewallRules } from "../../../steps/firewall/firewallRules";
 import { renderFirewall } from "../../../steps/firewall/firewallScript";

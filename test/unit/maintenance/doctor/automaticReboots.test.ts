@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { automaticRebootWarnings } from "../../../../maintenance/doctor/automaticReboots";
+import { automaticRebootWarnings } from "../../../../maintenance/doctor/hostWarnings";
 import { querySucceeded } from "../../../../maintenance/checks/facts/queryResult";
 import { statusReport } from "../../../../maintenance/report/statusReport";
 import { observation } from "../../../fakes/sampleFacts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { diagnose } from "../../../../maintenance/doctor/diagnose";
-import { previousBootWarnings } from "../../../../maintenance/doctor/previousBoot";
+import { previousBootWarnings } from "../../../../maintenance/doctor/hostWarnings";
 import { doctorText } from "../../../../maintenance/doctor/doctorText";
 import { examine } from "../../../../maintenance/doctor/examination";
 import { noColours } from "../../../../maintenance/report/paint";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { sandboxFailures } from "../../../../maintenance/adapters/kubernetes/componentCrashes";
 import { tail } from "../../../../maintenance/adapters/ssh/remote";
 import { diagnose } from "../../../../maintenance/doctor/diagnose";
-import { previousBootWarnings } from "../../../../maintenance/doctor/previousBoot";
+import { previousBootWarnings } from "../../../../maintenance/doctor/hostWarnings";
 import { replacementCauses } from "../../../../maintenance/phases/pods/replacementCauses";
 import { cluster, crashedPod, pod, probes } from "./sampleExamination";
 import { memoryReads } from "../../../fakes/memoryReads";
