@@ -1,6 +1,7 @@
 import { Duration } from "../../model/duration";
 import { noticesWithin } from "../../model/healthCheck";
-import { type HostText } from "./commands";
+import { type HostText, hostTexts } from "./commands";
+import type { GraphResource } from "./resource";
 
 /** The health check settings of an HAProxy backend. */
 export interface HaproxyBackend {
@@ -165,4 +166,9 @@ function wholeNumber(word: string): number | undefined {
 function haproxyTime(word: string | undefined): Duration | undefined {
     if (word === undefined || !/^\d+(ms|s|m|h)?$/.test(word)) return undefined;
     return /\d$/.test(word) ? Duration.milliseconds(Number(word)) : Duration.parse(word);
+}
+
+/** The HAProxy backends for API servers in the configurations that these resources send to hosts. */
+export function apiBackends(resources: readonly GraphResource[]): readonly HaproxyBackend[] {
+    return resources.flatMap(hostTexts).flatMap(haproxyBackends).filter(leadsToApiServers);
 }

@@ -1,6 +1,5 @@
 import { sendsText, sentValues } from "../graph/commands";
-import { type HaproxyBackend, pathOnly } from "../graph/haproxy";
-import { apiBackends } from "./apiBackends";
+import { type HaproxyBackend, apiBackends, pathOnly } from "../graph/haproxy";
 import { finding } from "./finding";
 import { resourceRule } from "./rule";
 

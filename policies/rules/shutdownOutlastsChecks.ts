@@ -1,8 +1,7 @@
 import { Duration } from "../../model/duration";
 import { sendsText, hostTexts, sentValues } from "../graph/commands";
 import { shutdownDelay } from "../graph/controlPlane";
-import { type HaproxyBackend, detectionTime } from "../graph/haproxy";
-import { apiBackends } from "./apiBackends";
+import { type HaproxyBackend, apiBackends, detectionTime } from "../graph/haproxy";
 import { finding } from "./finding";
 import { stackRule } from "./rule";
 

@@ -1,5 +1,5 @@
 import { sendsText, sendsUnknownText, hostOf, sentValues } from "../graph/commands";
-import { apiBackends } from "./apiBackends";
+import { apiBackends } from "../graph/haproxy";
 import { finding } from "./finding";
 import { stackRule } from "./rule";
 

@@ -7,7 +7,7 @@ import { initialMembers, shutdownDelay } from "../../../policies/graph/controlPl
 import { detectionTime } from "../../../policies/graph/haproxy";
 import type { GraphResource } from "../../../policies/graph/resource";
 import type { Value } from "../../../policies/graph/value";
-import { apiBackends } from "../../../policies/rules/apiBackends";
+import { apiBackends } from "../../../policies/graph/haproxy";
 import { RULES } from "../../../policies/rules/rules";
 import { framed } from "../../fakes/remoteHost";
 import { configWith, onControlPlanes, withExternalEtcd } from "../../unit/model/sampleConfig";
