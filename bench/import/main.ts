@@ -12,7 +12,7 @@ import { Progress } from "../../lab/progress";
 import { createBody } from "../../maintenance/adapters/kubernetes/client/apiRead";
 import { readEach } from "../../maintenance/base/concurrently";
 import type { ApiObject } from "../../maintenance/export/apiObject";
-import { inStages } from "../../maintenance/export/importOrder";
+import { inStages } from "../../maintenance/export/importObjects";
 import { KubeApiServer } from "../../test/contract/maintenance/kubeApiServer";
 import { etcdTools } from "../../test/contract/steps/etcdTools";
 import { roundCount, runComparison } from "../command";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { inStages } from "../../../../maintenance/export/importOrder";
+import { inStages } from "../../../../maintenance/export/importObjects";
 
 const kinds = {
     MutatingWebhookConfiguration: "admissionregistration.k8s.io/v1",
