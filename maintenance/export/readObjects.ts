@@ -26,12 +26,6 @@ const objectSchema = z.object({
 /** The file is valid YAML or JSON, but of another tool: it has neither `apiVersion` nor `kind`. */
 class NotAManifestError extends SyntaxError {}
 
-/** What a reader accepts besides the objects that can be applied. */
-interface Leniency {
-    /** An object that has only `generateName`, as a chart's hook may, gets that as its name. */
-    readonly generatedNames?: boolean;
-}
-
 /** The command that renders a directory with this file. */
 const RENDERERS = new Map([
     ["Chart.yaml", "helm template"],
@@ -43,12 +37,13 @@ type Warn = (message: string) => void;
 /**
  * The objects in a file, in standard input (`-`), or in the YAML and JSON files of a directory tree, ordered by path.
  * @param warn called for each manifest-like file or directory that is skipped, and for duplicate keys
+ * @param generatedNames an object that has only `generateName`, as a chart's hook may, gets that as its name
  * @throws ConfigError with each file that is not a valid manifest
  */
 export async function readObjects(
     source: string,
     warn: Warn = () => undefined,
-    leniency: Leniency = {},
+    { generatedNames = false } = {},
 ): Promise<readonly ApiObject[]> {
     if (/^https?:\/\//.test(source))
         throw new ConfigError("command line", [{ path: "URL", message: "not supported; download the manifest first" }]);
@@ -60,7 +55,7 @@ export async function readObjects(
         const name = isTree ? path.relative(source, file) : file;
         try {
             const text = readTextFile(file, MANIFEST);
-            objects.push(parseManifests(text, (message) => warn(`${file}: ${message}`), leniency));
+            objects.push(parseManifests(text, (message) => warn(`${file}: ${message}`), generatedNames));
         } catch (error) {
             const message = (error instanceof ConfigError ? error.problems[0] : (error as Error))?.message ?? "";
             if (isTree && isForeign(file, error)) warn(`skipped ${file}: ${message}`);
@@ -120,16 +115,16 @@ async function isDirectory(file: string): Promise<boolean> {
  * The objects that kubectl finds in YAML or JSON text: empty documents are skipped, and lists are flattened. Pure.
  * @throws SyntaxError with the line and the cause
  */
-function parseManifests(content: string, warn: Warn, leniency: Leniency): readonly ApiObject[] {
+function parseManifests(content: string, warn: Warn, generatedNames: boolean): readonly ApiObject[] {
     const documents = (parseJsonStream(content) ?? parseYaml(content, warn)).filter(({ value }) => value !== null);
     const isForeign = ({ value }: ParsedDocument) =>
         ![value].flat().some((one) => isRecord(one) && ("apiVersion" in one || "kind" in one));
     if (documents.length > 0 && documents.every(isForeign))
         throw new NotAManifestError("not a Kubernetes manifest: it has no apiVersion and no kind");
-    return documents.flatMap(({ value, line }) => objectsOf(value, `line ${line}`, leniency));
+    return documents.flatMap(({ value, line }) => objectsOf(value, `line ${line}`, generatedNames));
 }
 
-function objectsOf(value: unknown, place: string, leniency: Leniency): readonly ApiObject[] {
+function objectsOf(value: unknown, place: string, generatedNames: boolean): readonly ApiObject[] {
     if (!isRecord(value)) throw new SyntaxError(`${place}: expected a Kubernetes object or a List`);
     const { apiVersion, kind, metadata, items } = value;
     const isNamed = isRecord(metadata) && metadata["name"] !== undefined;
@@ -138,12 +133,12 @@ function objectsOf(value: unknown, place: string, leniency: Leniency): readonly 
         if (!Array.isArray(items ?? [])) throw new SyntaxError(`${place}: items must be a list`);
         const inherited = kind === "List" ? {} : { apiVersion, kind: kind.slice(0, -"List".length) };
         return ((items ?? []) as unknown[]).flatMap((item, index) =>
-            objectsOf(isRecord(item) ? { ...inherited, ...item } : item, `${place}, items[${index}]`, leniency),
+            objectsOf(isRecord(item) ? { ...inherited, ...item } : item, `${place}, items[${index}]`, generatedNames),
         );
     }
     if (typeof apiVersion === "string" && apiVersion.startsWith("kustomize.config.k8s.io/"))
         throw new SyntaxError(`${place}: a kustomization; use the output of \`kubectl kustomize\` instead`);
-    const isGenerated = leniency.generatedNames && isRecord(metadata) && !isNamed;
+    const isGenerated = generatedNames && isRecord(metadata) && !isNamed;
     const named = isGenerated ? { ...value, metadata: { ...metadata, name: metadata["generateName"] } } : value;
     const [issue] = objectSchema.safeParse(named).error?.issues ?? [];
     if (issue !== undefined) throw new SyntaxError(`${place}: ${keyPath(issue.path)} ${issue.message}`);
