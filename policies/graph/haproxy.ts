@@ -23,11 +23,7 @@ const HOST_CHECK_BACKEND = "hosts";
 const API_SERVER_PORT = 6443;
 const HEALTH_PATHS = ["/readyz", "/livez", "/healthz"];
 
-interface Section {
-    readonly kind: string;
-    readonly name: string;
-    readonly lines: readonly string[];
-}
+type Section = ReturnType<typeof sections>[number];
 
 /**
  * The `backend` and `listen` sections of HAProxy configurations anywhere in a text, including in a script that writes
@@ -100,7 +96,7 @@ export function detectionTime({ servers, checkTimeout }: HaproxyBackend): Durati
     });
 }
 
-function sections(text: string): readonly Section[] {
+function sections(text: string) {
     const found: { kind: string; name: string; lines: string[] }[] = [];
     for (const line of text.split("\n")) {
         const [, kind, name] = SECTION.exec(line) ?? [];
