@@ -11,7 +11,6 @@ import { type Check, type WorkloadText, evaluate } from "./rules/rule";
 import { LIVE_RULES, PLAN_RULES, WORKLOAD_RULES } from "./rules/workloadRules";
 
 export type { ObjectName } from "./graph/objects";
-export { EFFECTS, type Effect } from "./rules/finding";
 
 /** One violation of one rule by one object. */
 export interface WorkloadFinding extends ObjectName {
