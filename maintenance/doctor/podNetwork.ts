@@ -1,4 +1,4 @@
-import type { V1NetworkPolicy, V1Pod } from "@kubernetes/client-node";
+import type { V1Pod } from "@kubernetes/client-node";
 import { hasOwnCni } from "../../model/cluster/network";
 import { Duration } from "../../model/duration";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
@@ -8,38 +8,21 @@ import { controllerOf, isProbePod } from "../drain/objects/podView";
 import { canProbeFrom } from "../adapters/kubernetes/probePod";
 import { execOk, type Remote } from "../adapters/ssh/remote";
 import type { Cause } from "./diagnosis";
+import type { Examination } from "./examination";
 
 const PODS_PER_NODE = 3;
 const QUERY = { timeout: Duration.seconds(30), what: "querying DNS from a pod" };
 
 /** A query to the DNS Service from a pod's network namespace. */
-export interface PodQuery {
-    readonly node: string;
-    readonly namespace: string;
-    readonly name: string;
-    /** The UID of its controller. */
-    readonly owner: string | undefined;
-    /** A failed network check has left the pod. */
-    readonly isProbe: boolean;
-    /** Empty if the query succeeded. */
-    readonly failure: string;
-}
-
-/** The part of an examination that concerns the pod network. */
-interface PodNetwork {
-    readonly inventory: ClusterInventory;
-    readonly pods: readonly V1Pod[];
-    readonly networkPolicies: readonly V1NetworkPolicy[];
-    readonly podQueries?: readonly PodQuery[];
-}
+export type PodQuery = Awaited<ReturnType<typeof queryFromPods>>[number];
 
 /** Queries DNS from a few of a node's pods, first from those without a NetworkPolicy. Omits a pod that cannot be entered. */
 export async function queryFromPods(
     inventory: ClusterInventory,
     remote: Remote,
     host: InventoryHost,
-    { pods, networkPolicies }: Pick<PodNetwork, "pods" | "networkPolicies">,
-): Promise<PodQuery[]> {
+    { pods, networkPolicies }: Pick<Examination, "pods" | "networkPolicies">,
+) {
     const isolated = new Set(networkPolicies.map(({ metadata }) => metadata?.namespace));
     const rank = (pod: V1Pod): number => (isProbePod(pod) ? -1 : Number(isolated.has(pod.metadata?.namespace)));
     const sources = pods
@@ -60,7 +43,9 @@ export async function queryFromPods(
                 namespace,
                 name,
                 owner: controllerOf(pod)?.uid,
+                /** A failed network check has left the pod. */
                 isProbe: isProbePod(pod),
+                /** Empty if the query succeeded. */
                 failure,
             });
     }
@@ -70,7 +55,7 @@ export async function queryFromPods(
 /** The cause if none of a node's pods resolves a name, and no network policy accounts for that. Pure. */
 export function podNetworkCause(
     node: string,
-    { inventory, networkPolicies, podQueries = [] }: PodNetwork,
+    { inventory, networkPolicies, podQueries = [] }: Examination,
 ): Cause | undefined {
     const own = podQueries.filter((query) => query.node === node);
     const succeeded = podQueries.filter(({ failure }) => failure === "");

@@ -1,6 +1,7 @@
 import { Duration } from "../../model/duration";
 import { noticesWithin } from "../../model/healthCheck";
-import { type HostText } from "./commands";
+import { type HostText, hostTexts } from "./commands";
+import type { GraphResource } from "./resource";
 
 /** The health check settings of an HAProxy backend. */
 export interface HaproxyBackend {
@@ -8,21 +9,11 @@ export interface HaproxyBackend {
     readonly name: string;
     /** Whether only its own host can reach it, because its frontends listen on loopback only. */
     readonly local: boolean;
-    readonly servers: readonly HaproxyServer[];
+    readonly servers: readonly ReturnType<typeof readServer>[];
     /** Path of the HTTP check; undefined when a TCP connection is the check. */
     readonly checkPath: string | undefined;
     /** The timeout of one check; undefined if it equals the interval. */
     readonly checkTimeout: Duration | undefined;
-}
-
-/** How HAProxy checks one server of a backend. */
-export interface HaproxyServer {
-    readonly name: string;
-    readonly port: number | undefined;
-    readonly checked: boolean;
-    /** The time between checks; undefined if it cannot be parsed. */
-    readonly interval: Duration | undefined;
-    readonly fall: number | undefined;
 }
 
 const SECTION =
@@ -32,11 +23,7 @@ const HOST_CHECK_BACKEND = "hosts";
 const API_SERVER_PORT = 6443;
 const HEALTH_PATHS = ["/readyz", "/livez", "/healthz"];
 
-interface Section {
-    readonly kind: string;
-    readonly name: string;
-    readonly lines: readonly string[];
-}
+type Section = ReturnType<typeof sections>[number];
 
 /**
  * The `backend` and `listen` sections of HAProxy configurations anywhere in a text, including in a script that writes
@@ -109,7 +96,7 @@ export function detectionTime({ servers, checkTimeout }: HaproxyBackend): Durati
     });
 }
 
-function sections(text: string): readonly Section[] {
+function sections(text: string) {
     const found: { kind: string; name: string; lines: string[] }[] = [];
     for (const line of text.split("\n")) {
         const [, kind, name] = SECTION.exec(line) ?? [];
@@ -145,7 +132,8 @@ function checkPath(lines: readonly string[]): string | undefined {
     return sent.at(-1) ?? words(option).find((word) => word.startsWith("/")) ?? "/";
 }
 
-function readServer(name: string, address: string, options: readonly string[]): HaproxyServer {
+/** How HAProxy checks one server of a backend. A setting is undefined if it cannot be parsed. */
+function readServer(name: string, address: string, options: readonly string[]) {
     const port = /:(\d+)$/.exec(address)?.[1];
     const given = (option: string) => {
         const index = options.lastIndexOf(option);
@@ -174,4 +162,9 @@ function wholeNumber(word: string): number | undefined {
 function haproxyTime(word: string | undefined): Duration | undefined {
     if (word === undefined || !/^\d+(ms|s|m|h)?$/.test(word)) return undefined;
     return /\d$/.test(word) ? Duration.milliseconds(Number(word)) : Duration.parse(word);
+}
+
+/** The HAProxy backends for API servers in the configurations that these resources send to hosts. */
+export function apiBackends(resources: readonly GraphResource[]): readonly HaproxyBackend[] {
+    return resources.flatMap(hostTexts).flatMap(haproxyBackends).filter(leadsToApiServers);
 }

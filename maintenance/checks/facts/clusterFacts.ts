@@ -124,6 +124,17 @@ export function knownAlarms({ etcd }: Pick<ClusterFacts, "etcd">): readonly Etcd
     return Object.values(etcd.alarms).find((answer) => answer.answered)?.value ?? [];
 }
 
+/**
+ * How far the host's member is behind the newest one: in revisions, or in Raft log entries, which also cover membership
+ * changes and leases. Members are queried at slightly different moments, so a busy cluster shows a small apparent lag.
+ */
+export function etcdLag({ status }: EtcdFacts, host: string, counter: "revision" | "raftIndex"): number | undefined {
+    const own = valueOf(status[host]);
+    if (own === undefined) return undefined;
+    const all = Object.values(status).flatMap((answer) => (answer.answered ? [answer.value[counter]] : []));
+    return Math.max(...all) - own[counter];
+}
+
 /** Load-balancer hosts that have the address on an interface. */
 export function ownersOf(facts: ClusterFacts, address: string): string[] {
     return Object.entries(facts.balancerAddresses).flatMap(([host, answer]) =>
@@ -138,18 +149,8 @@ export function hostLocksOf({ hostLocks }: ClusterFacts): { readonly host: strin
     );
 }
 
-/** Hosts of the declared etcd members. */
-export interface MemberHosts {
-    readonly hosts: readonly string[];
-    readonly unreachable: readonly string[];
-    /** The size of a quorum. */
-    readonly needed: number;
-    /** Whether enough hosts for a quorum are reachable. */
-    readonly mostReachable: boolean;
-}
-
-/** The hosts of the declared members, and whether enough of them are reachable for a quorum. */
-export function memberHosts({ inventory, facts }: Observation): MemberHosts {
+/** The hosts of the declared members, the size of a quorum, and whether that many of them are reachable. */
+export function memberHosts({ inventory, facts }: Observation) {
     const hosts = inventory.etcd.members.map(({ host }) => host);
     const unreachable = hosts.filter((host) => !facts.units[host]?.answered);
     const needed = Math.floor(hosts.length / 2) + 1;
