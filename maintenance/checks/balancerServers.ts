@@ -1,4 +1,4 @@
-import { inventoryHosts } from "../../model/inventory";
+import { inventoryHosts, type InventoryLoadBalancer } from "../../model/inventory";
 import { isAmong, type ServerView, settableBalancers, unusedServers } from "../ports/balancers";
 import { hasNoPod } from "../ports/services";
 import { distributionOf } from "../ports/distributions/distribution";
@@ -7,8 +7,14 @@ import { unreachablePhrases, programWith, type BalancerProgram } from "../adapte
 import { blocker, problem, staysUp, warning, type Check, type Finding, type PlannedDisruption } from "../base/check";
 import { traitsOf } from "../adapters/loadBalancers/design";
 
-/** One backend on one load balancer, and the program that serves it, such as HAProxy or Pound. */
-type Pool = ReturnType<typeof remainingPools>[number];
+/** One backend on one load balancer. */
+interface Pool {
+    readonly balancer: string;
+    readonly backend: InventoryLoadBalancer["backends"][number];
+    /** The load balancer program that serves the backend, such as HAProxy or Pound. */
+    readonly program: BalancerProgram;
+    readonly servers: readonly ServerView[];
+}
 
 /**
  * Every load balancer that stays up is reachable and has the declared servers; otherwise it would reject a state change
@@ -47,7 +53,7 @@ export const serversGoingDown: Check<SharedFacts> = {
             .flatMap(notUp),
 };
 
-function remainingPools(view: SharedFacts & PlannedDisruption) {
+function remainingPools(view: SharedFacts & PlannedDisruption): Pool[] {
     const mayListNone = (balancer: string) =>
         view.inventory.loadBalancers.some((each) => each.host === balancer && !traitsOf(each).alwaysListsServers);
     // A missing admin socket is an availability gap, which stops no run.

@@ -14,7 +14,17 @@ const PODS_PER_NODE = 3;
 const QUERY = { timeout: Duration.seconds(30), what: "querying DNS from a pod" };
 
 /** A query to the DNS Service from a pod's network namespace. */
-export type PodQuery = Awaited<ReturnType<typeof queryFromPods>>[number];
+export interface PodQuery {
+    readonly node: string;
+    readonly namespace: string;
+    readonly name: string;
+    /** The UID of its controller. */
+    readonly owner: string | undefined;
+    /** A failed network check has left the pod. */
+    readonly isProbe: boolean;
+    /** Empty if the query succeeded. */
+    readonly failure: string;
+}
 
 /** Queries DNS from a few of a node's pods, first from those without a NetworkPolicy. Omits a pod that cannot be entered. */
 export async function queryFromPods(
@@ -22,7 +32,7 @@ export async function queryFromPods(
     remote: Remote,
     host: InventoryHost,
     { pods, networkPolicies }: Pick<Examination, "pods" | "networkPolicies">,
-) {
+): Promise<PodQuery[]> {
     const isolated = new Set(networkPolicies.map(({ metadata }) => metadata?.namespace));
     const rank = (pod: V1Pod): number => (isProbePod(pod) ? -1 : Number(isolated.has(pod.metadata?.namespace)));
     const sources = pods
@@ -43,9 +53,7 @@ export async function queryFromPods(
                 namespace,
                 name,
                 owner: controllerOf(pod)?.uid,
-                /** A failed network check has left the pod. */
                 isProbe: isProbePod(pod),
-                /** Empty if the query succeeded. */
                 failure,
             });
     }

@@ -23,7 +23,11 @@ const HOST_CHECK_BACKEND = "hosts";
 const API_SERVER_PORT = 6443;
 const HEALTH_PATHS = ["/readyz", "/livez", "/healthz"];
 
-type Section = ReturnType<typeof sections>[number];
+interface Section {
+    readonly kind: string;
+    readonly name: string;
+    readonly lines: readonly string[];
+}
 
 /**
  * The `backend` and `listen` sections of HAProxy configurations anywhere in a text, including in a script that writes
@@ -96,7 +100,7 @@ export function detectionTime({ servers, checkTimeout }: HaproxyBackend): Durati
     });
 }
 
-function sections(text: string) {
+function sections(text: string): readonly Section[] {
     const found: { kind: string; name: string; lines: string[] }[] = [];
     for (const line of text.split("\n")) {
         const [, kind, name] = SECTION.exec(line) ?? [];

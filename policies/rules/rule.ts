@@ -1,7 +1,7 @@
 import type { GraphResource, Typed } from "../graph/resource";
 import { type Value, hasUnknown } from "../graph/value";
 import { exemptionTest } from "./exemptions";
-import { type Consequence, UNKNOWN_VALUES, type Verdict } from "./finding";
+import { type Consequence, type Finding, type Skip, UNKNOWN_VALUES, type Verdict } from "./finding";
 
 /** A threshold that users may set in the policy configuration; all are whole numbers. */
 export interface Setting {
@@ -104,10 +104,15 @@ export function stackRule<S extends Settings>(rule: Definition<StackRule<S>, S>)
 }
 
 /** What one rule says about a stack. */
-export type Evaluation = ReturnType<typeof evaluate>;
+export interface Evaluation {
+    readonly findings: readonly Finding[];
+    readonly exempted: readonly Finding[];
+    /** At most one for each resource, and none for an exempt one. */
+    readonly skipped: readonly Skip[];
+}
 
 /** Runs a rule on a stack, with defaults for the settings that are not configured. */
-export function evaluate(rule: Check, resources: readonly GraphResource[], options: RuleOptions = {}) {
+export function evaluate(rule: Check, resources: readonly GraphResource[], options: RuleOptions = {}): Evaluation {
     const settings = Object.fromEntries(
         Object.entries(rule.settings).map(([name, setting]) => [name, Number(options[name] ?? setting.default)]),
     );
@@ -130,7 +135,6 @@ export function evaluate(rule: Check, resources: readonly GraphResource[], optio
     return {
         findings: found.get(false) ?? [],
         exempted: found.get(true) ?? [],
-        /** At most one for each resource, and none for an exempt one. */
         skipped: [...new Map(skips.map((skip) => [skip.resource, skip])).values()],
     };
 }
