@@ -1,4 +1,11 @@
-import type { V1NetworkPolicy, V1Node, V1Pod, V1PodTemplateSpec, V1Service } from "@kubernetes/client-node";
+import type {
+    CoreV1Event,
+    V1NetworkPolicy,
+    V1Node,
+    V1Pod,
+    V1PodTemplateSpec,
+    V1Service,
+} from "@kubernetes/client-node";
 import pLimit from "p-limit";
 import { Duration } from "../../model/duration";
 import { layoutOf } from "../../model/hostLayout";
@@ -32,8 +39,16 @@ export interface PodController {
     readonly created: number;
 }
 
-/** The API's objects, with warning events the newest first. Timestamps are strings, whatever their types say. */
-type ApiObjects = Readonly<Awaited<ReturnType<typeof readObjects>>>;
+/** The API's objects. Timestamps are strings, whatever their types say. */
+export interface ApiObjects {
+    readonly nodes: readonly V1Node[];
+    readonly pods: readonly V1Pod[];
+    readonly services: readonly V1Service[];
+    readonly workloads: readonly PodController[];
+    readonly networkPolicies: readonly V1NetworkPolicy[];
+    /** Warnings, the newest first. */
+    readonly events: readonly CoreV1Event[];
+}
 
 /** Everything that the rules of `quorate doctor` read. Plain data. */
 export interface Examination extends ApiObjects {
@@ -83,7 +98,7 @@ interface Controller {
     readonly status: Partial<Record<"replicas" | "currentNumberScheduled" | "desiredNumberScheduled", number>>;
 }
 
-async function readObjects(api: ApiCaller) {
+async function readObjects(api: ApiCaller): Promise<ApiObjects> {
     const [nodes, pods, services, networkPolicies, events, workloads] = await Promise.all([
         listPages<V1Node>(api, { path: "/api/v1/nodes" }),
         listPages<V1Pod>(api, { path: "/api/v1/pods" }),
