@@ -1,4 +1,4 @@
-import type { V1Pod } from "@kubernetes/client-node";
+import type { V1NetworkPolicy, V1Pod } from "@kubernetes/client-node";
 import { hasOwnCni } from "../../model/cluster/network";
 import { Duration } from "../../model/duration";
 import type { ClusterInventory, InventoryHost } from "../../model/inventory";
@@ -8,7 +8,6 @@ import { controllerOf, isProbePod } from "../drain/objects/podView";
 import { canProbeFrom } from "../adapters/kubernetes/probePod";
 import { execOk, type Remote } from "../adapters/ssh/remote";
 import type { Cause } from "./diagnosis";
-import type { Examination } from "./examination";
 
 const PODS_PER_NODE = 3;
 const QUERY = { timeout: Duration.seconds(30), what: "querying DNS from a pod" };
@@ -26,12 +25,20 @@ export interface PodQuery {
     readonly failure: string;
 }
 
+/** The part of an examination that concerns the pod network. */
+interface PodNetwork {
+    readonly inventory: ClusterInventory;
+    readonly pods: readonly V1Pod[];
+    readonly networkPolicies: readonly V1NetworkPolicy[];
+    readonly podQueries?: readonly PodQuery[];
+}
+
 /** Queries DNS from a few of a node's pods, first from those without a NetworkPolicy. Omits a pod that cannot be entered. */
 export async function queryFromPods(
     inventory: ClusterInventory,
     remote: Remote,
     host: InventoryHost,
-    { pods, networkPolicies }: Pick<Examination, "pods" | "networkPolicies">,
+    { pods, networkPolicies }: Pick<PodNetwork, "pods" | "networkPolicies">,
 ): Promise<PodQuery[]> {
     const isolated = new Set(networkPolicies.map(({ metadata }) => metadata?.namespace));
     const rank = (pod: V1Pod): number => (isProbePod(pod) ? -1 : Number(isolated.has(pod.metadata?.namespace)));
@@ -63,7 +70,7 @@ export async function queryFromPods(
 /** The cause if none of a node's pods resolves a name, and no network policy accounts for that. Pure. */
 export function podNetworkCause(
     node: string,
-    { inventory, networkPolicies, podQueries = [] }: Examination,
+    { inventory, networkPolicies, podQueries = [] }: PodNetwork,
 ): Cause | undefined {
     const own = podQueries.filter((query) => query.node === node);
     const succeeded = podQueries.filter(({ failure }) => failure === "");
