@@ -33,11 +33,26 @@ export interface WorkloadFinding extends ObjectName {
     readonly handled?: string;
 }
 
+/** A rule that could not be evaluated for an object. */
+export interface SkippedCheck extends ObjectName {
+    readonly rule: string;
+    readonly why: string;
+}
+
 /** A local volume that holds no data, or that an annotation gives up. */
 export interface ScratchVolume extends ObjectName {
     /** For example `emptyDir tmp at /tmp`. */
     readonly volume: string;
     readonly why: string;
+}
+
+/** The result of all workload rules. */
+export interface WorkloadResult {
+    /** Worst first. */
+    readonly findings: readonly WorkloadFinding[];
+    readonly exempted: readonly WorkloadFinding[];
+    readonly notChecked: readonly SkippedCheck[];
+    readonly scratch: readonly ScratchVolume[];
 }
 
 /** What a source knows besides the objects. */
@@ -51,10 +66,10 @@ export interface WorkloadOptions {
 type WorkloadRule = Check & WorkloadText;
 
 /**
- * Evaluates the workload rules, and sorts the findings worst first. Pure, and loads no Pulumi package.
+ * Evaluates the workload rules. Pure, and loads no Pulumi package.
  * @param objects Kubernetes objects of any kinds, each with `apiVersion` and `kind`
  */
-export function checkWorkloads(objects: readonly object[], options: WorkloadOptions = {}) {
+export function checkWorkloads(objects: readonly object[], options: WorkloadOptions = {}): WorkloadResult {
     const { live, configuration = {}, unreadKinds } = options;
     const resources = resourcesOf(objects, live, unreadKinds);
     const explained = new Map<string, Set<GraphResource>>();

@@ -1,10 +1,24 @@
 import { stripVTControlCharacters } from "node:util";
 
 /** One message of a policy. */
-export type Violation = Preview["violations"][number];
+export interface Violation {
+    readonly rule: string;
+    readonly level: string;
+    readonly text: string;
+}
 
 /** What a preview found. */
-export type Preview = ReturnType<typeof previewOf>;
+export interface Preview {
+    readonly violations: readonly Violation[];
+    /** The problems for which quorate refused the configuration. Other errors are left out: they may contain secrets. */
+    readonly refusals: readonly string[];
+    /** Whether it finished without an error, other than the one with which it reports a mandatory violation. */
+    readonly isComplete: boolean;
+    /** Whether the stack has no state to compare with. */
+    readonly isNew: boolean;
+    /** The number of resources, by Pulumi's operation. */
+    readonly changes: Readonly<Record<string, number>>;
+}
 
 interface EngineEvent {
     /** The message has the rule's description on its first line. */
@@ -19,7 +33,7 @@ const STACK = "pulumi:pulumi:Stack";
 const REFUSAL = /^(quorate:|Ha[A-Z]).*: \d+ problems?$/;
 
 /** Reads the output of `pulumi preview --event-log`: one JSON engine event per line. */
-export function previewOf(eventLog: string) {
+export function previewOf(eventLog: string): Preview {
     const lines = eventLog.split("\n").filter((line) => /(policy|diagnostic|summary)Event"|:Stack","/.test(line));
     const events = lines.flatMap(parsed);
     const violations = events.flatMap(({ policyEvent }) => {
@@ -35,16 +49,12 @@ export function previewOf(eventLog: string) {
     const summary = events.findLast(({ summaryEvent }) => summaryEvent !== undefined)?.summaryEvent;
     return {
         violations,
-        /** The problems for which quorate refused the configuration. Other errors are left out: they may contain secrets. */
         refusals: [...new Set(errors.flatMap(([first = "", ...problems]) => (REFUSAL.test(first) ? problems : [])))],
-        /** Whether it finished without an error, other than the one with which it reports a mandatory violation. */
         isComplete:
             summary !== undefined &&
             events.length === lines.length &&
             errors.every((error) => isBlocked && error.join() === "preview failed"),
-        /** Whether the stack has no state to compare with. */
         isNew: events.some(({ resourcePreEvent: pre }) => pre?.metadata.type === STACK && pre.metadata.op === "create"),
-        /** The number of resources, by Pulumi's operation. */
         changes: summary?.resourceChanges ?? {},
     };
 }

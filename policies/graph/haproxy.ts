@@ -9,11 +9,21 @@ export interface HaproxyBackend {
     readonly name: string;
     /** Whether only its own host can reach it, because its frontends listen on loopback only. */
     readonly local: boolean;
-    readonly servers: readonly ReturnType<typeof readServer>[];
+    readonly servers: readonly HaproxyServer[];
     /** Path of the HTTP check; undefined when a TCP connection is the check. */
     readonly checkPath: string | undefined;
     /** The timeout of one check; undefined if it equals the interval. */
     readonly checkTimeout: Duration | undefined;
+}
+
+/** How HAProxy checks one server of a backend. */
+export interface HaproxyServer {
+    readonly name: string;
+    readonly port: number | undefined;
+    readonly checked: boolean;
+    /** The time between checks; undefined if it cannot be parsed. */
+    readonly interval: Duration | undefined;
+    readonly fall: number | undefined;
 }
 
 const SECTION =
@@ -136,8 +146,7 @@ function checkPath(lines: readonly string[]): string | undefined {
     return sent.at(-1) ?? words(option).find((word) => word.startsWith("/")) ?? "/";
 }
 
-/** How HAProxy checks one server of a backend. A setting is undefined if it cannot be parsed. */
-function readServer(name: string, address: string, options: readonly string[]) {
+function readServer(name: string, address: string, options: readonly string[]): HaproxyServer {
     const port = /:(\d+)$/.exec(address)?.[1];
     const given = (option: string) => {
         const index = options.lastIndexOf(option);

@@ -80,8 +80,15 @@ function ownFileSystem({ name }: Container): LocalVolume {
     return { name: `container:${name}`, kind: "container", text: `the file system of container ${name}`, writers: [] };
 }
 
-/** How these containers use a volume. A block device has the path `/`. */
-export function mountsOf(containers: readonly Container[], volume: string) {
+/** A container's use of a volume. A block device has the path `/`. */
+interface Mount {
+    readonly container: Container;
+    readonly path: string;
+    readonly isWritable: boolean;
+}
+
+/** How these containers use a volume. */
+export function mountsOf(containers: readonly Container[], volume: string): Mount[] {
     return containers.flatMap((container) =>
         [...items(at(container.value, "volumeMounts")), ...items(at(container.value, "volumeDevices"))]
             .filter((mount) => at(mount, "name") === volume)
@@ -101,7 +108,7 @@ function describe(pod: PodShape, volume: Value): LocalVolume | undefined {
     // A replacement's init containers fill its own volumes again. On the host, they may add to what is there.
     const written = (kind === "hostPath" ? all : mountsOf(containersOf(pod.podSpec), name)).filter((m) => m.isWritable);
     // An operator's init container tells what its volume is for. On the host, only the writer's own image does.
-    const rowOf = (mount: (typeof all)[number]) =>
+    const rowOf = (mount: Mount) =>
         ROWS.find(
             ({ path, image, labels }) =>
                 path.test(mount.path) &&

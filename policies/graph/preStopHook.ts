@@ -6,11 +6,16 @@ const SLEEP = /^(?:\S*\/)?sleep\s+(\d+(?:\.\d+)?)([sm]?)$/;
 const IMMEDIATE = /^(?:\S*\/)?(?:true|:|echo|printf|exit|touch|rm|date|p?kill|killall|nginx -s \w+)(?:\s|$)/;
 const SHELL = /(?:^|\/)(?:ba|a|da)?sh$/;
 
-/**
- * The length of a container's preStop hook, from its `sleep` action or the `sleep` commands of its script; 0 without a
- * hook. Unless `isExact`, the hook may take longer.
- */
-export function preStopDelay({ value }: Container) {
+/** How long a preStop hook takes. */
+export interface Delay {
+    /** 0 without a hook. */
+    readonly seconds: number;
+    /** If false, the hook may take longer. */
+    readonly isExact: boolean;
+}
+
+/** The length of a container's preStop hook, from its `sleep` action or the `sleep` commands of its script. */
+export function preStopDelay({ value }: Container): Delay {
     const hook = at(value, "lifecycle", "preStop");
     const seconds = count(at(hook, "sleep", "seconds"));
     if (seconds !== undefined) return { seconds, isExact: true };

@@ -76,7 +76,14 @@ export function referencesOf(
 }
 
 /** The workloads that one Service or PDB selects, such as a stable one and its canary. */
-export type Selected = ReturnType<typeof selectedOf>;
+export interface Selected {
+    /** Those that have replicas, sorted by name. Workloads of one name are in different clusters; this is the largest. */
+    readonly workloads: readonly Counted[];
+    /** The copies of each workload, by its name in findings. */
+    readonly copies: ReadonlyMap<string, readonly Counted[]>;
+    /** The total of the minimum replicas, in the cluster that has this copy; undefined while unknown. */
+    least(here?: Counted): number | undefined;
+}
 
 /** Returns a function that adds up the replicas of a selector's matches, once for equal selectors. */
 export function replicaTotals(): (matches: Matches<Counted>) => Selected {
@@ -84,7 +91,7 @@ export function replicaTotals(): (matches: Matches<Counted>) => Selected {
     return (matches) => known.getOrInsertComputed(matches, ({ sure }) => selectedOf(sure));
 }
 
-function selectedOf(all: Iterable<Counted>) {
+function selectedOf(all: Iterable<Counted>): Selected {
     const copies = Map.groupBy(all, ({ resource }) => nameOf(resource));
     const size = ({ least = Infinity }: Counted): number => least;
     const largest = new Map(
@@ -93,15 +100,12 @@ function selectedOf(all: Iterable<Counted>) {
     const unknown = [...largest.values()].filter(({ least }) => least === undefined);
     const total = [...largest.values()].reduce((sum, { least = 0 }) => sum + least, 0);
     return {
-        /** Those that have replicas, sorted by name. Workloads of one name are in different clusters; this is the largest. */
         workloads: [...largest.keys()]
             .sort()
             .flatMap((name) => largest.get(name) ?? [])
             .filter(size),
-        /** The copies of each workload, by its name in findings. */
         copies,
-        /** The total of the minimum replicas, in the cluster that has this copy; undefined while unknown. */
-        least(here?: Counted): number | undefined {
+        least(here) {
             const replaced = here && largest.get(nameOf(here.resource));
             if (unknown.some((each) => each !== replaced) || (here && here.least === undefined)) return undefined;
             return total - (replaced?.least ?? 0) + (here?.least ?? 0);

@@ -9,6 +9,13 @@ const VERTICAL = /^kubernetes:autoscaling\.k8s\.io\/\w+:VerticalPodAutoscaler$/;
 /** What a VerticalPodAutoscaler controls by default. */
 const RESOURCES: readonly Value[] = ["cpu", "memory"];
 
+/** A resource metric of a HorizontalPodAutoscaler. */
+interface Metric {
+    readonly name: Value;
+    /** Undefined for the whole pod. */
+    readonly container?: Value;
+}
+
 /** Advisory, because the two can be tuned to coexist. */
 export const autoscalerConflict = stackRule({
     name: "autoscaler-conflict",
@@ -95,8 +102,8 @@ function controlled(policies: readonly Value[], container: Value): readonly Valu
     return isAbsent(resources) ? RESOURCES : items(resources);
 }
 
-/** A metric without a container is for the whole pod. Without metrics, as always in autoscaling/v1, Kubernetes scales on CPU. */
-function metricsOf({ properties }: GraphResource): readonly { name: Value; container?: Value }[] {
+/** Without metrics, as always in autoscaling/v1, Kubernetes scales on CPU. */
+function metricsOf({ properties }: GraphResource): readonly Metric[] {
     const metrics = at(properties, "spec", "metrics");
     if (metrics !== UNKNOWN && items(metrics).length === 0) return [{ name: "cpu" }];
     return items(metrics).map((metric) => {

@@ -1,5 +1,5 @@
 import { allowanceOf, allowsNoEviction, evictable } from "../graph/budgets";
-import { type Selected, countedOf, mayScale, replicaTotals } from "../graph/replicas";
+import { type Counted, type Selected, countedOf, mayScale, replicaTotals } from "../graph/replicas";
 import { type GraphResource, controllerOf, nameOf, unknownIn } from "../graph/resource";
 import { startsReplacementFirst } from "../graph/rollouts";
 import { isBudget, selectionsOf, selectsNothing } from "../graph/selectors";
@@ -60,7 +60,17 @@ export const budgetAllowsEviction = stackRule({
 });
 
 /** What the rule needs of the workloads that a PDB selects. */
-type Summary = ReturnType<typeof summaryOf>;
+interface Summary {
+    /** Their fewest replicas in any cluster; undefined while unknown. */
+    readonly least: number | undefined;
+    readonly names: string;
+    readonly resources: readonly GraphResource[];
+    readonly isOperated: boolean;
+    /** The only workload, if it may have one pod, and a run starts the replacement of that pod first. */
+    readonly surging: Counted | undefined;
+    /** The pods whose eviction is refused now; undefined without a cluster. */
+    readonly refused: Finding["pods"];
+}
 
 function copyKey(budget: GraphResource): string {
     return JSON.stringify([nameOf(budget), at(budget.properties, "spec")]);
@@ -70,7 +80,7 @@ function copyKey(budget: GraphResource): string {
  * Among workloads with the same name, a PDB may be meant only for the largest. But if the stack has as many copies of
  * the PDB as of the workload, it also covers the smallest.
  */
-function summaryOf(selected: Selected, copies: number, isLive: boolean) {
+function summaryOf(selected: Selected, copies: number, isLive: boolean): Summary {
     const covered = [...selected.copies.values()].filter(({ length }) => length <= copies).flat();
     const totals = [undefined, ...covered.filter(({ least }) => least !== 0)].flatMap(
         (one) => selected.least(one) ?? [],
@@ -80,14 +90,11 @@ function summaryOf(selected: Selected, copies: number, isLive: boolean) {
     const [only, other] = selected.workloads;
     const live = resources.flatMap((each) => each.live ?? []);
     return {
-        /** Their fewest replicas in any cluster; undefined while unknown. */
         least: totals.length === 0 ? undefined : totals.reduce((one, other) => Math.min(one, other)),
         names: [...resources.slice(0, NAMED).map(nameOf), ...more].join(" and "),
         resources,
         isOperated: resources.some(isOperated),
-        /** The only workload, if it may have one pod, and a run starts the replacement of that pod first. */
         surging: only?.least === 1 && !other && startsReplacementFirst(only, true) ? only : undefined,
-        /** The pods whose eviction is refused now; undefined without a cluster. */
         refused: isLive ? live.flatMap(({ pods }) => pods.filter(({ refusal }) => refusal)) : undefined,
     };
 }

@@ -17,8 +17,23 @@ export const MOVES_FIRST = "starts the replacement first";
 /** What a run does for several replicas on one node. */
 export const MOVES_IN_TURN = "starts replacements first where it can, or evicts its pods one at a time";
 
-/** The workloads with fewer replicas than this, or with an unknown number. */
-export function shortOfReplicas(resources: readonly GraphResource[], minimum: number) {
+/** A workload with too few replicas, or with an unknown number. */
+export interface Short {
+    readonly workload: Counted;
+    /** The Ingress or route whose Service has too few pods in all. Not for the strategy Recreate, which is deliberate. */
+    readonly route: GraphResource | undefined;
+    /** Its Services have enough pods of other workloads, as for a canary. */
+    readonly isShared: boolean;
+    /** Whether a Service selects it. */
+    readonly isSelected: boolean;
+    /** Whether anything but a scraper can reach it. */
+    readonly hasClients: boolean;
+    /** Why it may have such a route. */
+    readonly unknown: string | undefined;
+}
+
+/** The workloads with fewer replicas than this. */
+export function shortOfReplicas(resources: readonly GraphResource[], minimum: number): readonly Short[] {
     const workloads = countedOf(resources).filter(({ resource }) => !isOperated(resource));
     const selections = selectionsOf(resources.filter(isService), workloads);
     const [backends, totalOf] = [backendsOf(resources), replicaTotals()];
@@ -39,15 +54,10 @@ export function shortOfReplicas(resources: readonly GraphResource[], minimum: nu
             const isDeliberate = usesRecreate(spec) || hasUnknown(at(spec, "strategy"));
             return {
                 workload,
-                /** The Ingress or route whose Service has too few pods in all. Not for the strategy Recreate, which is deliberate. */
                 route: isDeliberate ? undefined : thin.find((each) => each.route)?.route,
-                /** Whether a Service selects it. */
                 isSelected: services.length > 0,
-                /** Whether anything but a scraper can reach it. */
                 hasClients: [...sure].some(isForClients) || hasHostPort(workload),
-                /** Its Services have enough pods of other workloads, as for a canary. */
                 isShared: thin.length === 0 && services.some(({ total }) => total !== undefined),
-                /** Why it may have such a route. */
                 unknown: isOpen ? UNKNOWN_VALUES : vague && unknownIn(vague),
             };
         });
