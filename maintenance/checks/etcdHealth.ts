@@ -30,26 +30,35 @@ export const etcdHealth: Check<MemberFacts> = {
     },
 };
 
-type Votes = ReturnType<typeof count>;
+interface Votes {
+    readonly voters: number;
+    /** The voting members that are not drained. A drained host may be powered off at any time. */
+    readonly inService: number;
+    /** The voting members that go down. */
+    readonly out: readonly EtcdMemberView[];
+    /** The first unhealthy voting member that stays. */
+    readonly failed: EtcdMemberView | undefined;
+    /** The number of healthy voting members that stay. */
+    readonly healthy: number;
+    /** The size of a quorum while those members are down. */
+    readonly needed: number;
+}
 
-function count(view: MemberFacts & PlannedDisruption, { members }: EtcdView) {
+function count(view: MemberFacts & PlannedDisruption, { members }: EtcdView): Votes {
     const voters = members.filter(({ learner }) => !learner);
     const out = voters.filter(({ host }) => !staysUp(view, host));
     const inService = voters.filter(({ host }) => !drainOf(view.inventory, host));
+    const healthy = inService.filter((member) => staysUp(view, member.host) && isHealthyVoter(member)).length;
     // Removing a healthy member shrinks the quorum. A dead member counts until its removal commits, and cannot vote for
     // it (TRAPS 74).
     const counted = view.forGood && out.every(isHealthyVoter) ? voters.length - out.length : voters.length;
+    const failed = inService.find((member) => staysUp(view, member.host) && !isHealthyVoter(member));
     return {
         voters: voters.length,
-        /** The voting members that are not drained. A drained host may be powered off at any time. */
         inService: inService.length,
-        /** The voting members that go down. */
         out,
-        /** The first unhealthy voting member that stays. */
-        failed: inService.find((member) => staysUp(view, member.host) && !isHealthyVoter(member)),
-        /** The number of healthy voting members that stay. */
-        healthy: inService.filter((member) => staysUp(view, member.host) && isHealthyVoter(member)).length,
-        /** The size of a quorum while those members are down. */
+        failed,
+        healthy,
         needed: Math.floor(counted / 2) + 1,
     };
 }

@@ -30,8 +30,17 @@ export function expiredHosts(observation: Observation): string[] {
     return [...new Set(expired.filter(({ isNeeded }) => isNeeded).map(({ name }) => name))];
 }
 
+/** A certificate of one host, and its remaining validity. */
+export interface CertificateExpiry extends Pick<CertificateFacts, "isUnmanaged"> {
+    readonly host: string;
+    readonly path: string;
+    readonly notAfter: Date;
+    /** Whole days, rounded down; negative once expired. */
+    readonly daysLeft: number;
+}
+
 /** A host's certificates, the first to expire first. The one that its API server presents is listed by its URL. */
-export function certificatesOf({ inventory, facts }: Observation, host: string) {
+export function certificatesOf({ inventory, facts }: Observation, host: string): CertificateExpiry[] {
     const files = valueOf(facts.certificates[host]) ?? [];
     const presented = valueOf(facts.apiServers.direct[host])?.certificateNotAfter;
     const address = inventory.hosts.find(({ name }) => name === host)?.address;
@@ -44,7 +53,6 @@ export function certificatesOf({ inventory, facts }: Observation, host: string) 
             path,
             ...(isUnmanaged === true && { isUnmanaged }),
             notAfter,
-            /** Whole days, rounded down; negative once expired. */
             daysLeft: daysLeft({ notAfter }, facts.observedAt),
         }))
         .sort((a, b) => a.notAfter.getTime() - b.notAfter.getTime());

@@ -149,8 +149,18 @@ export function hostLocksOf({ hostLocks }: ClusterFacts): { readonly host: strin
     );
 }
 
-/** The hosts of the declared members, the size of a quorum, and whether that many of them are reachable. */
-export function memberHosts({ inventory, facts }: Observation) {
+/** Hosts of the declared etcd members. */
+export interface MemberHosts {
+    readonly hosts: readonly string[];
+    readonly unreachable: readonly string[];
+    /** The size of a quorum. */
+    readonly needed: number;
+    /** Whether enough hosts for a quorum are reachable. */
+    readonly mostReachable: boolean;
+}
+
+/** The hosts of the declared members, and whether enough of them are reachable for a quorum. */
+export function memberHosts({ inventory, facts }: Observation): MemberHosts {
     const hosts = inventory.etcd.members.map(({ host }) => host);
     const unreachable = hosts.filter((host) => !facts.units[host]?.answered);
     const needed = Math.floor(hosts.length / 2) + 1;

@@ -9,7 +9,13 @@ import type { Report } from "../../ports/report";
 const DEADLINE = Duration.seconds(60);
 
 /** The result of comparing the data of all members at one revision. */
-export type Comparison = Awaited<ReturnType<typeof compareData>>;
+export interface Comparison {
+    readonly revision: number;
+    /** The hosts whose hash differs from the majority's; all of them if there is no majority. */
+    readonly different: readonly string[];
+    /** The errors of the members that did not respond, by host. */
+    readonly silent: Readonly<Record<string, string>>;
+}
 
 /**
  * Detects data corruption by comparing every member's database hash at the same revision. Members that are compacted to
@@ -23,7 +29,7 @@ export async function compareData(
         clock,
         report,
     }: { readonly etcdMaintenance: EtcdMaintenanceReadings; readonly clock: Clock; readonly report: Report },
-) {
+): Promise<Comparison> {
     const { revision, answers, failed } = await until({
         what: "all members to report the same revisions",
         deadline: DEADLINE,
@@ -38,9 +44,7 @@ export async function compareData(
     });
     return {
         revision,
-        /** The hosts whose hash differs from the majority's; all of them if there is no majority. */
         different: divergentHosts(hosts, answers),
-        /** The errors of the members that did not respond, by host. */
         silent: Object.fromEntries(Object.entries(failed).sort(([a], [b]) => hosts.indexOf(a) - hosts.indexOf(b))),
     };
 }

@@ -2,11 +2,15 @@ import { inventoryHosts } from "../../../model/inventory";
 import { valueOf } from "./queryResult";
 import type { Observation } from "./clusterFacts";
 
-/**
- * The newest snapshot in each place that a control plane has reported on: a store, or else that control plane's own
- * disk. `takenAt` is null if the place has none. Empty without a snapshot policy.
- */
-export function newestSnapshots({ inventory, facts }: Observation) {
+/** The newest snapshot in one location. `takenAt` is null if it has none. */
+export interface NewestSnapshot {
+    /** A store, or the control plane that keeps it on its own disk. */
+    readonly place: string;
+    readonly takenAt: Date | null;
+}
+
+/** One entry for each location that a control plane has reported on; none without a snapshot policy. */
+export function newestSnapshots({ inventory, facts }: Observation): NewestSnapshot[] {
     if (inventory.snapshotPolicy === null) return [];
     const { stores } = inventory.snapshotPolicy;
     const statuses = inventoryHosts(inventory, "control-plane").flatMap(({ name }) => {

@@ -15,6 +15,11 @@ import { unsettled, countReplicas } from "../../../drain/replacements/missingRep
 
 const PARALLEL = 20;
 
+interface Remaining {
+    readonly remaining: Disrupted;
+    readonly texts: readonly string[];
+}
+
 /**
  * The part of a run's disruption that is still worse than before the run, and its description. A host that is down and
  * that the operator has removed or taken out of service is an accepted loss. So is a drained host, until `quorate undrain` verifies it,
@@ -25,7 +30,7 @@ export async function remainingFaults(
     { warnings, ...disrupted }: Disrupted,
     inventory: ClusterInventory,
     ports: ClusterPorts,
-) {
+): Promise<Remaining> {
     const found = await nodeAndPodFaults(disrupted, inventory, ports);
     if (warnings === undefined) return found;
     const results = await ports.health.results();
@@ -37,7 +42,11 @@ export async function remainingFaults(
     };
 }
 
-async function nodeAndPodFaults(disrupted: Disrupted, inventory: ClusterInventory, ports: ClusterPorts) {
+async function nodeAndPodFaults(
+    disrupted: Disrupted,
+    inventory: ClusterInventory,
+    ports: ClusterPorts,
+): Promise<Remaining> {
     const hosts = [...new Set([...disrupted.nodes, ...disrupted.workloads].map(({ host }) => host))];
     if (hosts.length === 0) return { remaining: disrupted, texts: [] };
     const cached = withCachedReads(ports);
