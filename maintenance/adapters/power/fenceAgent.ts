@@ -39,14 +39,22 @@ const FLAG =
 /** Each of these also selects TLS, by its presence alone. */
 const TLS_FLAGS = ["ssl_insecure", "ssl_secure"];
 
+/** One host's power. Every method throws PowerError. */
+export interface FenceAgent {
+    status(): Promise<PowerState>;
+    /** Returns once `status` reports the host as off. */
+    off(): Promise<void>;
+    /** Returns once `status` reports the host as on. */
+    on(): Promise<void>;
+}
+
 /**
  * Calls a ClusterLabs fence agent, with its options on standard input. It never sends `reboot`, which reports success
  * even if the host stays off, and lets the host return before its pods are deleted.
- * Every method throws PowerError. `off` and `on` return once `status` reports that state.
  * @param timeouts for tests
  * @param beforeChange throws to prevent `off` and `on`
  */
-export function openFenceAgent(power: HostPower, timeouts = TIMEOUTS, beforeChange?: () => Promise<void>) {
+export function openFenceAgent(power: HostPower, timeouts = TIMEOUTS, beforeChange?: () => Promise<void>): FenceAgent {
     let metadata: Promise<ProgramResult> | undefined;
     async function call(action: PowerState | "status", accepts: (result: ProgramResult) => boolean) {
         const fail = (why: string) => new PowerError(`${basename(power.agent)} ${action} ${why}`);
