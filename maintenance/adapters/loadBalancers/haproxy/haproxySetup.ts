@@ -3,7 +3,13 @@ import type { InventoryHandWritten } from "../../../../model/inventory";
 import { resolveScript } from "../../../../steps/discover/discoverScripts";
 import { showHaproxyScript } from "../../../../steps/handWritten/handWrittenScripts";
 import { type Remote, RemoteError, type RemoteHost } from "../../ssh/remote";
-import { type ConfigLine, type ScriptDescription, describedBy, supervisorOf } from "../../host/described";
+import {
+    type ConfigLine,
+    type ScriptDescription,
+    describedBy,
+    type Supervisor,
+    supervisorOf,
+} from "../../host/described";
 import { parseRunningServers, type RunningServer } from "./haproxyOutput";
 
 // Reads and parses the configuration of an HAProxy that quorate has not set up.
@@ -29,7 +35,21 @@ export interface Section {
 }
 
 /** A running HAProxy, with its configuration as it is on disk. */
-export type HaproxySetup = Readonly<NonNullable<ReturnType<typeof parseHaproxy>>>;
+export interface HaproxySetup {
+    readonly pid: number;
+    /** The listening sockets of all frontends, as the kernel lists them. */
+    readonly listeners: readonly Socket[];
+    readonly supervisor: Supervisor;
+    /** The process that reloads it; undefined without master-worker mode. */
+    readonly master: number | undefined;
+    /** Undefined if it has none, or the host has no tool to connect to one. */
+    readonly adminSocket: string | undefined;
+    readonly isSocketConfigured: boolean;
+    readonly hasSocketClient: boolean;
+    /** Whether /var/lib/haproxy exists where it runs. */
+    readonly hasStateDirectory: boolean;
+    readonly sections: readonly Section[];
+}
 
 const SECTION =
     /^(global|defaults|frontend|backend|listen|userlist|peers|resolvers|mailers|program|ring|cache|http-errors|log-forward)$/;
@@ -54,7 +74,7 @@ export async function runningHaproxy(
 }
 
 /** See {@link readHaproxy}. Pure. */
-export function parseHaproxy(described: ScriptDescription) {
+export function parseHaproxy(described: ScriptDescription): HaproxySetup | undefined {
     const [pid] = described.values("pid");
     if (pid === undefined) return undefined;
     const state = described.values("state");
@@ -66,7 +86,7 @@ export function parseHaproxy(described: ScriptDescription) {
     });
     const listenersOf = (name: string) =>
         listeners.filter(({ descriptor }) => frontends.includes(`${descriptor} ${name}`));
-    const sections = sectionsOf(described.lines).map((section): Section => ({
+    const sections = sectionsOf(described.lines).map((section) => ({
         ...section,
         servers: servers?.filter(({ backend }) => backend === section.name),
         listeners: frontends.length === 0 ? undefined : listenersOf(section.name),
@@ -76,16 +96,12 @@ export function parseHaproxy(described: ScriptDescription) {
     const sockets = described.values("socket").filter((path) => /^(\/[\w.@+-]+)+$/.test(path));
     return {
         pid: Number(pid),
-        /** The listening sockets of all frontends, as the kernel lists them. */
         listeners,
         supervisor: supervisorOf(described),
-        /** The process that reloads it; undefined without master-worker mode. */
         master: hasMaster ? Number(pid) : undefined,
-        /** Undefined if it has none, or the host has no tool to connect to one. */
         adminSocket: described.has("client") ? sockets[0] : undefined,
         isSocketConfigured: described.has("configured-socket"),
         hasSocketClient: described.has("client"),
-        /** Whether /var/lib/haproxy exists where it runs. */
         hasStateDirectory: described.has("state-directory"),
         sections,
     };

@@ -1,6 +1,12 @@
 import { SHOW_KEEPALIVED } from "../../../../steps/handWritten/handWrittenScripts";
 import type { Remote, RemoteHost } from "../../ssh/remote";
-import { type ConfigLine, type ScriptDescription, describedBy, supervisorOf } from "../../host/described";
+import {
+    type ConfigLine,
+    type ScriptDescription,
+    describedBy,
+    type Supervisor,
+    supervisorOf,
+} from "../../host/described";
 
 // Reads and parses the configuration of a keepalived that quorate has not set up.
 
@@ -11,7 +17,32 @@ export interface Block extends ConfigLine {
 }
 
 /** A running keepalived that manages the VIP. */
-export type KeepalivedSetup = Readonly<NonNullable<ReturnType<typeof parseKeepalived>>>;
+export interface KeepalivedSetup {
+    readonly supervisor: Supervisor;
+    readonly hasNft: boolean;
+    /** The `vrrp_instance` of the VIP. */
+    readonly instance: Block;
+    readonly state: string;
+    readonly priority: number;
+    /** With the weights of its checks; 0 in the FAULT state. */
+    readonly effectivePriority: number;
+    /** Undefined if keepalived gives no report, and its file has no plain number. */
+    readonly routerId: number | undefined;
+    /** Whether `nopreempt` is set and has an effect. */
+    readonly nopreempt: boolean;
+    readonly advertIntervalMs: number;
+    /** Whether a check moves the VIP by changing the priority, which `nopreempt` would prevent. */
+    readonly hasWeights: boolean;
+    /** The tracked `vrrp_script` blocks that send requests through HAProxy to the API, or to another server with TLS. */
+    readonly apiChecks: readonly Block[];
+    readonly hasCurl: boolean;
+    /** The TCP ports on which anything on the host listens. */
+    readonly usedPorts: readonly number[];
+    /** Whether it may balance connections to the VIP with IPVS. */
+    readonly hasVirtualServer: boolean;
+    /** Its other VIPs, of any instance. */
+    readonly otherAddresses: readonly string[];
+}
 
 /** With this priority, a router owns the address and always preempts (RFC 9568, 6.1). */
 export const OWNER_PRIORITY = 255;
@@ -35,7 +66,7 @@ export async function keepalivedAddresses(remote: Remote, host: RemoteHost): Pro
 }
 
 /** See {@link readKeepalived}. Pure. */
-export function parseKeepalived(described: ScriptDescription, address: string) {
+export function parseKeepalived(described: ScriptDescription, address: string): KeepalivedSetup | undefined {
     const blocks = blocksOf(described.lines);
     const instances = instancesOf(described);
     const found = instances.find(({ addresses }) => addresses.includes(address));
@@ -48,11 +79,9 @@ export function parseKeepalived(described: ScriptDescription, address: string) {
         ...settings,
         supervisor: supervisorOf(described),
         hasNft: described.has("nft"),
-        /** Whether a check moves the VIP by changing the priority, which `nopreempt` would prevent. */
         hasWeights:
             blocks.filter(({ words }) => words[0] !== "virtual_server").some(isWeighted) ||
             described.values("running").some((line) => / weight -?[1-9]/.test(line)),
-        /** The tracked `vrrp_script` blocks that send requests through HAProxy to the API, or to another server with TLS. */
         apiChecks: named(blocks, "vrrp_script").filter(
             ({ words, children }) =>
                 tracked.includes(words[1]) &&
@@ -61,31 +90,20 @@ export function parseKeepalived(described: ScriptDescription, address: string) {
                 ),
         ),
         hasCurl: described.has("curl"),
-        /** The TCP ports on which anything on the host listens. */
         usedPorts: described.values("port").map(Number),
-        /** Whether it may balance connections to the VIP with IPVS. */
         hasVirtualServer: named(blocks, "virtual_server").some(
             ({ words }) => words[1] === address || !/^\d/.test(words[1] ?? ""),
         ),
-        /** Its other VIPs, of any instance. */
         otherAddresses: instances.flatMap(({ addresses }) => addresses).filter((other) => other !== address),
     };
 }
 
-interface Instance {
-    /** Its `vrrp_instance` block. */
-    readonly instance: Block;
-    readonly state: string;
-    readonly priority: number;
-    /** With the weights of its checks; 0 in the FAULT state. */
-    readonly effectivePriority: number;
-    /** Undefined if keepalived gives no report, and its file has no plain number. */
-    readonly routerId: number | undefined;
-    /** Whether `nopreempt` is set and has an effect. */
-    readonly nopreempt: boolean;
-    readonly advertIntervalMs: number;
+type Instance = Pick<
+    KeepalivedSetup,
+    "instance" | "state" | "priority" | "effectivePriority" | "routerId" | "nopreempt" | "advertIntervalMs"
+> & {
     readonly addresses: readonly string[];
-}
+};
 
 /** As the running keepalived reports them; without a report, as the plain lines of its files define them. */
 function instancesOf(described: ScriptDescription): Instance[] {

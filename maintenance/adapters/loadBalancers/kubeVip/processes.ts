@@ -5,7 +5,29 @@ import { type ScriptDescription, parseDescribed, supervisorOf } from "../../host
 import { execOk, type Remote, type RemoteHost } from "../../ssh/remote";
 
 /** A running kube-vip. A host may have one for the control plane and another for Services. */
-export type KubeVipProcess = Readonly<ReturnType<typeof processOf>>;
+export interface KubeVipProcess {
+    readonly host: string;
+    readonly pid: number;
+    /** Its possible names in a Lease, in lower case. Older versions ignore vip_nodename. */
+    readonly identities: readonly string[];
+    /** The control plane's addresses or DNS name; empty if it serves only Services. */
+    readonly addresses: readonly string[];
+    readonly servesServices: boolean;
+    readonly usesIpvs: boolean;
+    /** Whether its host can forward connections. */
+    readonly hasNft: boolean;
+    /** Why quorate cannot move its addresses, as in "uses BGP". */
+    readonly unsupported: string | undefined;
+    /** The control plane's Lease, as `NAMESPACE/NAME`. */
+    readonly lease: string;
+    /** The name of the Lease for all Services. Its namespace differs between versions. */
+    readonly servicesLease: string;
+    readonly leaseSeconds: number;
+    /** The interval of its gratuitous ARP. */
+    readonly announceMilliseconds: number;
+    /** `ADDRESS:PORT` of the other end of each TCP connection. */
+    readonly peers: readonly string[];
+}
 
 type Setting = keyof typeof KUBE_VIP_SETTINGS;
 
@@ -28,7 +50,7 @@ export function servesEndpoint(
     return addresses.some((each) => each === (isIP(each) === 0 ? name : address));
 }
 
-function processOf(host: string, described: ScriptDescription) {
+function processOf(host: string, described: ScriptDescription): KubeVipProcess {
     const values = new Map(described.values("setting").map((line) => [line.split("=")[0], line.replace(/^.*?=/, "")]));
     const text = (key: Setting): string | undefined =>
         KUBE_VIP_SETTINGS[key].map((name) => values.get(name)).find(Boolean);
@@ -47,24 +69,16 @@ function processOf(host: string, described: ScriptDescription) {
     return {
         host,
         pid: Number(described.values("pid")[0]),
-        /** Its possible names in a Lease, in lower case. Older versions ignore vip_nodename. */
         identities: [text("nodeName"), ...described.values("hostname")].flatMap((name) => name?.toLowerCase() ?? []),
-        /** The control plane's addresses or DNS name; empty if it serves only Services. */
         addresses: isOn("controlPlane") ? (text("address")?.split(/ *, */) ?? []) : [],
         servesServices: isOn("services"),
         usesIpvs: isOn("ipvs"),
-        /** Whether its host can forward connections. */
         hasNft: described.has("nft"),
-        /** Why quorate cannot move its addresses, as in "uses BGP". */
         unsupported: Object.entries(limits).find(([, applies]) => applies)?.[0],
-        /** The control plane's Lease, as `NAMESPACE/NAME`. */
         lease: lease.includes("/") ? lease : `${namespace}/${lease}`,
-        /** The name of the Lease for all Services. Its namespace differs between versions. */
         servicesLease: (text("servicesLease") ?? "plndr-svcs-lock").replace(/.*\//, ""),
         leaseSeconds: Number(text("leaseSeconds")) || DEFAULT_LEASE_SECONDS,
-        /** The interval of its gratuitous ARP. */
         announceMilliseconds: interval >= ANNOUNCE_MILLISECONDS.min ? interval : ANNOUNCE_MILLISECONDS.default,
-        /** `ADDRESS:PORT` of the other end of each TCP connection. */
         peers: described.values("peer"),
     };
 }
