@@ -5,6 +5,7 @@ import type {
     V1Service,
     V1Node,
     V1ObjectMeta,
+    V1Pod,
 } from "@kubernetes/client-node";
 import { EXCLUSION } from "../../ports/nodes";
 import type { LoadBalancedService } from "../../ports/services";
@@ -32,6 +33,14 @@ interface L2Advertisement {
         readonly nodeSelectors?: readonly V1LabelSelector[];
         readonly serviceSelectors?: readonly V1LabelSelector[];
     };
+}
+
+/** The objects of MetalLB's layer 2 mode. */
+interface Layer2 {
+    readonly statuses: readonly ServiceL2Status[];
+    readonly advertisements: readonly L2Advertisement[];
+    /** The pods in MetalLB's namespace. */
+    readonly pods: readonly V1Pod[];
 }
 
 /** The Services of type LoadBalancer that have an address. */
@@ -77,10 +86,7 @@ function readyEndpoints({ metadata: service }: V1Service, slices: readonly V1End
         .filter(({ conditions }) => conditions?.ready !== false);
 }
 
-type Layer2 = Awaited<ReturnType<typeof readLayer2>>;
-
-/** The objects of MetalLB's layer 2 mode, and the pods in its namespace. */
-async function readLayer2(api: ApiCaller) {
+async function readLayer2(api: ApiCaller): Promise<Layer2> {
     const statuses = await orEmpty(listPages<ServiceL2Status>(api, { path: `${METALLB}/servicel2statuses` }));
     const namespaces = [...new Set(statuses.map(({ metadata }) => metadata?.namespace))];
     const [advertisements, pods] = await Promise.all([

@@ -64,8 +64,10 @@ async function takeBack(api: ApiCaller, identity: PodIdentity): Promise<void> {
 
 /** With one pod more, a ReplicaSet deletes one that is not ready, or else any, which may have data. This makes it the newest. */
 async function markSurplus(api: ApiCaller, { metadata, spec }: V1ReplicaSet): Promise<void> {
-    const where = { namespace: metadata?.namespace, labels: spec?.selector ?? {} };
-    const pods = await freshReads(api).list("v1/pods", where);
+    const pods = await freshReads(api).list("v1/pods", {
+        namespace: metadata?.namespace,
+        labels: spec?.selector ?? {},
+    });
     const kept = pods.filter((pod) => serves(pod) && pod.metadata?.annotations?.[DELETION_COST] !== LOWEST_COST);
     const [newest] = kept.sort(newestFirst);
     if (newest === undefined || kept.length < (spec?.replicas ?? 1)) return;
@@ -85,8 +87,9 @@ async function patchPod(api: ApiCaller, { metadata = {} }: V1Pod, change: object
 }
 
 async function removeHolds(api: ApiCaller): Promise<void> {
-    const held = await heldDeployments(freshReads(api));
-    for (const { metadata: { namespace, name, resourceVersion } = {}, spec } of held) {
+    for (const { metadata: { namespace, name, resourceVersion } = {}, spec } of await heldDeployments(
+        freshReads(api),
+    )) {
         const isOurs = spec?.minReadySeconds === Math.min(HOLD_SECONDS, (spec?.progressDeadlineSeconds ?? 600) - 1);
         const metadata = { labels: { [HOLD_LABEL]: null }, resourceVersion };
         const object = { metadata, ...(isOurs && { spec: { minReadySeconds: null } }) };

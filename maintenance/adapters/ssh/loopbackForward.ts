@@ -2,11 +2,21 @@ import { createServer, type AddressInfo, type Socket } from "node:net";
 import { pipeline } from "node:stream";
 import type { RemoteHost, Tunnels } from "./remote";
 
+/** A local port that is forwarded to a port on a host. */
+export interface LoopbackForward {
+    readonly port: number;
+    close(): void;
+}
+
 /**
  * Forwards a local port to the host's loopback interface, like `ssh -L`, for libraries that connect by address. A
  * connection that cannot be forwarded is closed immediately, as if nothing listened.
  */
-export async function openLoopbackForward(tunnels: Tunnels, host: RemoteHost, hostPort: number) {
+export async function openLoopbackForward(
+    tunnels: Tunnels,
+    host: RemoteHost,
+    hostPort: number,
+): Promise<LoopbackForward> {
     const open = new Set<Socket>();
     const server = createServer({ allowHalfOpen: true }, (socket) => {
         open.add(socket);

@@ -13,7 +13,10 @@ const TIMEOUT = Duration.seconds(10);
 type ControlPlane = RemoteHost & { readonly layout?: HostLayout | undefined };
 
 /** API access that lasts until its tunnels are closed. */
-export type AccessOverSsh = Awaited<ReturnType<typeof openAccessOverSsh>>;
+export interface AccessOverSsh extends ClusterAccess {
+    readonly forwards: readonly string[];
+    close(): void;
+}
 
 /** The credentials of a control plane's admin kubeconfig, for any address of an API server. */
 export async function readAdminAccess(remote: Remote, host: RemoteHost): Promise<ClusterAccess> {
@@ -31,7 +34,7 @@ export async function readAdminAccess(remote: Remote, host: RemoteHost): Promise
 export async function openAccessOverSsh(
     remote: Remote & Tunnels,
     controlPlanes: readonly [ControlPlane, ...ControlPlane[]],
-) {
+): Promise<AccessOverSsh> {
     const access = await readAdminAccess(remote, controlPlanes[0]);
     const forwards = await Promise.all(
         controlPlanes.map((host) => openLoopbackForward(remote, host, layoutOf(host).apiPort)),
