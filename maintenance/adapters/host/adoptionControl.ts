@@ -20,19 +20,20 @@ import type { HostScripts } from "./hostScripts";
 const LONG = Duration.parse("10m");
 
 /** The additional steps for restoring another cluster's snapshot. */
-export function adoptionControl({ run, change }: HostScripts, inventory: ClusterInventory): AdoptionChanges {
+export function adoptionControl(
+    { run, change, perform, detach }: HostScripts,
+    inventory: ClusterInventory,
+): AdoptionChanges {
     return {
-        async saveOwnObjects(host, id, keysOnly) {
-            await run(
+        saveOwnObjects: async (host, id, keysOnly) =>
+            perform(
                 host,
                 keysOnly ? keysOnlyScript(id) : saveOwnObjectsScript(inventory, id),
                 "saving this cluster's nodes and system objects",
                 LONG,
-            );
-        },
-        async installKeys(host, id) {
-            await run(host, installKeysScript(id), "installing the other cluster's encryption keys");
-        },
+            ),
+        installKeys: (host, id) =>
+            perform(host, installKeysScript(id), "installing the other cluster's encryption keys"),
         async writeOwnObjects(host, id, revision) {
             // A detached step, so that it is awaited even if the connection breaks. Otherwise it could keep running
             // after a rollback, and write into the cluster's own data.
@@ -43,14 +44,13 @@ export function adoptionControl({ run, change }: HostScripts, inventory: Cluster
                 deadline: LONG,
             });
         },
-        async renewSecrets(host, revision, id) {
-            await change(host, {
+        renewSecrets: async (host, revision, id) =>
+            detach(host, {
                 unit: "quorate-renew-secrets",
                 script: renewSecretsScript(inventory, revision, id),
                 what: "re-encrypting Secrets",
                 deadline: RENEW_DEADLINE,
-            });
-        },
+            }),
         async waitForTokens(host) {
             const empty = await run(host, WAIT_FOR_TOKENS, "waiting for new service account tokens", LONG);
             return empty.match(/\S+/g) ?? [];
@@ -59,8 +59,6 @@ export function adoptionControl({ run, change }: HostScripts, inventory: Cluster
             const script = keepingNodeReady(inventory, host, stopApiServerScript([]));
             await change(host, { ...STOP, script }, report);
         },
-        async removeKeys(host) {
-            await run(host, FORGET_KEYS, "removing the other cluster's encryption keys");
-        },
+        removeKeys: (host) => perform(host, FORGET_KEYS, "removing the other cluster's encryption keys"),
     };
 }

@@ -58,7 +58,7 @@ export function openCertificateControl(
         clock,
     }: { readonly inventory: ClusterInventory; readonly api?: ApiCaller; readonly clock: Clock },
 ): CertificateControl {
-    const { run, change, at } = openHostScripts(remote, inventory, SHORT);
+    const { run, change, perform, at } = openHostScripts(remote, inventory, SHORT);
     const isMemberAlone = (name: string) => at(name).role === "etcd";
     let kubeadm: KubeadmSettings | undefined;
     /** The settings are read once, before an API server stops. Without an API, kubeadm's defaults apply. */
@@ -86,10 +86,7 @@ export function openCertificateControl(
     return {
         onHost: (name) => readCertificateFiles(remote, at(name)),
         async prepare(name) {
-            if (isMemberAlone(name)) {
-                await run(name, REQUIRE_MEMBER_AUTHORITY, "checking for the etcd CA");
-                return;
-            }
+            if (isMemberAlone(name)) return perform(name, REQUIRE_MEMBER_AUTHORITY, "checking for the etcd CA");
             if (at(name).role === "load-balancer") return prepareBalancer(remote, inventory, name);
             if (at(name).role === "control-plane") {
                 await run(name, signKubeletScript(name, await kubeadmHost(name)), "signing its kubelet certificate");

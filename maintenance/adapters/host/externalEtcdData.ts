@@ -13,8 +13,7 @@ import { UPLOAD_STORE } from "../../../steps/snapshot/snapshotScripts";
 import type { Report } from "../../ports/report";
 import type { RestoreSource } from "../../ports/restore";
 import { revisionBump } from "../../ports/recoveryPorts";
-import { inventoryHost } from "../ssh/inventoryHost";
-import { execOk, RemoteError, type Remote } from "../ssh/remote";
+import { RemoteError } from "../ssh/remote";
 import type { HostScripts } from "./hostScripts";
 import { parseStoredState } from "./restoreOutput";
 import { PART_BYTES, type SnapshotCaller } from "./snapshotCaller";
@@ -29,7 +28,6 @@ const DATA_DEADLINE = Duration.parse("2h");
 const PART_DEADLINE = Duration.parse("10m");
 
 interface Hosts {
-    readonly remote: Remote;
     readonly caller: SnapshotCaller;
     readonly scripts: HostScripts;
     readonly inventory: ClusterInventory;
@@ -121,9 +119,8 @@ export async function snapshotExternalData(hosts: Hosts, from: string, id: strin
     }
 }
 
-function send({ remote, inventory }: Hosts, host: string, script: string, stdin?: string): Promise<string> {
-    const options = { timeout: PART_DEADLINE, what: "copying the database", ...(stdin !== undefined && { stdin }) };
-    return execOk(remote, inventoryHost(inventory, host), script, { ...options, isOutputSecret: true });
+function send({ scripts }: Hosts, host: string, script: string, stdin?: string): Promise<string> {
+    return scripts.secretly(host, script, "copying the database", stdin, PART_DEADLINE);
 }
 
 /** @param write gets each part in base64 */

@@ -69,7 +69,7 @@ export interface HostControlOptions {
 
 /** Hosts over SSH. */
 export function openHostControl(remote: Remote, { inventory, route, api, timeout }: HostControlOptions): HostControl {
-    const { run, change, at } = openHostScripts(remote, inventory, SHORT);
+    const { run, perform, detach, at } = openHostScripts(remote, inventory, SHORT);
     const teardown = openHostTeardown(remote);
     return {
         services: (host) => readServices(remote, at(host), unitsOf(inventory, at(host))),
@@ -119,9 +119,8 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
             const pods = options.withIngress ? await ingressPods(api, inventory, host) : [];
             await stopApiServer(remote, inventory, at(host), pods, options);
         },
-        async startApiServer(host, report) {
-            await change(host, { ...START, script: startApiServerScript(at(host)) }, report);
-        },
+        startApiServer: async (host, report) =>
+            detach(host, { ...START, script: startApiServerScript(at(host)) }, report),
         async reboot(host, verb) {
             try {
                 const output = await run(
@@ -137,7 +136,7 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
                 return false;
             }
         },
-        markRemoval: async (host) => void (await run(host, MARK_REMOVAL, "recording its removal", timeout)),
+        markRemoval: async (host) => perform(host, MARK_REMOVAL, "recording its removal", timeout),
         stopKubelet: (host) => teardown.stopKubelet(at(host)),
         reset: (host) => teardown.reset(at(host), markOf(inventory)),
         podNetworkCheck: (host, before, isTrial) => podNetworkCheck(remote, inventory, api, host, before, isTrial),

@@ -23,7 +23,7 @@ const CONTROLLER_MANAGER = { matchLabels: { component: "kube-controller-manager"
 
 /** Pauses kubelets over SSH, within the limits that the cluster's own settings imply. */
 export function openKubeletControl(remote: Remote, inventory: ClusterInventory, api: ApiCaller): KubeletControl {
-    const { run, at } = openHostScripts(remote, inventory, Duration.seconds(10));
+    const { run, perform, at } = openHostScripts(remote, inventory, Duration.seconds(10));
     const reads = freshReads(api);
     return {
         async pause(host, limits) {
@@ -47,9 +47,7 @@ export function openKubeletControl(remote: Remote, inventory: ClusterInventory, 
             const leaseDeadline = new Date(lease?.spec?.renewTime ?? 0).getTime() + allowed;
             return parsePause(await run(host, pauseKubeletScript({ ...limits, leaseDeadline }), "pausing kubelet"));
         },
-        async resume(host) {
-            await run(host, RESUME_KUBELET, "resuming kubelet");
-        },
+        resume: (host) => perform(host, RESUME_KUBELET, "resuming kubelet"),
         async disconnect(host) {
             const script = at(host).role === "control-plane" ? STOP_KUBELET : DISCONNECT_KUBELET;
             const output = await run(host, script, "disconnecting kubelet", UNIT_CHANGE);

@@ -21,7 +21,7 @@ export function openKubernetesPackages(remote: Remote, inventory: ClusterInvento
 }
 
 /** Kubernetes' packages, through any script runner. */
-export function kubernetesPackages({ run, change }: HostScripts): KubernetesPackages {
+export function kubernetesPackages({ run, change }: Pick<HostScripts, "run" | "change">): KubernetesPackages {
     const detached = (verb: PackagesVerb, what: string) => (host: string, version: string, report: Report) => {
         const script = kubernetesPackagesScript(verb, version);
         return change(host, { unit: `quorate-packages-${verb}`, script, what, deadline: DEADLINE }, report);

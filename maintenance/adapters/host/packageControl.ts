@@ -13,7 +13,7 @@ const DETACHED = Duration.parse("1h");
 
 /** OS packages, over SSH. */
 export function openPackageControl(remote: Remote, inventory: ClusterInventory): PackageControl {
-    const { run, change, at } = openHostScripts(remote, inventory, Duration.seconds(90));
+    const { run, change, perform, at } = openHostScripts(remote, inventory, Duration.seconds(90));
     const reportLockHolder = async (host: string, report: Report): Promise<void> => {
         const holder = (await run(host, SHOW_LOCK_HOLDER, "checking the package manager's lock")).trim();
         if (holder !== "") report(`${holder} holds the package manager's lock on ${host}`);
@@ -45,7 +45,7 @@ export function openPackageControl(remote: Remote, inventory: ClusterInventory):
         download: detached("download"),
         install: detached("install"),
         hold: async (host) =>
-            void (await run(host, packageScript("hold", "all", inventory, at(host)), "holding packages", LONG)),
+            perform(host, packageScript("hold", "all", inventory, at(host)), "holding packages", LONG),
     };
 }
 

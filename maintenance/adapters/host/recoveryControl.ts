@@ -29,7 +29,7 @@ const WAL_METADATA = new RegExp(`^wal 080110${VARINT}1a..08${VARINT}10(${VARINT}
 
 /** Recovers etcd on the hosts that have its members, over SSH alone. */
 export function openRecovery(remote: Remote, inventory: ClusterInventory): Recovery {
-    const { run, change, at } = openHostScripts(remote, inventory, SHORT);
+    const { run, change, perform, at } = openHostScripts(remote, inventory, SHORT);
     const { members } = inventory.etcd;
     return {
         async remains(host) {
@@ -56,9 +56,8 @@ export function openRecovery(remote: Remote, inventory: ClusterInventory): Recov
             if (memberUnit(inventory, at(host)) !== undefined)
                 await run(host, startStoppedMemberScript(inventory, at(host)), "starting etcd");
         },
-        async saveBinary(host, id) {
-            await run(host, saveBinaryScript(inventory, id, at(host)), "saving the etcd binary", LONG);
-        },
+        saveBinary: async (host, id) =>
+            perform(host, saveBinaryScript(inventory, id, at(host)), "saving the etcd binary", LONG),
         async makeData(host, id, report, how) {
             const own = members.find((member) => member.host === host);
             if (own === undefined) throw new Error(`${host} has no etcd member in the inventory`);

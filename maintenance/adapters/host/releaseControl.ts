@@ -62,7 +62,7 @@ export function openReleaseSteps(remote: Remote, inventory: ClusterInventory) {
 /** The release that `pulumi up` has staged on each host, over SSH. */
 export function openReleaseControl(remote: Remote, context: SnapshotCallerOptions, api: ApiCaller): ReleaseControl {
     const { inventory } = context;
-    const { run, at } = openHostScripts(remote, inventory, SHORT);
+    const { run, perform, at } = openHostScripts(remote, inventory, SHORT);
     const detached = openReleaseSteps(remote, inventory);
     // Each API server has its own metrics, and the operator's machine may reach only the endpoint, so they are read
     // over SSH.
@@ -108,25 +108,25 @@ export function openReleaseControl(remote: Remote, context: SnapshotCallerOption
                 rollingBack(inventory, host, units, scripts.rollBackScript(id, units)),
                 to,
             ),
-        canary: async (host) => void (await run(host, scripts.canaryScript(at(host)), "verifying its API server")),
+        canary: async (host) => perform(host, scripts.canaryScript(at(host)), "verifying its API server"),
         verifyLeaders: (host, to) => detached(host, "verify-leaders", scripts.verifyLeadersScript(at(host)), to),
     };
 }
 
 /** The add-ons of that release, through kubectl on a control plane. */
 export function openAddonControl(remote: Remote, inventory: ClusterInventory): AddonControl {
-    const { run, at } = openHostScripts(remote, inventory, SHORT);
+    const { run, perform, at } = openHostScripts(remote, inventory, SHORT);
     const detached = openReleaseSteps(remote, inventory);
     return {
         cluster: (host) => run(host, scripts.SHOW_CLUSTER, "reading the cluster's versions").then(parseClusterRelease),
         configureCluster: (host, report) => detached(host, "configure-cluster", scripts.CONFIGURE_CLUSTER, report),
         setImage: async (host, addon, image) =>
-            void (await run(host, scripts.setImageCommand(addon, image), `setting the image of ${addon}`)),
+            perform(host, scripts.setImageCommand(addon, image), `setting the image of ${addon}`),
         async canary(host, addon, image) {
             const script = scripts.addonCanaryScript(addon, image, host, layoutOf(at(host)).apiPort);
             return (await run(host, script, `verifying the new ${addon}`)).trim();
         },
-        endCanary: async (host) => void (await run(host, scripts.END_ADDON_CANARY, "restoring the canary pod")),
+        endCanary: async (host) => perform(host, scripts.END_ADDON_CANARY, "restoring the canary pod"),
         async rollout(host, addon) {
             const script = scripts.rolloutScript(addon, inventory.outOfService);
             return (await run(host, script, `checking the rollout of ${addon}`)).trim();

@@ -21,7 +21,7 @@ const START_TIMEOUT = Duration.seconds(130);
 
 /** Replaces etcd members on their hosts, over SSH. */
 export function openReplacement(remote: Remote, inventory: ClusterInventory): Replacement {
-    const { run, change, at } = openHostScripts(remote, inventory, SHORT);
+    const { run, change, perform, at } = openHostScripts(remote, inventory, SHORT);
     return {
         async storedState(host, id) {
             const found = (
@@ -38,17 +38,15 @@ export function openReplacement(remote: Remote, inventory: ClusterInventory): Re
             const size = Math.max(0, ...others.map(({ databaseBytes }) => databaseBytes));
             await run(host, checkDiskSpaceScript(size, at(host)), "checking disk space for a new etcd member");
         },
-        async setDataAside(host, id) {
-            await run(host, setDataAsideScript(inventory, id, at(host)), "moving etcd's data directory aside");
-        },
-        async begin(host, members) {
-            await run(
+        setDataAside: async (host, id) =>
+            perform(host, setDataAsideScript(inventory, id, at(host)), "moving etcd's data directory aside"),
+        begin: async (host, members) =>
+            perform(
                 host,
                 startNewMemberScript(inventory, members, at(host)),
                 "starting a new etcd member",
                 START_TIMEOUT,
-            );
-        },
+            ),
         async finishJoin(host) {
             if (profileOf(at(host)).hasManagedMember) return;
             await change(host, {

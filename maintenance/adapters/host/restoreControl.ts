@@ -29,8 +29,7 @@ import type { RestoreChanges, RestoreReadings, RestoreSource } from "../../ports
 import type { Report } from "../../ports/report";
 import { errorLine } from "../../base/errors";
 import { distributionOf, remediesFor } from "../../ports/distributions/distribution";
-import { inventoryHost } from "../ssh/inventoryHost";
-import { execOk, RemoteError, type Remote } from "../ssh/remote";
+import { RemoteError, type Remote } from "../ssh/remote";
 import { adoptionControl } from "./adoptionControl";
 import { carryOver, type RestoredStore } from "./carryOver";
 import { decryptOnce, makeExternalData, previousData, snapshotExternalData } from "./externalEtcdData";
@@ -49,13 +48,12 @@ const LONG = Duration.parse("10m");
 export function openRestoreControl(remote: Remote, options: SnapshotCallerOptions): RestoreReadings & RestoreChanges {
     const { inventory } = options;
     const caller = new SnapshotCaller(remote, options);
-    const { run, change, at } = openHostScripts(remote, inventory, SHORT);
+    const scripts = openHostScripts(remote, inventory, SHORT);
+    const { run, perform, at } = scripts;
     const isExternal = inventory.etcd.topology === "external";
     const { restore, snapshots, hasStack } = distributionOf(inventory);
-    const hosts = { remote, caller, scripts: { run, change }, inventory };
-    const deleteDatabase = async (host: string) => {
-        await run(host, DELETE_DATABASES, "deleting the decrypted database");
-    };
+    const hosts = { caller, scripts, inventory };
+    const deleteDatabase = (host: string) => perform(host, DELETE_DATABASES, "deleting the decrypted database");
     return {
         storedState: async (host) =>
             parseStoredState(
@@ -68,7 +66,7 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
                 .bare;
         },
         async formerRevision(host, id) {
-            if (snapshots.areInstalled) return (await previousData(hosts.scripts, host, id)).revision;
+            if (snapshots.areInstalled) return (await previousData(scripts, host, id)).revision;
             return Number(/"revision":(\d+)/.exec(await caller.query(host, ["former_revision", id], LONG))?.[1] ?? 0);
         },
         snapshotOfFormer: (host, id, report) =>
@@ -83,26 +81,20 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
                 throw new RemoteError(host, "the host lock could not be written; check its disk");
             return currentLock;
         },
-        async release(host, claim) {
-            await run(host, releaseScript(lockText(claim), claim.id), "releasing the host lock");
-        },
-        async markDrained(host, isDrained) {
-            await run(host, markDrainedScript(isDrained), "recording the state of its load balancer backend");
-        },
-        async keepNodes(host, id) {
-            await run(host, keepNodesScript(id, at(host)), "saving the state of nodes, users and Jobs", LONG);
-        },
-        async holdServer(host) {
-            await run(host, holdApiServerScript(at(host)), "holding the API server's manifest");
-        },
+        release: (host, claim) => perform(host, releaseScript(lockText(claim), claim.id), "releasing the host lock"),
+        markDrained: (host, isDrained) =>
+            perform(host, markDrainedScript(isDrained), "recording the state of its load balancer backend"),
+        keepNodes: async (host, id) =>
+            perform(host, keepNodesScript(id, at(host)), "saving the state of nodes, users and Jobs", LONG),
+        holdServer: async (host) => perform(host, holdApiServerScript(at(host)), "holding the API server's manifest"),
         async carryOver(servers, id, revision) {
             const files = await Promise.all(
                 servers.map((host) => run(host, showSavedScript(id), "reading the saved state")),
             );
             const host = at(servers[0] ?? "");
             // The objects may have secrets in their environment variables.
-            const exec = (script: string, what: string, stdin = "") =>
-                execOk(remote, host, script, { what, stdin, timeout: LONG, isOutputSecret: true });
+            const exec = (script: string, what: string, stdin?: string) =>
+                scripts.secretly(host.name, script, what, stdin, LONG);
             const store: RestoredStore = {
                 saved: files.find((text) => text !== "") ?? "",
                 revision,
@@ -121,13 +113,11 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
             if (host !== source.place.host) await deleteDatabase(host);
         },
         deleteDatabase,
-        async exchangeData(host, id) {
-            await run(host, exchangeDataScript(inventory, id, at(host)), "swapping etcd's data directory");
-        },
-        async rollBackData(host, id) {
-            await run(host, rollBackDataScript(inventory, id, at(host)), "rolling back etcd's data directory");
-        },
-        ...serverChanges({ run, change }, inventory),
+        exchangeData: async (host, id) =>
+            perform(host, exchangeDataScript(inventory, id, at(host)), "swapping etcd's data directory"),
+        rollBackData: async (host, id) =>
+            perform(host, rollBackDataScript(inventory, id, at(host)), "rolling back etcd's data directory"),
+        ...serverChanges(scripts, inventory),
         startEtcd: (hosts, report) => startEtcd(remote, inventory, hosts, report),
         async settle(host, id, revision, absent) {
             const stdout = await run(
@@ -140,18 +130,18 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
                 await run(host, renderHostScript(renderInventoryRecord(inventory)), "storing the inventory", LONG);
             return parseRestored(stdout);
         },
-        restoreNodes: (host, id, unknown, report) => restoreNodes(hosts.scripts, inventory, host, id, unknown, report),
+        restoreNodes: (host, id, unknown, report) => restoreNodes(scripts, inventory, host, id, unknown, report),
         async waitForLeaders(host) {
             const what = "waiting for the scheduler and the controller manager";
             return (await run(host, waitForLeadersScript(at(host)), what, LONG)).match(/\S+/g) ?? [];
         },
-        ...adoptionControl({ run, change }, inventory),
+        ...adoptionControl(scripts, inventory),
     };
 }
 
 /** A node's host that fails is reported, and does not stop the restore. */
 async function restoreNodes(
-    { run }: HostScripts,
+    { run, at }: HostScripts,
     inventory: ClusterInventory,
     host: string,
     id: string,
@@ -166,17 +156,14 @@ async function restoreNodes(
             report(errorLine(error));
             return undefined;
         });
-    const recreated = byNode(
-        await run(host, recreateNodesScript(id, inventoryHost(inventory, host)), "recreating nodes", LONG),
-        "recreated",
-    );
+    const recreated = byNode(await run(host, recreateNodesScript(id, at(host)), "recreating nodes", LONG), "recreated");
     const restarted = nodes.filter((node) => unknown.includes(node) || recreated.has(node));
     const results = await Promise.all(
         restarted.map((node) => tryOn(node, "systemctl restart kubelet", "restarting kubelet")),
     );
     const notRestarted = restarted.filter((_, index) => results[index] === undefined);
     const starting = restarted.filter((node) => !notRestarted.includes(node));
-    const script = restoreNodesScript(id, starting, notRestarted, inventoryHost(inventory, host));
+    const script = restoreNodesScript(id, starting, notRestarted, at(host));
     const stdout = await run(host, script, "restoring node labels, taints and cordons", REGISTER_DEADLINE);
     for (const [node, previous] of byNode(stdout, "absent"))
         report(

@@ -15,7 +15,7 @@ import { encryptedResources, encryptionStages } from "../../ports/encryptionStag
 import { type HostKeys, MILESTONES, type RotationControl, type RotationProgress } from "../../ports/rotation";
 import type { KubeconfigUser } from "../kubernetes/client/kubeconfigUser";
 import { signingKeyOf } from "../kubernetes/client/serviceAccountToken";
-import { execOk, type Remote } from "../ssh/remote";
+import type { Remote } from "../ssh/remote";
 import { certificatesIn } from "./certificateFiles";
 import { openHostScripts } from "./hostScripts";
 import { linesOf } from "./releaseOutput";
@@ -43,9 +43,7 @@ export function openRotationControl(
     inventory: ClusterInventory,
     user: KubeconfigUser,
 ): RotationControl {
-    const { run, change, at } = openHostScripts(remote, inventory, SHORT);
-    const secretly = (host: string, script: string, what: string, stdin = "") =>
-        execOk(remote, at(host), script, { timeout: SHORT, what, stdin, isOutputSecret: true });
+    const { run, secretly, change, perform, at } = openHostScripts(remote, inventory, SHORT);
     /** Empty without encryption at rest. */
     const encryptionOf = async (host: string): Promise<string> => {
         const file = scripts.encryptionFileOf(at(host));
@@ -83,16 +81,11 @@ export function openRotationControl(
             }
         },
         async apply(host, id, stage, report) {
-            const script = scripts.applyScript(at(host), id, stage);
-            await change(
-                host,
-                { unit: "quorate-apply-keys", what: "installing keys", script, deadline: SHORT },
-                report,
-            );
+            const step = { unit: "quorate-apply-keys", what: "installing keys", deadline: SHORT };
+            await change(host, { ...step, script: scripts.applyScript(at(host), id, stage) }, report);
         },
-        async mark(host, id, milestone) {
-            await run(host, scripts.markScript(at(host), id, milestone), "recording its stage");
-        },
+        mark: async (host, id, milestone) =>
+            perform(host, scripts.markScript(at(host), id, milestone), "recording its stage"),
         async publish(host, id, restartsMetrics, report) {
             const script = scripts.publishScript(at(host), id, restartsMetrics);
             await change(host, onCluster("publish-authorities", "publishing the CAs", script), report);
@@ -103,9 +96,7 @@ export function openRotationControl(
             const output = await change(host, onCluster("leave-old-keys", "re-encrypting Secrets", script), report);
             return linesOf(output, "reissued");
         },
-        async forget(host, id) {
-            await run(host, scripts.forgetScript(at(host), id), "deleting the old keys");
-        },
+        forget: async (host, id) => perform(host, scripts.forgetScript(at(host), id), "deleting the old keys"),
     };
 }
 

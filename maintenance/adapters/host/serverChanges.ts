@@ -16,52 +16,46 @@ import {
 } from "../../../steps/restore/restoreScripts";
 import type { RestoreChanges } from "../../ports/restore";
 import type { DetachedStep } from "../ssh/detachedStep";
-import { inventoryHost } from "../ssh/inventoryHost";
 import type { HostScripts } from "./hostScripts";
 import { startMemberStep } from "./startEtcd";
 
 /** Stops and starts a host's API server and etcd member, whichever it has. */
 export function serverChanges(
-    { change }: HostScripts,
+    { detach, at }: HostScripts,
     inventory: ClusterInventory,
 ): Pick<RestoreChanges, "stop" | "start"> {
-    const on = (host: string) => inventoryHost(inventory, host);
     const isMemberAlone = (host: string) => !hasApiServer(inventory, host);
     const isStacked = (host: string) => hasMember(inventory, host);
     const unitOn = (host: string) =>
-        isStacked(host) && memberUnit(inventory, on(host)) !== undefined
-            ? memberProcess(inventory, on(host))
+        isStacked(host) && memberUnit(inventory, at(host)) !== undefined
+            ? memberProcess(inventory, at(host))
             : undefined;
     const stopStep = (host: string, isImmediate: boolean): DetachedStep => {
         if (isMemberAlone(host))
             return {
                 unit: "quorate-stop-etcd",
-                script: stopMemberScript(inventory, on(host)),
+                script: stopMemberScript(inventory, at(host)),
                 what: "stopping etcd",
                 deadline: MEMBER_STOP_DEADLINE,
             };
         return {
             unit: isStacked(host) ? STOP_CONTROL_PLANE_UNIT : STOP_API_SERVER_UNIT,
             script: isStacked(host)
-                ? stopControlPlaneScript(inventory, isImmediate, on(host))
-                : stopApiServerScript([], isImmediate, on(host)),
+                ? stopControlPlaneScript(inventory, isImmediate, at(host))
+                : stopApiServerScript([], isImmediate, at(host)),
             what: isStacked(host) ? "stopping the API server and etcd" : "stopping the API server",
             deadline: CONTROL_PLANE_STOP_DEADLINE,
         };
     };
     const startServers = (host: string): DetachedStep => ({
         unit: START_API_SERVER_UNIT,
-        script: startControlPlaneScript(on(host), unitOn(host)),
+        script: startControlPlaneScript(at(host), unitOn(host)),
         what: isStacked(host) ? "starting etcd and the API server" : "starting the API server",
         deadline: API_SERVER_START_DEADLINE,
     });
     return {
-        stop: async (host, report, how) => void (await change(host, stopStep(host, how?.isImmediate === true), report)),
+        stop: async (host, report, how) => detach(host, stopStep(host, how?.isImmediate === true), report),
         start: async (host, report) =>
-            void (await change(
-                host,
-                isMemberAlone(host) ? startMemberStep(inventory, host) : startServers(host),
-                report,
-            )),
+            detach(host, isMemberAlone(host) ? startMemberStep(inventory, host) : startServers(host), report),
     };
 }

@@ -86,7 +86,7 @@ async function prepareFiles({ remote, read }: KubeadmAccess, host: InventoryHost
 
 /** kubeadm's add-ons, which only get new images: its own phases would replace the workloads, with their edits. */
 export function kubeadmAddons(shared: AddonControl, { remote, inventory, read }: KubeadmAccess): AddonControl {
-    const { run } = openHostScripts(remote, inventory, SHORT);
+    const { perform } = openHostScripts(remote, inventory, SHORT);
     const step = openReleaseSteps(remote, inventory);
     return {
         ...shared,
@@ -98,6 +98,6 @@ export function kubeadmAddons(shared: AddonControl, { remote, inventory, read }:
         configureCluster: (host, report, version) =>
             step(host, "configure-cluster", scripts.configureClusterScript(version), report),
         setImage: async (host, addon, image) =>
-            void (await run(host, scripts.setImageScript(addon, image), `setting the image of ${addon}`)),
+            perform(host, scripts.setImageScript(addon, image), `setting the image of ${addon}`),
     };
 }
