@@ -65,6 +65,7 @@ const EXEC_TIMEOUT = Duration.seconds(COMMAND_SECONDS + 3);
 export function openEtcd(remote: Remote, clock: Clock = systemClock): Etcd {
     const run = (on: RemoteHost, command: string) =>
         execOk(remote, on, etcdctlScript(on, command), { timeout: EXEC_TIMEOUT, what: `etcdctl ${command}` });
+    const perform = async (on: RemoteHost, command: string) => void (await run(on, command));
     return {
         async members(on, { consistent }) {
             return parseMemberList((consistent ? undefined : await listLocally(remote, on)) ?? (await run(on, LIST)));
@@ -75,9 +76,7 @@ export function openEtcd(remote: Remote, clock: Clock = systemClock): Etcd {
             return { ...status, databaseQuotaBytes: await readQuota(remote, on).catch(() => 0) };
         },
         alarms: async (on) => parseAlarms(await run(on, "alarm list -w json")),
-        disarm: async (on) => {
-            await run(on, "alarm disarm");
-        },
+        disarm: (on) => perform(on, "alarm disarm"),
         health: async (on) => parseEndpointHealth(await queryHealth(remote, on)),
         healthAt: async (on, clientUrls) => parseHealthByEndpoint(await queryHealth(remote, on, clientUrls)),
         moveLeader: async (on, { clientUrls, to, writers }) => {
@@ -91,12 +90,9 @@ export function openEtcd(remote: Remote, clock: Clock = systemClock): Etcd {
             });
         },
         removeMember: (on, id) => removeMember(remote, on, id),
-        addLearner: async (on, { name, peerUrl }) => {
-            await run(on, `member add ${shellQuote(name)} --learner --peer-urls=${shellQuote(peerUrl)}`);
-        },
-        promote: async (on, id) => {
-            await run(on, `member promote ${shellQuote(id)}`);
-        },
+        addLearner: (on, { name, peerUrl }) =>
+            perform(on, `member add ${shellQuote(name)} --learner --peer-urls=${shellQuote(peerUrl)}`),
+        promote: (on, id) => perform(on, `member promote ${shellQuote(id)}`),
     };
 }
 

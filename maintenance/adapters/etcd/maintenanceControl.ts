@@ -37,7 +37,7 @@ export function openEtcdMaintenance(remote: Remote, inventory: ClusterInventory)
             timeout: time.plus(MARGIN),
         });
     };
-    const run = async (host: string, command: string) => succeeded(host, command, await exec(host, command));
+    const perform = async (host: string, command: string) => void succeeded(host, command, await exec(host, command));
     /** The Lease at a revision, or the current one for 0; undefined if it is missing or compacted. */
     const leaseAt = async (host: string, revision: number): Promise<Renewal | undefined> => {
         const command = `get ${LEASE} -w json --rev=${revision}`;
@@ -95,13 +95,9 @@ export function openEtcdMaintenance(remote: Remote, inventory: ClusterInventory)
             };
             await runDetached(remote, inventoryHost(inventory, host), step);
         },
-        async disarm(host) {
-            await run(host, "alarm disarm");
-        },
-        async verifyWrite(host) {
-            // Granting a lease is a write that counts against the quota, and the lease expires by itself.
-            await run(host, "lease grant 1");
-        },
+        disarm: (host) => perform(host, "alarm disarm"),
+        // Granting a lease is a write that counts against the quota, and the lease expires by itself.
+        verifyWrite: (host) => perform(host, "lease grant 1"),
     };
 }
 
