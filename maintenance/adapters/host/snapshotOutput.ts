@@ -3,21 +3,13 @@ import {
     unreadableManifest,
     type RetentionDecision,
     type OpenedSnapshot,
-    type SnapshotManifest,
-    type UnreadableManifest,
+    type PlaceContents,
 } from "../../ports/snapshots";
 
 import { counted, uidsIn } from "./restoreOutput";
 
-/** One store in the output of the snapshot script's `list`. */
-export interface ListedStore {
-    readonly store: string;
-    /** The snapshots whose encrypted file is present and complete, the newest first. */
-    readonly snapshots: readonly SnapshotManifest[];
-    readonly unreadable?: readonly UnreadableManifest[];
-    /** Why the store could not be listed. */
-    readonly why?: string;
-}
+/** One store in the output of the snapshot script's `list`, with the snapshots whose encrypted file is complete. */
+export type ListedStore = Omit<PlaceContents, "place"> & { readonly store: string };
 
 /** Parses the output of `list`: for each store its name, its files with their sizes, and its manifests. */
 export function parseStores(stdout: string, stderr: string): ListedStore[] {

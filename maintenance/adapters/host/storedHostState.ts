@@ -1,5 +1,6 @@
 import type { Role } from "../../../model/clusterConfig";
 import { refuseNewerFormat } from "../../../model/storedFormat";
+import { linesOf } from "./releaseOutput";
 
 /** The script on a host that removes everything that quorate installed. */
 export const RESET = "/usr/local/lib/quorate/reset";
@@ -33,8 +34,7 @@ export interface StoredHostState {
 /** Reads what `SHOW_STORED_STATE` prints. @throws StoredFormatError for an owner file of a newer version */
 export function parseStoredState(text: string, host: string): StoredHostState {
     const lines = text.split("\n").map((line) => line.trim());
-    const values = (key: string) =>
-        lines.filter((line) => line.startsWith(`${key} `)).map((line) => line.slice(key.length + 1));
+    const values = (key: string) => linesOf(lines.join("\n"), key);
     const mark = values("mark");
     const field = (key: string) => mark.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1) ?? "";
     refuseNewerFormat("ownerFile", { format: field("format") || undefined }, `/var/lib/quorate/owner on ${host}`);

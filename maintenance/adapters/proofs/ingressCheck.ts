@@ -17,6 +17,7 @@ import {
 } from "../../../steps/proofs/ingressScripts";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, type Remote } from "../ssh/remote";
+import { linesOf } from "../host/releaseOutput";
 
 const TIMEOUT = Duration.seconds(60);
 /** A host name that no DNS zone has (RFC 6761), so no Ingress matches it by accident. */
@@ -44,17 +45,16 @@ export interface IngressCheckOptions {
 export async function ingressCheck(remote: Remote, options: IngressCheckOptions, host: string): Promise<CheckResult> {
     const { targets, hasRoutes } = await targetsOf(options, host, await readMovable(options));
     const output = await runOnFirstHost(
-        probingHosts(options.inventory, host),
         remote,
+        options.inventory,
+        host,
         ingressScript(targets),
         `the ingress of ${host}`,
     );
-    const linesWith = (verdict: string) =>
-        output.split("\n").flatMap((line) => (line.startsWith(`${verdict} `) ? line.slice(verdict.length + 1) : []));
-    const proven = linesWith("proven");
-    const good = [...proven, ...linesWith("alike")];
+    const proven = linesOf(output, "proven");
+    const good = [...proven, ...linesOf(output, "alike")];
     if (good.length < targets.length) {
-        const failed = linesWith("failed");
+        const failed = linesOf(output, "failed");
         const seen = failed[0] ?? `unexpected output from the check of ${host}: ${output.trim()}`;
         const byPort = targets.flatMap(({ through }) =>
             failed
@@ -96,12 +96,7 @@ export async function whyIngressInconclusive(remote: Remote, options: IngressChe
     const targets = all.filter(({ reference }) => reference !== undefined);
     if (targets.length === 0) return "";
     const script = ingressChoiceScript(targets);
-    const output = await runOnFirstHost(
-        probingHosts(options.inventory, host),
-        remote,
-        script,
-        "the ingress for a route",
-    );
+    const output = await runOnFirstHost(remote, options.inventory, host, script, "the ingress for a route");
     return output.trim() === "told" || (await optionalCheck(remote, options, host))?.passed
         ? ""
         : inconclusiveReason(targets, hasRoutes);
@@ -114,7 +109,7 @@ export async function closedIngress(remote: Remote, inventory: ClusterInventory)
     );
     if (servers.length === 0) return [];
     const script = closedPortsScript(servers.map(({ socket }) => socket));
-    const closed = (await runOnFirstHost(probingHosts(inventory, ""), remote, script, "the ingress ports")).split("\n");
+    const closed = (await runOnFirstHost(remote, inventory, "", script, "the ingress ports")).split("\n");
     return servers.filter(({ socket }) => closed.includes(socket)).map(({ backend, host }) => ({ backend, host }));
 }
 
@@ -204,13 +199,15 @@ function probingHosts(inventory: ClusterInventory, host: string): InventoryHost[
     return [...new Set([...balancers, ...others, ...controlPlanes.filter(isTarget)])];
 }
 
-/** Runs a script on the first of these hosts that can, and returns its output. @throws Error if none can */
+/** Runs a script on the first of the probing hosts that can, and returns its output. @throws Error if none can */
 async function runOnFirstHost(
-    hosts: readonly InventoryHost[],
     remote: Remote,
+    inventory: ClusterInventory,
+    probed: string,
     script: string,
     subject: string,
 ): Promise<string> {
+    const hosts = probingHosts(inventory, probed);
     const failures: string[] = [];
     for (const host of hosts) {
         try {
