@@ -96,13 +96,10 @@ export function etcdPrograms(): readonly Program[] {
     return ["kubeadm", "etcd", "etcdctl", "etcdutl"].map(binary);
 }
 
+const image = (version: keyof Versions, reference: string, name: string = version) => ({ name, reference, version });
+
 /** Images a node of this role runs before any workload. */
 export function images(versions: Versions, role: NodeRole): readonly Image[] {
-    const image = (version: keyof Versions, reference: string, name: string = version) => ({
-        name,
-        reference,
-        version,
-    });
     const kubernetes = (name: string) => image("kubernetes", `registry.k8s.io/${name}:${versions.kubernetes}`, name);
     const everywhere = [
         image("pause", pauseImage(versions)),
@@ -118,18 +115,12 @@ export function images(versions: Versions, role: NodeRole): readonly Image[] {
 }
 
 /** The images of the optional add-ons. Every node has those that are enabled. */
-export function addonImages({ metricsServer, kubeNetworkPolicies }: Versions): readonly Image[] {
+export function addonImages(versions: Versions): readonly Image[] {
+    const addon = (version: keyof Versions, name: string, directory: string) =>
+        image(version, `registry.k8s.io/${directory}/${name}:${versions[version]}`, name);
     return [
-        {
-            name: "metrics-server",
-            reference: `registry.k8s.io/metrics-server/metrics-server:${metricsServer}`,
-            version: "metricsServer",
-        },
-        {
-            name: "kube-network-policies",
-            reference: `registry.k8s.io/networking/kube-network-policies:${kubeNetworkPolicies}`,
-            version: "kubeNetworkPolicies",
-        },
+        addon("metricsServer", "metrics-server", "metrics-server"),
+        addon("kubeNetworkPolicies", "kube-network-policies", "networking"),
     ];
 }
 

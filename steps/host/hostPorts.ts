@@ -49,24 +49,19 @@ export function peers(config: ClusterConfig, host: HostConfig): readonly Peer[] 
     }));
     const members = (...ports: readonly number[]) => etcdHosts(config).map((other) => ({ host: other, ports }));
     const apiServers = controlPlanes.map((other) => ({ host: other, ports: [PORTS.apiServer] }));
+    const workers = hostsWithRole(config, "worker").slice(0, WORKER_SAMPLE);
+    const ofControlPlane = [
+        ...members(PORTS.etcdClient),
+        ...controlPlanes.map((other) => ({ host: other, ports: [PORTS.apiServer, PORTS.kubelet] })),
+        ...workers.map((other) => ({ host: other, ports: [PORTS.kubelet] })),
+    ];
     const others = [
-        ...when(balancerHosts(config).includes(host), () => [...apiServers, ...ingressPeers(config)]),
-        ...when(etcdHosts(config).includes(host), () => members(PORTS.etcdClient, PORTS.etcdPeer)),
-        ...when(host.role === "control-plane", () => [
-            ...members(PORTS.etcdClient),
-            ...controlPlanes.map((other) => ({ host: other, ports: [PORTS.apiServer, PORTS.kubelet] })),
-            ...hostsWithRole(config, "worker")
-                .slice(0, WORKER_SAMPLE)
-                .map((other) => ({ host: other, ports: [PORTS.kubelet] })),
-            ...balancers,
-        ]),
-        ...when(host.role === "worker", () => [...apiServers, ...balancers]),
+        ...(balancerHosts(config).includes(host) ? [...apiServers, ...ingressPeers(config)] : []),
+        ...(etcdHosts(config).includes(host) ? members(PORTS.etcdClient, PORTS.etcdPeer) : []),
+        ...(host.role === "control-plane" ? [...ofControlPlane, ...balancers] : []),
+        ...(host.role === "worker" ? [...apiServers, ...balancers] : []),
     ];
     return joined(others.filter((peer) => peer.host.name !== host.name && isInService(peer.host)));
-}
-
-function when(applies: boolean, some: () => readonly Peer[]): readonly Peer[] {
-    return applies ? some() : [];
 }
 
 function ingressPeers(config: ClusterConfig): readonly Peer[] {

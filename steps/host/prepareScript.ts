@@ -71,6 +71,8 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
     const { kubernetes } = config.versions;
     const policies = optionalAddons(config).find(({ name }) => name === "kube-network-policies");
     const modules = node ? NODE_MODULES : [];
+    const sysctls = { ...(balances && !node && BALANCER_SYSCTLS), ...(node && nodeSysctls(config, host)) };
+    const sysctlLines = Object.entries(sysctls).map(([key, value]) => `${key} = ${value}`);
     return {
         step: "prepare",
         hasBaseline: true,
@@ -100,15 +102,14 @@ export function renderPrepare(host: HostConfig, config: ClusterConfig): HostScri
             // The reset script comes first, so that everything else can be removed again.
             { path: `${LIBRARY_DIRECTORY}/reset`, mode: "0755", content: RESET_SCRIPT },
             { path: `${LIBRARY_DIRECTORY}/steps.sh`, mode: "0644", content: stepLibrary() },
-            {
-                path: "/var/lib/quorate/network",
-                mode: "0644",
-                content: `pods=${config.network.pods}\n${runsOwnCni ? "cni=own\n" : ""}`,
-            },
+            fileOfLines("/var/lib/quorate/network", [
+                `pods=${config.network.pods}`,
+                ...(runsOwnCni ? ["cni=own"] : []),
+            ]),
             // The proxy variables for `quorate upgrade`, which runs package managers and kubeadm.
             { path: "/var/lib/quorate/proxy", mode: "0600", content: proxyEnvironment(config).join("\n") },
-            sysctls({ ...(balances && !node && BALANCER_SYSCTLS), ...(node && nodeSysctls(config, host)) }),
-            ...(modules.length === 0 ? [] : [modulesFile(modules)]),
+            fileOfLines(SYSCTL_FILE, sysctlLines),
+            ...(modules.length === 0 ? [] : [fileOfLines("/etc/modules-load.d/quorate.conf", modules)]),
         ],
         body: [MISSING_PACKAGES, PACKAGE_MANAGER, ...PARTS.map((part) => loadScript(__dirname, part))].join("\n"),
     };
@@ -124,15 +125,6 @@ function nodeSysctls(config: ClusterConfig, host: HostConfig): Record<string, nu
     );
 }
 
-function sysctls(settings: Readonly<Record<string, number | string>>): HostFile {
-    const content = Object.entries(settings).map(([key, value]) => `${key} = ${value}\n`);
-    return { path: SYSCTL_FILE, mode: "0644", content: content.join("") };
-}
-
-function modulesFile(modules: readonly string[]): HostFile {
-    return {
-        path: "/etc/modules-load.d/quorate.conf",
-        mode: "0644",
-        content: modules.map((name) => `${name}\n`).join(""),
-    };
+function fileOfLines(path: string, lines: readonly string[]): HostFile {
+    return { path, mode: "0644", content: lines.map((line) => `${line}\n`).join("") };
 }

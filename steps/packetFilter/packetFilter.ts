@@ -37,7 +37,7 @@ export function packetFilterFiles(rules: string): readonly HostFile[] {
  */
 export function balancerRules(self: HostConfig, config: ClusterConfig): string {
     const peers = balancerHosts(config).filter(({ name }) => name !== self.name);
-    const addresses = peers.map(({ address }) => address).join(", ");
+    const addresses = addressesOf(peers);
     const fromPeers = addresses === "" ? [] : [`ip protocol ${VRRP} ip saddr { ${addresses} } ip ttl 255 accept`];
     return table({
         "vrrp-in": { hook: "input", rules: [...fromPeers, `meta l4proto ${VRRP} drop`] },
@@ -51,20 +51,12 @@ export function balancerRules(self: HostConfig, config: ClusterConfig): string {
  * unaffected.
  */
 export function nodeRules(config: ClusterConfig): string {
-    const addresses = balancerHosts(config)
-        .map(({ address }) => address)
-        .join(", ");
+    const addresses = addressesOf(balancerHosts(config));
+    const toBalancers: Chain = { hook: "output", rules: [`ip protocol ${VRRP} ip daddr { ${addresses} } drop`] };
     return table({
         "vrrp-from-pods": { hook: "forward", rules: [`meta l4proto ${VRRP} drop`] },
         "vrrp-to-node": { hook: "input", rules: [`iifname "cni0" meta l4proto ${VRRP} drop`] },
-        ...(addresses === ""
-            ? {}
-            : {
-                  "vrrp-to-balancers": {
-                      hook: "output",
-                      rules: [`ip protocol ${VRRP} ip daddr { ${addresses} } drop`],
-                  },
-              }),
+        ...(addresses !== "" && { "vrrp-to-balancers": toBalancers }),
     });
 }
 
@@ -74,9 +66,7 @@ export function nodeRules(config: ClusterConfig): string {
  * cannot be told from keepalived's, but such a pod controls its host anyway.
  */
 export function balancingNodeRules(config: ClusterConfig): string {
-    const addresses = balancerHosts(config)
-        .map(({ address }) => address)
-        .join(", ");
+    const addresses = addressesOf(balancerHosts(config));
     return table({
         "vrrp-from-pods": { hook: "forward", rules: [`meta l4proto ${VRRP} drop`] },
         "vrrp-in": {
@@ -100,6 +90,8 @@ function vipChain(config: ClusterConfig): Chain {
     const ports = UNAUTHENTICATED.filter((port) => used.includes(port)).join(", ");
     return { hook: "input", rules: [`ip daddr ${config.endpoint.address} tcp dport { ${ports} } drop`] };
 }
+
+const addressesOf = (hosts: readonly HostConfig[]) => hosts.map(({ address }) => address).join(", ");
 
 interface Chain {
     readonly hook: "input" | "forward" | "output";
