@@ -48,11 +48,6 @@ function readyzSettings(host: ApiServerHost) {
     };
 }
 
-/** The HTTP statuses of /readyz that mean ready. On quorate's own hosts, a refusal of the anonymous request counts too. */
-export function readyStatuses(host: ApiServerHost): readonly string[] {
-    return profileOf(host).readyStatuses;
-}
-
 /** Prints the response of the host's API server to /readyz, and its HTTP status as the last line. Fails without a response. */
 export function readyzScript(host: ApiServerHost): string {
     return maintenanceScript("readyz", readyzSettings(host), READYZ, "readyz 4");
@@ -105,7 +100,7 @@ export function stopApiServerScript(ingressPods: readonly IngressPod[], isImmedi
 export function startApiServerScript(host: ApiServerHost): string {
     const settings = {
         ...readyzSettings(host),
-        ready_statuses: readyStatuses(host).join(" "),
+        ready_statuses: profileOf(host).readyStatuses.join(" "),
         stop_unit: STOP_API_SERVER_UNIT,
         kill_unit: KILL_INGRESS_UNIT,
         kubelet_return: KUBELET_RETURN,

@@ -51,8 +51,3 @@ export function betweenCommand(program: string, from: number, to: number): strin
         `timeout "\${left}e-3" ${program}`,
     );
 }
-
-/** Resumes the paused processes early. */
-export function continueCommand(pids: string): string {
-    return `kill -CONT ${pids}`;
-}

@@ -45,9 +45,7 @@ export const certifiedName = (backend: string): string => `${backend}-certified`
 export const uncheckedName = (backend: string): string => `${backend}-unchecked`;
 
 /** The health and metrics endpoints. Pound forwards them, so a response shows that both proxies run. */
-export function statusBehindPound(): string {
-    return bindFor(SOCKETS.status);
-}
+export const STATUS_BEHIND_POUND = bindFor(SOCKETS.status);
 
 /**
  * The API behind Pound, which has terminated TLS and verified the client certificates. HAProxy does what Pound 4.16

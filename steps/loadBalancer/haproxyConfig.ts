@@ -8,7 +8,7 @@ import {
 } from "../../model/clusterConfig";
 import type { Duration } from "../../model/duration";
 import { PORTS, STATUS_PORT } from "../../model/ports";
-import { apiBehindPound, CERTIFICATE_USER, certifiedName, statusBehindPound, uncheckedName } from "./behindPound";
+import { apiBehindPound, CERTIFICATE_USER, certifiedName, STATUS_BEHIND_POUND, uncheckedName } from "./behindPound";
 import { renderHosts, type Server } from "./aliveHosts";
 import { checkTimes } from "./checkTimes";
 import { END_SESSIONS, endSessionsLines } from "./endSessions";
@@ -128,7 +128,7 @@ export function renderHaproxyConfig(config: ClusterConfig): string {
         renderDefaults(config.endpoint),
         `frontend status
     mode http
-${behindPound ? statusBehindPound() : `    bind :${STATUS_PORT}`}
+${behindPound ? STATUS_BEHIND_POUND : `    bind :${STATUS_PORT}`}
     timeout client 5s
     monitor-uri /healthz
     http-request use-service prometheus-exporter if { path /metrics }`,

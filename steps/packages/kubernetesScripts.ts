@@ -24,8 +24,3 @@ export function kubernetesPackagesScript(verb: PackagesVerb | `clean-${string}`,
     const settings = { verb, version: version.replace(/^v/, ""), cache: CACHE, unpacked: unpackedKubeadm(version) };
     return maintenanceScript("kubernetes-packages", settings, loadScript(__dirname, "kubernetes.sh"));
 }
-
-/** Deletes the cache; with `resolved`, only if it holds no downloads. */
-export function cleanPackagesScript(scope: "resolved" | "all"): string {
-    return kubernetesPackagesScript(`clean-${scope}`, "");
-}

@@ -1,7 +1,6 @@
 import { Duration } from "../../../model/duration";
 import {
     betweenCommand,
-    continueCommand,
     FIND_WITH_UPTIME,
     PAUSE_MILLISECONDS,
     pauseCommand,
@@ -82,7 +81,7 @@ export async function whileWritersPause(remote: Remote, clock: Clock, transfer: 
             // would end the next pause too.
             lead = clock.monotonic() - started + PAUSE_MILLISECONDS;
         } finally {
-            await signalAll(({ pids }) => continueCommand(pids));
+            await signalAll(({ pids }) => `kill -CONT ${pids}`);
         }
     }
     throw new RemoteError(

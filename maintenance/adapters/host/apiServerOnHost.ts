@@ -1,6 +1,7 @@
 import { Duration } from "../../../model/duration";
-import { readyStatuses, readyzScript } from "../../../steps/apiServer/apiServerScripts";
+import { type ApiServerHost, readyzScript } from "../../../steps/apiServer/apiServerScripts";
 import { execOk, type Remote, type RemoteHost } from "../ssh/remote";
+import { profileOf } from "../../../steps/hostProfile";
 
 const TIMEOUT = Duration.seconds(10);
 
@@ -9,14 +10,14 @@ const TIMEOUT = Duration.seconds(10);
  * over SSH.
  * @throws RemoteError if there is no response
  */
-export async function unreadyApiServer(remote: Remote, host: RemoteHost): Promise<string> {
+export async function unreadyApiServer(remote: Remote, host: RemoteHost & ApiServerHost): Promise<string> {
     const answer = await execOk(remote, host, readyzScript(host), {
         timeout: TIMEOUT,
         what: "checking its API server's /readyz",
     });
     const lines = answer.trimEnd().split("\n");
     const status = lines.pop() ?? "";
-    if (readyStatuses(host).includes(status)) return "";
+    if (profileOf(host).readyStatuses.includes(status)) return "";
     const failed = lines.filter((line) => line.startsWith("[-]")).map((line) => line.slice("[-]".length));
     return `/readyz says ${status}${failed.length === 0 ? "" : `: ${failed.join(", ")}`}`;
 }

@@ -1,7 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import {
-    cleanPackagesScript,
     kubernetesPackagesScript,
     type PackagesVerb,
     unpackedKubeadm,
@@ -42,7 +41,7 @@ export function kubernetesPackages({ run, change }: Pick<HostScripts, "run" | "c
             await detached("roll-back", "reinstalling the previous Kubernetes packages")(host, version, report);
         },
         async clean(host, scope) {
-            await run(host, cleanPackagesScript(scope), "deleting the cached Kubernetes packages");
+            await run(host, kubernetesPackagesScript(`clean-${scope}`, ""), "deleting the cached Kubernetes packages");
         },
     };
 }

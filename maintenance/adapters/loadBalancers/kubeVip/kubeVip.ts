@@ -1,6 +1,6 @@
 import { Duration } from "../../../../model/duration";
 import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../../model/inventory";
-import { readyStatuses, readyzScript } from "../../../../steps/apiServer/apiServerScripts";
+import { readyzScript } from "../../../../steps/apiServer/apiServerScripts";
 import { extendAddressScript } from "../../../../steps/kubeVip/kubeVipScripts";
 import { closeSocketsScript } from "../../../../steps/virtualAddress/addressScripts";
 import { errorLine, RefusedError } from "../../../base/errors";
@@ -12,6 +12,7 @@ import { API_SECONDS, LAST_REQUESTS_SECONDS } from "../forwarding";
 import { addressesOf, possibleOwners, type Vip } from "../vip";
 import { awaitElection, holderOf, restartKubeVip, stopKubeVip } from "./election";
 import { type KubeVipProcess, readKubeVip, servesEndpoint } from "./processes";
+import { profileOf } from "../../../../steps/hostProfile";
 
 /** How long to wait for kube-vip to restart on a host that has just returned. */
 const SETTLE = Duration.seconds(20);
@@ -104,7 +105,7 @@ function readCandidates({ remote, inventory }: EndpointContext): Promise<Candida
         try {
             const process = (await readKubeVip(remote, host)).find((each) => servesEndpoint(each, inventory.endpoint));
             const status = (await remote.exec(host, readyzScript(host))).stdout.trim().split("\n").at(-1) ?? "";
-            return { host: host.name, process, isApiReady: readyStatuses(host).includes(status) };
+            return { host: host.name, process, isApiReady: profileOf(host).readyStatuses.includes(status) };
         } catch (error) {
             return { host: host.name, process: undefined, isApiReady: false, failure: errorLine(error) };
         }
