@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { Duration } from "../../../model/duration";
 import type { InventoryHost } from "../../../model/inventory";
 import { showCertificatesScript } from "../../../steps/certificates/certificateScripts";
-import type { CertificateFacts } from "../../ports/certificates";
+import { type CertificateFacts, isRenewable } from "../../ports/certificates";
 import { execOk, type Remote } from "../ssh/remote";
 
 const TIMEOUT = Duration.seconds(10);
@@ -56,4 +56,39 @@ function firstToExpire(path: string, text: string): Omit<CertificateFacts, "path
         .sort((left, right) => left.notAfter.getTime() - right.notAfter.getTime());
     if (first === undefined) throw new Error(`${path} holds no certificate; expected PEM`);
     return first;
+}
+
+/** A certificate must outlast the host's drain and boot. */
+const MARGIN = Duration.parse("1h");
+
+/** The start of each line that steps/reboot/certificates.sh prints. */
+const CERTIFICATE_LINE = "certificate ";
+
+/** A host's obstacles to a restart, in which each line with a certificate becomes a problem if that has expired. */
+export async function withExpiredCertificates(
+    remote: Remote,
+    host: InventoryHost,
+    lines: readonly string[],
+): Promise<string[]> {
+    const others = lines.filter((line) => !line.startsWith(CERTIFICATE_LINE));
+    const now = Date.now();
+    const expired = lines.flatMap((line) => {
+        if (!line.startsWith(CERTIFICATE_LINE)) return [];
+        const [, kind, path = "", encoded = ""] = line.split(" ");
+        const ends = certificatesIn(Buffer.from(encoded, "base64").toString()).map(({ validTo }) =>
+            Date.parse(validTo),
+        );
+        // One valid CA of a bundle is enough. Any other file starts with the certificate itself.
+        const end = kind === "ca" && ends.length > 0 ? Math.max(...ends) : (ends[0] ?? Infinity);
+        return end < now + MARGIN.milliseconds ? { path, end, isCa: kind === "ca" } : [];
+    });
+    if (expired.length === 0) return others;
+    const renewable = (await readCertificateFiles(remote, host)).filter(isRenewable).map(({ path }) => path);
+    const problems = expired.map(({ path, end, isCa }) => {
+        const when = end < now ? `expired on ${new Date(end).toISOString().slice(0, 10)}` : "expires within an hour";
+        const byOthers = isCa ? "rotate the CA" : "renew it with the tool that issued it";
+        const next = renewable.includes(path) ? `run \`quorate certs renew --host ${host.name}\`` : byOthers;
+        return `the certificate in ${path} ${when}, and is needed after a restart: ${next}`;
+    });
+    return [...others, ...new Set(problems)];
 }

@@ -8,9 +8,8 @@ import {
 import { dnsScript } from "../../../steps/doctor/doctorScripts";
 import { unitsOf } from "../../../steps/host/hostUnits";
 import { SHOW_RUNNING_STEP } from "../../../steps/host/runningStep";
-import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
+import { SHOW_PACKAGE_STATE, SHOW_AUTOMATIC_REBOOTS } from "../../../steps/packages/packageState";
 import { TEMPORARY_DIRECTORIES } from "../../../policies/graph/localState";
-import { SHOW_AUTOMATIC_REBOOTS } from "../../../steps/packages/automaticReboots";
 import {
     bootIdScript,
     REBOOT_REQUIRED,
@@ -31,16 +30,15 @@ import { ingressPods } from "../proofs/ingressPods";
 import { closedIngress, whyIngressInconclusive, ingressCheck } from "../proofs/ingressCheck";
 import { podNetworkCheck, reachable } from "../proofs/podNetworkCheck";
 import type { DetachedStep } from "../ssh/detachedStep";
-import { withExpiredCertificates } from "./bootCertificates";
+import { withExpiredCertificates } from "./certificateFiles";
 import { HostKeyError, type Remote, RemoteError, UnreachableError, execOk } from "../ssh/remote";
 import { parseAddresses } from "./addressOutput";
 import { unreadyApiServer } from "./apiServerOnHost";
 import { stopApiServer } from "./apiServerStop";
-import { linesOf, parseAutomaticReboots, parseReleases } from "./releaseOutput";
+import { linesOf, parseAutomaticReboots, parseReleases, parsePackageState } from "./releaseOutput";
 import { openHostScripts } from "./hostScripts";
 import { openHostTeardown } from "./hostTeardown";
 import type { ClusterMark } from "./storedHostState";
-import { parsePackageState } from "./packageOutput";
 import { parseStoredState } from "./restoreOutput";
 import { readSnapshotStatus } from "./snapshotStatus";
 import { readServices } from "./systemd";

@@ -1,6 +1,6 @@
 import { type Release, releaseSchema } from "../../../model/release";
 import { refuseNewerFormat, StoredFormatError } from "../../../model/storedFormat";
-import { type AutomaticReboot, UPDATE_PROGRAMS } from "../../ports/hosts";
+import { type AutomaticReboot, UPDATE_PROGRAMS, type PackageState } from "../../ports/hosts";
 import type { ClusterRelease, HostReleases, ReportedKey, RunningComponents } from "../../ports/releases";
 
 /** The controller manager and the scheduler report no version to anonymous clients. */
@@ -100,4 +100,14 @@ function scheduled(line: string): AutomaticReboot[] {
     const at = new Date(parseInt(microseconds) / 1000);
     const action = /reboot|kexec/.test(mode) ? "reboot" : "shutdown";
     return [{ kind: "scheduled", action, at: Number.isNaN(at.getTime()) ? undefined : at }];
+}
+
+/** Reads showState.sh. */
+export function parsePackageState(output: string): PackageState {
+    return {
+        staleServices: linesOf(output, "stale"),
+        unconfigured: linesOf(output, "unconfigured").map((line) => line.replace(/ .*/, "")),
+        bootFaults: linesOf(output, "boot"),
+        automaticReboots: parseAutomaticReboots(output),
+    };
 }

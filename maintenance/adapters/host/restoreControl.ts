@@ -34,11 +34,10 @@ import { adoptionControl } from "./adoptionControl";
 import { carryOver, type RestoredStore } from "./carryOver";
 import { decryptOnce, makeExternalData, previousData, snapshotExternalData } from "./externalEtcdData";
 import { openHostScripts, type HostScripts } from "./hostScripts";
-import { serverChanges } from "./serverChanges";
+import { serverChanges, startEtcd } from "./serverChanges";
 import { byNode, lockText, parseLock, parseNewer, parseRestored, parseStoredState } from "./restoreOutput";
 import { SnapshotCaller, type SnapshotCallerOptions } from "./snapshotCaller";
 import { decryptOn } from "./snapshotProgram";
-import { startEtcd } from "./startEtcd";
 
 const SHORT = Duration.seconds(30);
 /** For queries that read all keys, and for steps that wait for API servers. */

@@ -1,8 +1,7 @@
 import type { ClusterInventory } from "../../../model/inventory";
 import type { Remedies } from "../../../model/remedies";
 import type { Distribution } from "./distributionShape";
-import { KUBEADM } from "./kubeadm";
-import { KUBESPRAY } from "./kubespray";
+import { KUBEADM, KUBESPRAY } from "./kubeadm";
 import { QUORATE } from "./quorate";
 
 /** The distribution of a cluster. No other code reads `installer`. */

@@ -7,7 +7,7 @@ import {
     inventoryHosts,
     inventoryMembers,
 } from "../../../model/inventory";
-import { KUBEADM_REMEDIES } from "../../../model/remedies";
+import { KUBEADM_REMEDIES, KUBESPRAY_REMEDIES } from "../../../model/remedies";
 import { MANUAL_RESTORE, SHOW_API_VERSION, uninstalledCall } from "../../../steps/snapshot/uninstalledProgram";
 import { RefusedError } from "../../base/errors";
 import type { Distribution } from "./distributionShape";
@@ -53,3 +53,12 @@ function requireStacked(inventory: ClusterInventory): void {
         reasons.push(...without.map(({ name }) => `the control plane ${name} has no etcd member`));
     if (reasons.length > 0) throw new RefusedError("restore", reasons, `nothing was changed; ${MANUAL_RESTORE}`);
 }
+
+/** Kubespray runs kubeadm. Its paths and units are in each host's layout. */
+export const KUBESPRAY: Distribution = {
+    ...KUBEADM,
+    name: "kubespray",
+    remedies: KUBESPRAY_REMEDIES,
+    limitOf: (command) => limitOf(command, "kubespray"),
+    defaultsToNodeProxies: true,
+};

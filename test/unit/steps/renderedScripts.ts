@@ -85,8 +85,7 @@ import {
 } from "../../../steps/reboot/rebootScripts";
 import { kubernetesPackagesScript } from "../../../steps/packages/kubernetesScripts";
 import { packageScript, SHOW_LOCK_HOLDER } from "../../../steps/packages/packageScript";
-import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
-import { SHOW_AUTOMATIC_REBOOTS } from "../../../steps/packages/automaticReboots";
+import { SHOW_PACKAGE_STATE, SHOW_AUTOMATIC_REBOOTS } from "../../../steps/packages/packageState";
 import { declaredRelease } from "../../../steps/release/declaredRelease";
 import * as packaged from "../../../steps/kubeadmUpgrade/upgradeScripts";
 import * as release from "../../../steps/release/releaseScripts";

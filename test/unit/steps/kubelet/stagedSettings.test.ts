@@ -3,7 +3,7 @@ import { parse } from "yaml";
 import { parseReleases } from "../../../../maintenance/adapters/host/releaseOutput";
 import { similarKubeletField } from "../../../../model/cluster/kubeletFields";
 import { COMPARE } from "../../../../steps/drift/driftScripts";
-import { HARMLESS_FIELDS } from "../../../../steps/kubeletFields/harmlessFields";
+import { HARMLESS_FIELDS } from "../../../../steps/kubeletFields/kubeletFiles";
 import { activateKubeletScript, rollBackKubeletScript } from "../../../../steps/kubelet/stagedSettings";
 import { SHOW_ACTIVE } from "../../../../steps/release/releaseScripts";
 import { bashHost } from "../bashHost";

@@ -1,10 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync, rmSync } from "node:fs";
-import { parseAutomaticReboots } from "../../../../maintenance/adapters/host/releaseOutput";
-import { parsePackageState } from "../../../../maintenance/adapters/host/packageOutput";
+import { parseAutomaticReboots, parsePackageState } from "../../../../maintenance/adapters/host/releaseOutput";
 import { automaticRebootWarning } from "../../../../maintenance/checks/automaticReboots";
-import { SHOW_PACKAGE_STATE } from "../../../../steps/packages/packageState";
-import { SHOW_AUTOMATIC_REBOOTS } from "../../../../steps/packages/automaticReboots";
+import { SHOW_PACKAGE_STATE, SHOW_AUTOMATIC_REBOOTS } from "../../../../steps/packages/packageState";
 import { bashHost } from "../bashHost";
 import { runOnHost } from "./packageHost";
 

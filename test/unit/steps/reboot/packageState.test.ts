@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { parsePackageState } from "../../../../maintenance/adapters/host/packageOutput";
+import { parsePackageState } from "../../../../maintenance/adapters/host/releaseOutput";
 import { SHOW_PACKAGE_STATE } from "../../../../steps/packages/packageState";
 import { REBOOT_REQUIRED, rebootScript } from "../../../../steps/reboot/rebootScripts";
 import { needs } from "../../../runner/requirements";
