@@ -114,29 +114,8 @@ export interface RestoreReadings {
     formerRevision(host: string, id: string): Promise<number>;
 }
 
-/** The additional steps for restoring the snapshot of another cluster, which had other keys and other hosts. */
-export interface AdoptionChanges {
-    /**
-     * Saves this cluster's own objects from etcd, before the other cluster's state replaces them.
-     * @param keysOnly the snapshot is this cluster's, with retired keys: no object is saved or written, and no token is emptied
-     */
-    saveOwnObjects(host: string, id: string, keysOnly?: boolean): Promise<void>;
-    /** External etcd: gives a stopped API server the staged keys, and keeps it stopped until `start`. */
-    installKeys(host: string, id: string): Promise<void>;
-    /** Writes the objects that `saveOwnObjects` saved on that host into the restored state, before an API server reads it. */
-    writeOwnObjects(host: string, id: string, revision: number): Promise<void>;
-    /** Re-encrypts the Secrets and reissues the tokens that depend on the other cluster's keys. */
-    renewSecrets(host: string, revision: number, id: string): Promise<void>;
-    /** Waits for the new service account tokens. @returns the Secrets that still have none, as `namespace/name` */
-    waitForTokens(host: string): Promise<readonly string[]>;
-    /** Stops the host's API server, but not its etcd member. */
-    stopServer(host: string, report: Report): Promise<void>;
-    /** Removes the other cluster's keys from a stopped API server. */
-    removeKeys(host: string): Promise<void>;
-}
-
 /** The steps of a restore on one control plane. Each can be repeated after an interruption at any point. */
-export interface RestoreChanges extends AdoptionChanges {
+export interface RestoreChanges {
     /**
      * Tries to take the host lock, and returns the lock that the host then has.
      * @param instead a lock that may be taken over
@@ -187,6 +166,25 @@ export interface RestoreChanges extends AdoptionChanges {
     restoreNodes(host: string, id: string, unknown: readonly string[], report: Report): Promise<void>;
     /** Waits for the scheduler and the controller manager to have a leader. @returns those that still have none */
     waitForLeaders(host: string): Promise<readonly string[]>;
+
+    // The additional steps for restoring the snapshot of another cluster, which had other keys and other hosts.
+    /**
+     * Saves this cluster's own objects from etcd, before the other cluster's state replaces them.
+     * @param keysOnly the snapshot is this cluster's, with retired keys: no object is saved or written, and no token is emptied
+     */
+    saveOwnObjects(host: string, id: string, keysOnly?: boolean): Promise<void>;
+    /** External etcd: gives a stopped API server the staged keys, and keeps it stopped until `start`. */
+    installKeys(host: string, id: string): Promise<void>;
+    /** Writes the objects that `saveOwnObjects` saved on that host into the restored state, before an API server reads it. */
+    writeOwnObjects(host: string, id: string, revision: number): Promise<void>;
+    /** Re-encrypts the Secrets and reissues the tokens that depend on the other cluster's keys. */
+    renewSecrets(host: string, revision: number, id: string): Promise<void>;
+    /** Waits for the new service account tokens. @returns the Secrets that still have none, as `namespace/name` */
+    waitForTokens(host: string): Promise<readonly string[]>;
+    /** Stops the host's API server, but not its etcd member. */
+    stopServer(host: string, report: Report): Promise<void>;
+    /** Removes the other cluster's keys from a stopped API server. */
+    removeKeys(host: string): Promise<void>;
 }
 
 export interface RestoreSource {

@@ -18,6 +18,7 @@ import type { HostScripts } from "./hostScripts";
 import { parseStoredState } from "./restoreOutput";
 import { PART_BYTES, type SnapshotCaller } from "./snapshotCaller";
 import { decryptOn } from "./snapshotProgram";
+import type { SnapshotManifest } from "../../ports/snapshots";
 
 // The restore steps for external etcd. Only control planes can decrypt and take snapshots, so databases are copied
 // between them and the etcd hosts.
@@ -52,11 +53,7 @@ export async function makeExternalData(
     if ([...made, ...kept].includes(id)) return;
     const decryptOutput = await decryptOnce(caller, place.host, source, report);
     const [, size, sha256 = ""] = /^size (\d+)\nsha256 (\S+)$/m.exec(decryptOutput) ?? [];
-    if (sha256 !== snapshot.databaseSha256)
-        throw new RemoteError(
-            place.host,
-            `${snapshot.name} contains a database that does not match its manifest: sha256 ${sha256}`,
-        );
+    requireDatabase(place.host, snapshot, sha256);
     await copy(hosts, { from: place.host, ...databaseOf(id), size: Number(size) }, report, (offset, part) =>
         send(hosts, host, takeDatabaseScript(id, { offset, size: Number(size) }), part),
     );
@@ -72,6 +69,12 @@ export async function makeExternalData(
         what: "preparing the etcd data directory",
         deadline: DATA_DEADLINE,
     });
+}
+
+/** @throws RemoteError unless this is the checksum of the snapshot's database */
+export function requireDatabase(host: string, { name, databaseSha256 }: SnapshotManifest, sha256: string): void {
+    if (sha256 !== databaseSha256)
+        throw new RemoteError(host, `${name} contains a database that does not match its manifest: sha256 ${sha256}`);
 }
 
 /** The decryptions in progress, by restore ID and control plane. */

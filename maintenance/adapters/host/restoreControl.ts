@@ -30,17 +30,30 @@ import type { Report } from "../../ports/report";
 import { errorLine } from "../../base/errors";
 import { distributionOf, remediesFor } from "../../ports/distributions/distribution";
 import { RemoteError, type Remote } from "../ssh/remote";
-import { adoptionControl } from "./adoptionControl";
 import { carryOver, type RestoredStore } from "./carryOver";
-import { decryptOnce, makeExternalData, previousData, snapshotExternalData } from "./externalEtcdData";
+import { decryptOnce, makeExternalData, previousData, snapshotExternalData, requireDatabase } from "./externalEtcdData";
 import { openHostScripts, type HostScripts } from "./hostScripts";
-import { serverChanges, startEtcd } from "./serverChanges";
+import { serverChanges } from "./serverChanges";
 import { byNode, lockText, parseLock, parseNewer, parseRestored, parseStoredState } from "./restoreOutput";
 import { SnapshotCaller, type SnapshotCallerOptions } from "./snapshotCaller";
 import { decryptOn } from "./snapshotProgram";
+import { stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
+import { keepingNodeReady } from "../../../steps/kubelet/nodeLeaseScripts";
+import {
+    writeOwnObjectsScript,
+    FORGET_KEYS,
+    installKeysScript,
+    keysOnlyScript,
+    saveOwnObjectsScript,
+    RENEW_DEADLINE,
+    renewSecretsScript,
+    WAIT_FOR_TOKENS,
+} from "../../../steps/restore/otherClusterScripts";
+import { STOP } from "./apiServerStop";
+import { openEtcdMaintenance } from "../etcd/maintenanceControl";
 
 const SHORT = Duration.seconds(30);
-/** For queries that read all keys, and for steps that wait for API servers. */
+/** For queries that read or copy all keys, and for steps that wait for API servers. */
 const LONG = Duration.parse("10m");
 
 /** The steps of a restore on control planes and etcd hosts, over SSH alone. */
@@ -48,7 +61,7 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
     const { inventory } = options;
     const caller = new SnapshotCaller(remote, options);
     const scripts = openHostScripts(remote, inventory, SHORT);
-    const { run, perform, at } = scripts;
+    const { run, change, perform, detach, at } = scripts;
     const isExternal = inventory.etcd.topology === "external";
     const { restore, snapshots, hasStack } = distributionOf(inventory);
     const hosts = { caller, scripts, inventory };
@@ -116,8 +129,7 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
             perform(host, exchangeDataScript(inventory, id, at(host)), "swapping etcd's data directory"),
         rollBackData: async (host, id) =>
             perform(host, rollBackDataScript(inventory, id, at(host)), "rolling back etcd's data directory"),
-        ...serverChanges(scripts, inventory),
-        startEtcd: (hosts, report) => startEtcd(remote, inventory, hosts, report),
+        ...serverChanges(scripts, inventory, openEtcdMaintenance(remote, inventory)),
         async settle(host, id, revision, absent) {
             const stdout = await run(
                 host,
@@ -134,7 +146,41 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
             const what = "waiting for the scheduler and the controller manager";
             return (await run(host, waitForLeadersScript(at(host)), what, LONG)).match(/\S+/g) ?? [];
         },
-        ...adoptionControl(scripts, inventory),
+        saveOwnObjects: async (host, id, keysOnly) =>
+            perform(
+                host,
+                keysOnly ? keysOnlyScript(id) : saveOwnObjectsScript(inventory, id),
+                "saving this cluster's nodes and system objects",
+                LONG,
+            ),
+        installKeys: (host, id) =>
+            perform(host, installKeysScript(id), "installing the other cluster's encryption keys"),
+        async writeOwnObjects(host, id, revision) {
+            // A detached step, so that it is awaited even if the connection breaks. Otherwise it could keep running
+            // after a rollback, and write into the cluster's own data.
+            await change(host, {
+                unit: "quorate-adopt-own",
+                script: writeOwnObjectsScript(inventory, id, revision),
+                what: "restoring this cluster's nodes and system objects",
+                deadline: LONG,
+            });
+        },
+        renewSecrets: async (host, revision, id) =>
+            detach(host, {
+                unit: "quorate-renew-secrets",
+                script: renewSecretsScript(inventory, revision, id),
+                what: "re-encrypting Secrets",
+                deadline: RENEW_DEADLINE,
+            }),
+        async waitForTokens(host) {
+            const empty = await run(host, WAIT_FOR_TOKENS, "waiting for new service account tokens", LONG);
+            return empty.match(/\S+/g) ?? [];
+        },
+        async stopServer(host, report) {
+            const script = keepingNodeReady(inventory, host, stopApiServerScript([]));
+            await change(host, { ...STOP, script }, report);
+        },
+        removeKeys: (host) => perform(host, FORGET_KEYS, "removing the other cluster's encryption keys"),
     };
 }
 
@@ -196,9 +242,5 @@ async function makeData(
     const words = [id, token, initialCluster(inventory, absent), bump, ...(fromOther ? ["other"] : [])];
     const output = await decryptOn(caller, { ...source, host, purpose: "restore", report }, words);
     const found = /^sha256 (\S+)$/m.exec(output)?.[1];
-    if (found === undefined || found === snapshot.databaseSha256) return;
-    throw new RemoteError(
-        host,
-        `${snapshot.name} contains a database that does not match its manifest: sha256 ${found}`,
-    );
+    if (found !== undefined) requireDatabase(host, snapshot, found);
 }

@@ -20,19 +20,17 @@ import {
     stopMemberScript,
 } from "../../../steps/restore/restoreScripts";
 import type { RestoreChanges } from "../../ports/restore";
-import { type DetachedStep, runDetached } from "../ssh/detachedStep";
+import type { DetachedStep } from "../ssh/detachedStep";
 import type { HostScripts } from "./hostScripts";
-import type { Report } from "../../ports/report";
 import { errorLine } from "../../base/errors";
-import { openEtcdMaintenance } from "../etcd/maintenanceControl";
-import { inventoryHost } from "../ssh/inventoryHost";
-import type { Remote } from "../ssh/remote";
+import type { EtcdMaintenance } from "../../ports/etcdMaintenance";
 
 /** Stops and starts a host's API server and etcd member, whichever it has. */
 export function serverChanges(
-    { detach, at }: HostScripts,
+    { change, detach, at }: HostScripts,
     inventory: ClusterInventory,
-): Pick<RestoreChanges, "stop" | "start"> {
+    etcdMaintenance: EtcdMaintenance,
+): Pick<RestoreChanges, "stop" | "start" | "startEtcd"> {
     const isMemberAlone = (host: string) => !hasApiServer(inventory, host);
     const isStacked = (host: string) => hasMember(inventory, host);
     const unitOn = (host: string) =>
@@ -56,6 +54,13 @@ export function serverChanges(
             deadline: CONTROL_PLANE_STOP_DEADLINE,
         };
     };
+    /** Waits until the member serves, which needs a quorum. */
+    const startMember = (host: string): DetachedStep => ({
+        unit: "quorate-start-etcd",
+        script: startMemberScript(inventory, at(host)),
+        what: "starting etcd",
+        deadline: MEMBER_START_DEADLINE,
+    });
     const startServers = (host: string): DetachedStep => ({
         unit: START_API_SERVER_UNIT,
         script: startControlPlaneScript(at(host), unitOn(host)),
@@ -65,53 +70,31 @@ export function serverChanges(
     return {
         stop: async (host, report, how) => detach(host, stopStep(host, how?.isImmediate === true), report),
         start: async (host, report) =>
-            detach(host, isMemberAlone(host) ? startMemberStep(inventory, host) : startServers(host), report),
+            detach(host, isMemberAlone(host) ? startMember(host) : startServers(host), report),
+        // Alarms are stored in the database, so a restored or recovered cluster would refuse writes as the old one did,
+        // and a database that was full is as large as it was. Both are fixed before this returns.
+        async startEtcd(hosts, report) {
+            const start = (host: string) => change(host, startMember(host), (line) => report(`${host}: ${line}`));
+            const started = await Promise.allSettled(hosts.map(start));
+            const failures = started.flatMap((each) => (each.status === "rejected" ? [errorLine(each.reason)] : []));
+            if (failures.length > 0) throw new Error(failures.join("; "));
+            const alarms = started.map((each) => (each.status === "fulfilled" ? each.value : "")).join();
+            const [first = ""] = hosts;
+            // Cleared first, because etcd refuses to compact while it has the alarm CORRUPT.
+            if (alarms.includes("CORRUPT")) {
+                report(
+                    "clearing the alarm CORRUPT that came with the data; if the data is the corrupt member's, restore an earlier snapshot",
+                );
+                await etcdMaintenance.disarm(first);
+            }
+            if (!alarms.includes("NOSPACE")) return;
+            report("the data came with the alarm NOSPACE: compacting, defragmenting and clearing the alarm");
+            const { revision } = await etcdMaintenance.database(first);
+            for (const host of hosts) {
+                await etcdMaintenance.compact(host, revision);
+                await etcdMaintenance.defragment(host);
+            }
+            await etcdMaintenance.disarm(first);
+        },
     };
-}
-
-/** Starts a host's member and waits until it serves, which needs a quorum. */
-function startMemberStep(inventory: ClusterInventory, host: string): DetachedStep {
-    return {
-        unit: "quorate-start-etcd",
-        script: startMemberScript(inventory, inventoryHost(inventory, host)),
-        what: "starting etcd",
-        deadline: MEMBER_START_DEADLINE,
-    };
-}
-
-/**
- * Starts the members of a restored or recovered cluster. Alarms are stored in the database, so it would refuse writes as the old cluster
- * did, and a database that was full is as large as it was. Both are fixed before this returns. Idempotent.
- */
-export async function startEtcd(
-    remote: Remote,
-    inventory: ClusterInventory,
-    hosts: readonly string[],
-    report: Report,
-): Promise<void> {
-    const start = (host: string) =>
-        runDetached(remote, inventoryHost(inventory, host), startMemberStep(inventory, host), {
-            report: (line) => report(`${host}: ${line}`),
-        });
-    const started = await Promise.allSettled(hosts.map(start));
-    const failures = started.flatMap((each) => (each.status === "rejected" ? [errorLine(each.reason)] : []));
-    if (failures.length > 0) throw new Error(failures.join("; "));
-    const alarms = started.map((each) => (each.status === "fulfilled" ? each.value : "")).join();
-    const etcdMaintenance = openEtcdMaintenance(remote, inventory);
-    const [first = ""] = hosts;
-    // Cleared first, because etcd refuses to compact while it has the alarm CORRUPT.
-    if (alarms.includes("CORRUPT")) {
-        report(
-            "clearing the alarm CORRUPT that came with the data; if the data is the corrupt member's, restore an earlier snapshot",
-        );
-        await etcdMaintenance.disarm(first);
-    }
-    if (!alarms.includes("NOSPACE")) return;
-    report("the data came with the alarm NOSPACE: compacting, defragmenting and clearing the alarm");
-    const { revision } = await etcdMaintenance.database(first);
-    for (const host of hosts) {
-        await etcdMaintenance.compact(host, revision);
-        await etcdMaintenance.defragment(host);
-    }
-    await etcdMaintenance.disarm(first);
 }
