@@ -22,23 +22,18 @@ import {
  */
 export function renderInstall(role: NodeRole, config: ClusterConfig): HostScript {
     const wanted = role === "control-plane" ? controlPlanePrograms(config) : programs();
-    const { artifacts } = config;
-    const installation =
-        artifacts.source === "bundle"
-            ? fromBundle(artifacts, wanted, "place_runc_from_bundle")
-            : fromReleases(config, downloads(config), wanted);
-    return artifactsStep(config, ["install.sh"], installation);
+    return artifactsStep(
+        config,
+        ["install.sh"],
+        installationOf(config, wanted, () => true, "place_runc_from_bundle"),
+    );
 }
 
 /** Like {@link renderInstall}, for an external etcd host. Its unit, which has etcd's flags, is staged like a binary. */
 export function renderEtcdInstall(config: ClusterConfig, host: HostConfig): HostScript {
     const wanted = etcdPrograms();
     const isWanted = ({ name }: Release): boolean => wanted.some((program) => program.name === name);
-    const { artifacts } = config;
-    const installation =
-        artifacts.source === "bundle"
-            ? fromBundle(artifacts, wanted)
-            : fromReleases(config, downloads(config).filter(isWanted), wanted);
+    const installation = installationOf(config, wanted, isWanted);
     const unit = etcdUnitFile(config, host);
     return artifactsStep(config, ["install.sh", "keepPrograms.sh"], {
         settings: { ...installation.settings, unit_text: unit.content },
@@ -69,29 +64,23 @@ function artifactsStep(config: ClusterConfig, libraries: readonly string[], inst
     };
 }
 
-type Bundle = Extract<ClusterConfig["artifacts"], { source: "bundle" }>;
-
-function fromBundle(
-    { directory, sha256sums }: Bundle,
+/** @param bundleCommands follow those for the wanted programs, if they come from a bundle */
+function installationOf(
+    config: ClusterConfig,
     wanted: readonly Program[],
-    ...more: readonly string[]
+    isDownloaded: (release: Release) => boolean,
+    ...bundleCommands: readonly string[]
 ): Installation {
-    return {
-        settings: { bundle: directory, bundle_sha256: sha256sums },
-        commands: [
-            "check_bundle",
-            ...wanted.map(({ inBundle, destination }) => `from_bundle ${inBundle} ${destination}`),
-            ...more,
-        ],
-    };
-}
-
-function downloads({ artifacts, versions }: ClusterConfig): readonly Release[] {
-    const checksums = artifacts.source === "bundle" ? undefined : artifacts.checksums;
-    return releaseDownloads(versions, artifacts.source === "mirror" ? artifacts.url : undefined, checksums);
-}
-
-function fromReleases(config: ClusterConfig, releases: readonly Release[], wanted: readonly Program[]): Installation {
+    const { artifacts, versions } = config;
+    if (artifacts.source === "bundle") {
+        const copies = wanted.map(({ inBundle, destination }) => `from_bundle ${inBundle} ${destination}`);
+        return {
+            settings: { bundle: artifacts.directory, bundle_sha256: artifacts.sha256sums },
+            commands: ["check_bundle", ...copies, ...bundleCommands],
+        };
+    }
+    const mirror = artifacts.source === "mirror" ? artifacts.url : undefined;
+    const releases = releaseDownloads(versions, mirror, artifacts.checksums).filter(isDownloaded);
     return {
         settings: { proxy: proxyEnvironment(config) },
         commands: releases.flatMap((release) => renderDownload(release, wanted)),
