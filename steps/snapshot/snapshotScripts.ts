@@ -19,6 +19,9 @@ const STATE_DIRECTORY = "/var/lib/quorate/snapshots";
 /** The result of a host's last check, for `quorate status`. */
 export const SNAPSHOT_STATE = `${STATE_DIRECTORY}/state`;
 
+/** The file with the SFTP servers' host keys. */
+const KNOWN_HOSTS = `${STATE_DIRECTORY}/known_hosts`;
+
 /** The interval of a host's checks, and the delay before the next host takes over a missed snapshot. */
 const CHECK_SECONDS = 300;
 /** How long to wait for a member to come up, as after a boot. */
@@ -59,7 +62,7 @@ export function renderSnapshots(
         settings: { metrics: config.snapshots.metricsDirectory, has_credentials: hasCredentials },
         files: [
             { path: `${STATE_DIRECTORY}/inventory.json`, mode: "0600", content: JSON.stringify(inventory, null, 2) },
-            { path: `${STATE_DIRECTORY}/known_hosts`, mode: "0600", content: knownHosts(config.snapshots) },
+            { path: KNOWN_HOSTS, mode: "0600", content: knownHosts(config.snapshots) },
             ...privateCas(config.snapshots).map(({ name, pem }) => ({
                 path: `${STATE_DIRECTORY}/ca-${name}.crt`,
                 mode: "0600",
@@ -130,7 +133,7 @@ export function renderSnapshotCredentials(): HostScript {
 /** The standard input of that step. Secret. */
 export function credentialsInput({ stores }: SnapshotsConfig, secrets: SnapshotSecrets): string {
     const webhook = secrets.webhook === undefined ? "" : `url = "${secrets.webhook}"`;
-    return `${webhook}\n${renderStoresConfig(stores, secrets, `${STATE_DIRECTORY}/known_hosts`)}`;
+    return `${webhook}\n${renderStoresConfig(stores, secrets)}`;
 }
 
 /** The hosts that take snapshots: control planes, which have the other files that a restore needs. */
@@ -241,19 +244,12 @@ export function retentionSettings(keep: ClusterConfig["snapshots"]["keep"]): Rec
     };
 }
 
-/**
- * rclone's configuration of all stores (rclone.org/s3, rclone.org/sftp). Secret.
- * @param knownHosts the path of the file with the SFTP servers' host keys
- */
-function renderStoresConfig(
-    stores: readonly SnapshotStore[],
-    { stores: secrets = {} }: SnapshotSecrets,
-    knownHosts: string,
-): string {
+/** rclone's configuration of all stores (rclone.org/s3, rclone.org/sftp). Secret. */
+function renderStoresConfig(stores: readonly SnapshotStore[], { stores: secrets = {} }: SnapshotSecrets): string {
     return stores
         .map((store) => {
             const secret = (secrets[store.name] ?? "").trim();
-            const options = store.kind === "s3" ? s3(store, secret) : sftp(store, secret, knownHosts);
+            const options = store.kind === "s3" ? s3(store, secret) : sftp(store, secret);
             const lines = Object.entries(options).map(([key, value]) => `${key} = ${value}\n`);
             return `[${store.name}]\n${lines.join("")}`;
         })
@@ -275,11 +271,7 @@ function s3({ endpoint, region, accessKeyId }: Extract<SnapshotStore, { kind: "s
     };
 }
 
-function sftp(
-    { host, port, user, hostKey }: Extract<SnapshotStore, { kind: "sftp" }>,
-    privateKey: string,
-    knownHosts: string,
-) {
+function sftp({ host, port, user, hostKey }: Extract<SnapshotStore, { kind: "sftp" }>, privateKey: string) {
     const [keyType] = hostKey.split(" ");
     return {
         type: "sftp",
@@ -287,7 +279,7 @@ function sftp(
         port,
         user,
         key_pem: privateKey.replaceAll(/\r?\n/g, "\\n"),
-        known_hosts_file: knownHosts,
+        known_hosts_file: KNOWN_HOSTS,
         // Asks for the pinned one of the server's keys. Older versions of rclone ignore this; see hostKeys.sh.
         host_key_algorithms: keyType === "ssh-rsa" ? "rsa-sha2-512 rsa-sha2-256 ssh-rsa" : keyType,
         // The server need not allow commands, because every upload is read back anyway.

@@ -16,6 +16,10 @@ import { distributionOf } from "../../ports/distributions/distribution";
 import { runDetached } from "../ssh/detachedStep";
 import type { Remote } from "../ssh/remote";
 import { readApiRoute } from "./apiRoute";
+import { settableBalancers } from "../../ports/balancers";
+import type { ApiCaller } from "../kubernetes/client/apiCaller";
+import { freshReads } from "../kubernetes/client/freshReads";
+import { graceSeconds, hostPorts, podsOnNodes } from "../../drain/objects/podView";
 
 /** The detached step that stops an API server, apart from its script. */
 export const STOP = { unit: STOP_API_SERVER_UNIT, what: "stopping the API server", deadline: API_SERVER_STOP_DEADLINE };
@@ -68,4 +72,22 @@ export async function stopApiServer(
 async function mustFailOver(remote: Remote, inventory: ClusterInventory, host: InventoryHost): Promise<boolean> {
     if (inventoryHosts(inventory, "control-plane").every(({ name }) => name === host.name)) return false;
     return (await readApiRoute(remote, inventory)) === "endpoint";
+}
+
+/** The pods on a host that listen on its ports in the load balancers' ingress backends. */
+export async function ingressPods(api: ApiCaller, inventory: ClusterInventory, host: string): Promise<IngressPod[]> {
+    const ports = ingressPorts(inventory, host);
+    if (ports.length === 0) return [];
+    const pods = await podsOnNodes(freshReads(api), [host]);
+    return pods
+        .filter((pod) => hostPorts(pod).some((port) => ports.includes(port)))
+        .map((pod) => ({ uid: pod.metadata?.uid ?? "", graceSeconds: graceSeconds(pod) }))
+        .filter(({ uid }) => uid !== "");
+}
+
+function ingressPorts(inventory: ClusterInventory, host: string): number[] {
+    return settableBalancers(inventory)
+        .flatMap(({ backends }) => backends.filter(({ purpose }) => purpose === "ingress"))
+        .flatMap(({ servers }) => servers.filter(({ name }) => name === host))
+        .map(({ port }) => port);
 }

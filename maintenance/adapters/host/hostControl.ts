@@ -26,7 +26,7 @@ import { type HostControl, type IngressRoute, type CheckResult, RebootInhibitedE
 import { isOnlyControlPlane } from "../../ports/outages";
 import { readDisk } from "../etcd/memberDisks";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
-import { ingressPods } from "../proofs/ingressPods";
+import { ingressPods, stopApiServer } from "./apiServerStop";
 import { closedIngress, whyIngressInconclusive, ingressCheck } from "../proofs/ingressCheck";
 import { podNetworkCheck, reachable } from "../proofs/podNetworkCheck";
 import type { DetachedStep } from "../ssh/detachedStep";
@@ -34,7 +34,6 @@ import { withExpiredCertificates } from "./certificateFiles";
 import { HostKeyError, type Remote, RemoteError, UnreachableError, execOk } from "../ssh/remote";
 import { parseAddresses } from "./addressOutput";
 import { unreadyApiServer } from "./apiServerOnHost";
-import { stopApiServer } from "./apiServerStop";
 import { linesOf, parseAutomaticReboots, parseReleases, parsePackageState } from "./releaseOutput";
 import { openHostScripts } from "./hostScripts";
 import { openHostTeardown } from "./hostTeardown";
