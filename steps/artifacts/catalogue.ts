@@ -164,17 +164,13 @@ export function releaseDownloads(versions: Versions, mirror?: string, given?: Ch
 }
 
 /** What one version of a component needs from the catalogue. */
-export interface ComponentArtifacts {
-    /** The component's version. All other components have placeholders. */
-    readonly versions: Versions;
-    readonly files: readonly UpstreamFile[];
-    readonly images: readonly Image[];
-}
+export type ComponentArtifacts = Readonly<ReturnType<typeof artifactsOf>>;
 
 /** The files and images of one version of a component. @throws ZodError for text that is not a version */
-export function artifactsOf(component: Component, version: string): ComponentArtifacts {
+export function artifactsOf(component: Component, version: string) {
     const versions = versionsSchema.parse({ kubernetes: ANY_VERSION, [component]: version });
     return {
+        /** The component's version. All other components have placeholders. */
         versions,
         files: upstreamFiles(versions).filter((file) => file.component === component),
         images: [...images(versions, "control-plane"), ...addonImages(versions)].filter(
