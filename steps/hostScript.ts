@@ -95,12 +95,17 @@ export function loadScript(directory: string, name: string): string {
     return load(path.join(directory, name));
 }
 
-/** The body of a step whose files all belong to one unit: starts the unit, and restarts it if any of them has changed. */
-export function ensureDaemon(unit: string): string {
-    return [
-        "if is_changed /etc/systemd/system/; then limited 60 systemctl daemon-reload; fi",
-        `if is_changed /; then ensure_service ${unit} restart; else ensure_service ${unit}; fi`,
-    ].join("\n");
+/** A step whose files all belong to one unit: starts the unit, and restarts it if any of them has changed. */
+export function daemonStep(step: string, unit: string, content: string, files: readonly HostFile[]): HostScript {
+    return {
+        step,
+        hasBaseline: true,
+        files: [...files, { path: `/etc/systemd/system/${unit}`, mode: "0644", content }],
+        body: [
+            "if is_changed /etc/systemd/system/; then limited 60 systemctl daemon-reload; fi",
+            `if is_changed /; then ensure_service ${unit} restart; else ensure_service ${unit}; fi`,
+        ].join("\n"),
+    };
 }
 
 /** Where a host keeps its releases, and the function `with_release`. */

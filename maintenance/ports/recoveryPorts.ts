@@ -5,7 +5,7 @@ import { errorLine } from "../base/errors";
 import type { BalancerControl } from "./balancers";
 import type { CertificateControl } from "./certificates";
 import type { DrainRecord } from "./drains";
-import type { EtcdControl, MembershipChanges, MembershipReadings } from "./etcd";
+import type { EtcdControl, EtcdStatus, MembershipChanges, MembershipReadings } from "./etcd";
 import type { EtcdMaintenance } from "./etcdMaintenance";
 import type { Recovery } from "./recovery";
 import type { Replacement } from "./replacement";
@@ -43,9 +43,7 @@ export interface RecoveryPorts {
 }
 
 /** An etcd member's own view of its state. */
-interface MemberStatus {
-    readonly learner: boolean;
-    readonly leaderId: string | undefined;
+interface MemberStatus extends Pick<EtcdStatus, "learner" | "leaderId"> {
     /** It has the alarm CORRUPT. */
     readonly isCorrupt: boolean;
 }

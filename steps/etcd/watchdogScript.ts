@@ -1,5 +1,5 @@
 import type { ClusterConfig } from "../../model/clusterConfig";
-import { ensureDaemon, type HostScript, LIBRARY_DIRECTORY, loadScript } from "../hostScript";
+import { daemonStep, type HostScript, LIBRARY_DIRECTORY, loadScript } from "../hostScript";
 
 /** The watchdog's systemd unit, without its suffix. */
 export const WATCHDOG_UNIT = "quorate-etcd-watchdog";
@@ -26,13 +26,7 @@ RestartSec=1
 [Install]
 WantedBy=multi-user.target
 `;
-    return {
-        step: "etcd-watchdog",
-        hasBaseline: true,
-        files: [
-            { path: PROGRAM, mode: "0755", content: loadScript(__dirname, "watchdog.sh") },
-            { path: `/etc/systemd/system/${UNIT}`, mode: "0644", content: unit },
-        ],
-        body: ensureDaemon(UNIT),
-    };
+    return daemonStep("etcd-watchdog", UNIT, unit, [
+        { path: PROGRAM, mode: "0755", content: loadScript(__dirname, "watchdog.sh") },
+    ]);
 }

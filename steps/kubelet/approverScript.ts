@@ -1,7 +1,7 @@
 import { type ClusterConfig, type HostConfig, nodeHosts } from "../../model/clusterConfig";
 import { PORTS } from "../../model/ports";
 import { SETTINGS_DIRECTORY } from "../controlPlane/componentFiles";
-import { ensureDaemon, type HostScript, LIBRARY_DIRECTORY, loadScript } from "../hostScript";
+import { daemonStep, type HostScript, LIBRARY_DIRECTORY, loadScript } from "../hostScript";
 
 const UNIT = "quorate-approver.service";
 const PROGRAM = `${LIBRARY_DIRECTORY}/approver`;
@@ -27,16 +27,10 @@ RestartSec=3
 WantedBy=multi-user.target
 `;
     const lines = nodeHosts(config).map((node) => `${node.name} ${subjectAltName(node)}\n`);
-    return {
-        step: "approver",
-        hasBaseline: true,
-        files: [
-            { path: NODES, mode: "0600", content: lines.join("") },
-            { path: PROGRAM, mode: "0755", content: loadScript(__dirname, "approver.sh") },
-            { path: `/etc/systemd/system/${UNIT}`, mode: "0644", content: unit },
-        ],
-        body: ensureDaemon(UNIT),
-    };
+    return daemonStep("approver", UNIT, unit, [
+        { path: NODES, mode: "0600", content: lines.join("") },
+        { path: PROGRAM, mode: "0755", content: loadScript(__dirname, "approver.sh") },
+    ]);
 }
 
 /** A sequence of one dNSName and one iPAddress (RFC 5280, 4.2.1.6). A name has at most 63 bytes, so each length takes one byte. */

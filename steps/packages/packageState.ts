@@ -18,13 +18,10 @@ export const FINISH_INSTALLATION =
  */
 export const SHOW_PACKAGE_STATE = maintenanceScript("package-state", {}, loadScript(__dirname, "showState.sh"));
 
-/** The function `automatic_reboots`. */
-const AUTOMATIC_REBOOTS = loadScript(__dirname, "automaticReboots.sh");
-
 /** Prints what may reboot the host without quorate. Takes no lock and needs no network. */
 export const SHOW_AUTOMATIC_REBOOTS = maintenanceScript(
     "automatic-reboots",
     {},
-    AUTOMATIC_REBOOTS,
+    loadScript(__dirname, "automaticReboots.sh"),
     "automatic_reboots",
 );

@@ -76,18 +76,14 @@ async function mustFailOver(remote: Remote, inventory: ClusterInventory, host: I
 
 /** The pods on a host that listen on its ports in the load balancers' ingress backends. */
 export async function ingressPods(api: ApiCaller, inventory: ClusterInventory, host: string): Promise<IngressPod[]> {
-    const ports = ingressPorts(inventory, host);
+    const ports = settableBalancers(inventory)
+        .flatMap(({ backends }) => backends.filter(({ purpose }) => purpose === "ingress"))
+        .flatMap(({ servers }) => servers.filter(({ name }) => name === host))
+        .map(({ port }) => port);
     if (ports.length === 0) return [];
     const pods = await podsOnNodes(freshReads(api), [host]);
     return pods
         .filter((pod) => hostPorts(pod).some((port) => ports.includes(port)))
         .map((pod) => ({ uid: pod.metadata?.uid ?? "", graceSeconds: graceSeconds(pod) }))
         .filter(({ uid }) => uid !== "");
-}
-
-function ingressPorts(inventory: ClusterInventory, host: string): number[] {
-    return settableBalancers(inventory)
-        .flatMap(({ backends }) => backends.filter(({ purpose }) => purpose === "ingress"))
-        .flatMap(({ servers }) => servers.filter(({ name }) => name === host))
-        .map(({ port }) => port);
 }
