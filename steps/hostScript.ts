@@ -60,30 +60,25 @@ export interface Owner {
 }
 
 /** A shell file: what its header declares, and the text that hosts get. */
-export interface ScriptFile {
-    /** The variables that it reads and does not set, and as `name()` the functions that its renderer chooses. */
-    readonly inputs: readonly string[];
-    /** The paths of the files that `loadScript` puts before it. */
-    readonly includes: readonly string[];
-    /** The paths of the files that it calls, and that its renderer or the script that includes it brings. */
-    readonly requires: readonly string[];
-    /** Without the header, so that a change of the header alone reruns no step. */
-    readonly text: string;
-}
+export type ScriptFile = Readonly<ReturnType<typeof readScript>>;
 
 const HEADER = /(?<=^|^#!.*\n)(?:# (?:Inputs|Includes|Requires): .*\n)+\n?/;
 
 /** Reads one shell file, without the files that it includes. */
-export function readScript(file: string): ScriptFile {
+export function readScript(file: string) {
     const source = readFileSync(file, "utf8");
     const lines = HEADER.exec(source)?.[0].split("\n") ?? [];
     const words = (key: string): string[] =>
         lines.flatMap((line) => (line.startsWith(`# ${key}: `) ? line.trim().split(/ +/).slice(2) : []));
     const paths = (key: string): string[] => words(key).map((name) => path.join(path.dirname(file), name));
     return {
+        /** The variables that it reads and does not set, and as `name()` the functions that its renderer chooses. */
         inputs: words("Inputs"),
+        /** The paths of the files that `loadScript` puts before it. */
         includes: paths("Includes"),
+        /** The paths of the files that it calls, and that its renderer or the script that includes it brings. */
         requires: paths("Requires"),
+        /** Without the header, so that a change of the header alone reruns no step. */
         text: source.replace(HEADER, ""),
     };
 }
@@ -100,12 +95,17 @@ export function loadScript(directory: string, name: string): string {
     return load(path.join(directory, name));
 }
 
-/** The body of a step whose files all belong to one unit: starts the unit, and restarts it if any of them has changed. */
-export function ensureDaemon(unit: string): string {
-    return [
-        "if is_changed /etc/systemd/system/; then limited 60 systemctl daemon-reload; fi",
-        `if is_changed /; then ensure_service ${unit} restart; else ensure_service ${unit}; fi`,
-    ].join("\n");
+/** A step whose files all belong to one unit: starts the unit, and restarts it if any of them has changed. */
+export function daemonStep(step: string, unit: string, content: string, files: readonly HostFile[]): HostScript {
+    return {
+        step,
+        hasBaseline: true,
+        files: [...files, { path: `/etc/systemd/system/${unit}`, mode: "0644", content }],
+        body: [
+            "if is_changed /etc/systemd/system/; then limited 60 systemctl daemon-reload; fi",
+            `if is_changed /; then ensure_service ${unit} restart; else ensure_service ${unit}; fi`,
+        ].join("\n"),
+    };
 }
 
 /** Where a host keeps its releases, and the function `with_release`. */

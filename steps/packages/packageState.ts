@@ -17,3 +17,11 @@ export const FINISH_INSTALLATION =
  * needs no network.
  */
 export const SHOW_PACKAGE_STATE = maintenanceScript("package-state", {}, loadScript(__dirname, "showState.sh"));
+
+/** Prints what may reboot the host without quorate. Takes no lock and needs no network. */
+export const SHOW_AUTOMATIC_REBOOTS = maintenanceScript(
+    "automatic-reboots",
+    {},
+    loadScript(__dirname, "automaticReboots.sh"),
+    "automatic_reboots",
+);

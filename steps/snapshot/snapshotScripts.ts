@@ -10,7 +10,6 @@ import { OWN_SERVERS } from "../maintenanceScript";
 import { AS_POD, ETCD_BINARY, type EtcdTopology } from "../members/memberProcess";
 import { proxyEnvironment } from "../proxy";
 import { shellQuote } from "../shellQuote";
-import { renderStoresConfig } from "./storesConfig";
 import { KEY_PREFIX } from "../keys/keyFunctions";
 
 /** The script on control planes that takes snapshots. `quorate snapshot` calls it, too. */
@@ -19,6 +18,9 @@ export const SNAPSHOT_PROGRAM = `${LIBRARY_DIRECTORY}/snapshot`;
 const STATE_DIRECTORY = "/var/lib/quorate/snapshots";
 /** The result of a host's last check, for `quorate status`. */
 export const SNAPSHOT_STATE = `${STATE_DIRECTORY}/state`;
+
+/** The file with the SFTP servers' host keys. */
+const KNOWN_HOSTS = `${STATE_DIRECTORY}/known_hosts`;
 
 /** The interval of a host's checks, and the delay before the next host takes over a missed snapshot. */
 const CHECK_SECONDS = 300;
@@ -60,7 +62,7 @@ export function renderSnapshots(
         settings: { metrics: config.snapshots.metricsDirectory, has_credentials: hasCredentials },
         files: [
             { path: `${STATE_DIRECTORY}/inventory.json`, mode: "0600", content: JSON.stringify(inventory, null, 2) },
-            { path: `${STATE_DIRECTORY}/known_hosts`, mode: "0600", content: knownHosts(config.snapshots) },
+            { path: KNOWN_HOSTS, mode: "0600", content: knownHosts(config.snapshots) },
             ...privateCas(config.snapshots).map(({ name, pem }) => ({
                 path: `${STATE_DIRECTORY}/ca-${name}.crt`,
                 mode: "0600",
@@ -131,7 +133,7 @@ export function renderSnapshotCredentials(): HostScript {
 /** The standard input of that step. Secret. */
 export function credentialsInput({ stores }: SnapshotsConfig, secrets: SnapshotSecrets): string {
     const webhook = secrets.webhook === undefined ? "" : `url = "${secrets.webhook}"`;
-    return `${webhook}\n${renderStoresConfig(stores, secrets, `${STATE_DIRECTORY}/known_hosts`)}`;
+    return `${webhook}\n${renderStoresConfig(stores, secrets)}`;
 }
 
 /** The hosts that take snapshots: control planes, which have the other files that a restore needs. */
@@ -239,5 +241,50 @@ export function retentionSettings(keep: ClusterConfig["snapshots"]["keep"]): Rec
         keep_daily: keep.daily,
         keep_weekly: keep.weekly,
         keep_on_demand: keep.onDemand,
+    };
+}
+
+/** rclone's configuration of all stores (rclone.org/s3, rclone.org/sftp). Secret. */
+function renderStoresConfig(stores: readonly SnapshotStore[], { stores: secrets = {} }: SnapshotSecrets): string {
+    return stores
+        .map((store) => {
+            const secret = (secrets[store.name] ?? "").trim();
+            const options = store.kind === "s3" ? s3(store, secret) : sftp(store, secret);
+            const lines = Object.entries(options).map(([key, value]) => `${key} = ${value}\n`);
+            return `[${store.name}]\n${lines.join("")}`;
+        })
+        .join("\n");
+}
+
+function s3({ endpoint, region, accessKeyId }: Extract<SnapshotStore, { kind: "s3" }>, secret: string) {
+    return {
+        type: "s3",
+        provider: "Other",
+        endpoint,
+        region,
+        access_key_id: accessKeyId,
+        secret_access_key: secret,
+        // Self-hosted stores seldom have a DNS name for each bucket.
+        force_path_style: true,
+        // The credentials may allow only object access.
+        no_check_bucket: true,
+    };
+}
+
+function sftp({ host, port, user, hostKey }: Extract<SnapshotStore, { kind: "sftp" }>, privateKey: string) {
+    const [keyType] = hostKey.split(" ");
+    return {
+        type: "sftp",
+        host,
+        port,
+        user,
+        key_pem: privateKey.replaceAll(/\r?\n/g, "\\n"),
+        known_hosts_file: KNOWN_HOSTS,
+        // Asks for the pinned one of the server's keys. Older versions of rclone ignore this; see hostKeys.sh.
+        host_key_algorithms: keyType === "ssh-rsa" ? "rsa-sha2-512 rsa-sha2-256 ssh-rsa" : keyType,
+        // The server need not allow commands, because every upload is read back anyway.
+        disable_hashcheck: true,
+        shell_type: "none",
+        set_modtime: false,
     };
 }

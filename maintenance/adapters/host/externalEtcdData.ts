@@ -13,12 +13,12 @@ import { UPLOAD_STORE } from "../../../steps/snapshot/snapshotScripts";
 import type { Report } from "../../ports/report";
 import type { RestoreSource } from "../../ports/restore";
 import { revisionBump } from "../../ports/recoveryPorts";
-import { inventoryHost } from "../ssh/inventoryHost";
-import { execOk, RemoteError, type Remote } from "../ssh/remote";
+import { RemoteError } from "../ssh/remote";
 import type { HostScripts } from "./hostScripts";
 import { parseStoredState } from "./restoreOutput";
 import { PART_BYTES, type SnapshotCaller } from "./snapshotCaller";
 import { decryptOn } from "./snapshotProgram";
+import type { SnapshotManifest } from "../../ports/snapshots";
 
 // The restore steps for external etcd. Only control planes can decrypt and take snapshots, so databases are copied
 // between them and the etcd hosts.
@@ -29,7 +29,6 @@ const DATA_DEADLINE = Duration.parse("2h");
 const PART_DEADLINE = Duration.parse("10m");
 
 interface Hosts {
-    readonly remote: Remote;
     readonly caller: SnapshotCaller;
     readonly scripts: HostScripts;
     readonly inventory: ClusterInventory;
@@ -54,11 +53,7 @@ export async function makeExternalData(
     if ([...made, ...kept].includes(id)) return;
     const decryptOutput = await decryptOnce(caller, place.host, source, report);
     const [, size, sha256 = ""] = /^size (\d+)\nsha256 (\S+)$/m.exec(decryptOutput) ?? [];
-    if (sha256 !== snapshot.databaseSha256)
-        throw new RemoteError(
-            place.host,
-            `${snapshot.name} contains a database that does not match its manifest: sha256 ${sha256}`,
-        );
+    requireDatabase(place.host, snapshot, sha256);
     await copy(hosts, { from: place.host, ...databaseOf(id), size: Number(size) }, report, (offset, part) =>
         send(hosts, host, takeDatabaseScript(id, { offset, size: Number(size) }), part),
     );
@@ -74,6 +69,12 @@ export async function makeExternalData(
         what: "preparing the etcd data directory",
         deadline: DATA_DEADLINE,
     });
+}
+
+/** @throws RemoteError unless this is the checksum of the snapshot's database */
+export function requireDatabase(host: string, { name, databaseSha256 }: SnapshotManifest, sha256: string): void {
+    if (sha256 !== databaseSha256)
+        throw new RemoteError(host, `${name} contains a database that does not match its manifest: sha256 ${sha256}`);
 }
 
 /** The decryptions in progress, by restore ID and control plane. */
@@ -121,9 +122,8 @@ export async function snapshotExternalData(hosts: Hosts, from: string, id: strin
     }
 }
 
-function send({ remote, inventory }: Hosts, host: string, script: string, stdin?: string): Promise<string> {
-    const options = { timeout: PART_DEADLINE, what: "copying the database", ...(stdin !== undefined && { stdin }) };
-    return execOk(remote, inventoryHost(inventory, host), script, { ...options, isOutputSecret: true });
+function send({ scripts }: Hosts, host: string, script: string, stdin?: string): Promise<string> {
+    return scripts.secretly(host, script, "copying the database", stdin, PART_DEADLINE);
 }
 
 /** @param write gets each part in base64 */

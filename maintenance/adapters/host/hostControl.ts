@@ -8,9 +8,8 @@ import {
 import { dnsScript } from "../../../steps/doctor/doctorScripts";
 import { unitsOf } from "../../../steps/host/hostUnits";
 import { SHOW_RUNNING_STEP } from "../../../steps/host/runningStep";
-import { SHOW_PACKAGE_STATE } from "../../../steps/packages/packageState";
+import { SHOW_PACKAGE_STATE, SHOW_AUTOMATIC_REBOOTS } from "../../../steps/packages/packageState";
 import { TEMPORARY_DIRECTORIES } from "../../../policies/graph/localState";
-import { SHOW_AUTOMATIC_REBOOTS } from "../../../steps/packages/automaticReboots";
 import {
     bootIdScript,
     REBOOT_REQUIRED,
@@ -27,20 +26,18 @@ import { type HostControl, type IngressRoute, type CheckResult, RebootInhibitedE
 import { isOnlyControlPlane } from "../../ports/outages";
 import { readDisk } from "../etcd/memberDisks";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
-import { ingressPods } from "../proofs/ingressPods";
+import { ingressPods, stopApiServer } from "./apiServerStop";
 import { closedIngress, whyIngressInconclusive, ingressCheck } from "../proofs/ingressCheck";
 import { podNetworkCheck, reachable } from "../proofs/podNetworkCheck";
 import type { DetachedStep } from "../ssh/detachedStep";
-import { withExpiredCertificates } from "./bootCertificates";
+import { withExpiredCertificates } from "./certificateFiles";
 import { HostKeyError, type Remote, RemoteError, UnreachableError, execOk } from "../ssh/remote";
 import { parseAddresses } from "./addressOutput";
 import { unreadyApiServer } from "./apiServerOnHost";
-import { stopApiServer } from "./apiServerStop";
-import { linesOf, parseAutomaticReboots, parseReleases } from "./releaseOutput";
+import { linesOf, parseAutomaticReboots, parseReleases, parsePackageState } from "./releaseOutput";
 import { openHostScripts } from "./hostScripts";
 import { openHostTeardown } from "./hostTeardown";
 import type { ClusterMark } from "./storedHostState";
-import { parsePackageState } from "./packageOutput";
 import { parseStoredState } from "./restoreOutput";
 import { readSnapshotStatus } from "./snapshotStatus";
 import { readServices } from "./systemd";
@@ -69,7 +66,7 @@ export interface HostControlOptions {
 
 /** Hosts over SSH. */
 export function openHostControl(remote: Remote, { inventory, route, api, timeout }: HostControlOptions): HostControl {
-    const { run, change, at } = openHostScripts(remote, inventory, SHORT);
+    const { run, perform, detach, at } = openHostScripts(remote, inventory, SHORT);
     const teardown = openHostTeardown(remote);
     return {
         services: (host) => readServices(remote, at(host), unitsOf(inventory, at(host))),
@@ -119,9 +116,8 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
             const pods = options.withIngress ? await ingressPods(api, inventory, host) : [];
             await stopApiServer(remote, inventory, at(host), pods, options);
         },
-        async startApiServer(host, report) {
-            await change(host, { ...START, script: startApiServerScript(at(host)) }, report);
-        },
+        startApiServer: async (host, report) =>
+            detach(host, { ...START, script: startApiServerScript(at(host)) }, report),
         async reboot(host, verb) {
             try {
                 const output = await run(
@@ -137,7 +133,7 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
                 return false;
             }
         },
-        markRemoval: async (host) => void (await run(host, MARK_REMOVAL, "recording its removal", timeout)),
+        markRemoval: async (host) => perform(host, MARK_REMOVAL, "recording its removal", timeout),
         stopKubelet: (host) => teardown.stopKubelet(at(host)),
         reset: (host) => teardown.reset(at(host), markOf(inventory)),
         podNetworkCheck: (host, before, isTrial) => podNetworkCheck(remote, inventory, api, host, before, isTrial),

@@ -1,7 +1,6 @@
 import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import {
-    cleanPackagesScript,
     kubernetesPackagesScript,
     type PackagesVerb,
     unpackedKubeadm,
@@ -21,7 +20,7 @@ export function openKubernetesPackages(remote: Remote, inventory: ClusterInvento
 }
 
 /** Kubernetes' packages, through any script runner. */
-export function kubernetesPackages({ run, change }: HostScripts): KubernetesPackages {
+export function kubernetesPackages({ run, change }: Pick<HostScripts, "run" | "change">): KubernetesPackages {
     const detached = (verb: PackagesVerb, what: string) => (host: string, version: string, report: Report) => {
         const script = kubernetesPackagesScript(verb, version);
         return change(host, { unit: `quorate-packages-${verb}`, script, what, deadline: DEADLINE }, report);
@@ -42,7 +41,7 @@ export function kubernetesPackages({ run, change }: HostScripts): KubernetesPack
             await detached("roll-back", "reinstalling the previous Kubernetes packages")(host, version, report);
         },
         async clean(host, scope) {
-            await run(host, cleanPackagesScript(scope), "deleting the cached Kubernetes packages");
+            await run(host, kubernetesPackagesScript(`clean-${scope}`, ""), "deleting the cached Kubernetes packages");
         },
     };
 }

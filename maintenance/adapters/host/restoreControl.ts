@@ -29,33 +29,43 @@ import type { RestoreChanges, RestoreReadings, RestoreSource } from "../../ports
 import type { Report } from "../../ports/report";
 import { errorLine } from "../../base/errors";
 import { distributionOf, remediesFor } from "../../ports/distributions/distribution";
-import { inventoryHost } from "../ssh/inventoryHost";
-import { execOk, RemoteError, type Remote } from "../ssh/remote";
-import { adoptionControl } from "./adoptionControl";
+import { RemoteError, type Remote } from "../ssh/remote";
 import { carryOver, type RestoredStore } from "./carryOver";
-import { decryptOnce, makeExternalData, previousData, snapshotExternalData } from "./externalEtcdData";
+import { decryptOnce, makeExternalData, previousData, snapshotExternalData, requireDatabase } from "./externalEtcdData";
 import { openHostScripts, type HostScripts } from "./hostScripts";
 import { serverChanges } from "./serverChanges";
 import { byNode, lockText, parseLock, parseNewer, parseRestored, parseStoredState } from "./restoreOutput";
 import { SnapshotCaller, type SnapshotCallerOptions } from "./snapshotCaller";
 import { decryptOn } from "./snapshotProgram";
-import { startEtcd } from "./startEtcd";
+import { stopApiServerScript } from "../../../steps/apiServer/apiServerScripts";
+import { keepingNodeReady } from "../../../steps/kubelet/nodeLeaseScripts";
+import {
+    writeOwnObjectsScript,
+    FORGET_KEYS,
+    installKeysScript,
+    keysOnlyScript,
+    saveOwnObjectsScript,
+    RENEW_DEADLINE,
+    renewSecretsScript,
+    WAIT_FOR_TOKENS,
+} from "../../../steps/restore/otherClusterScripts";
+import { STOP } from "./apiServerStop";
+import { openEtcdMaintenance } from "../etcd/maintenanceControl";
 
 const SHORT = Duration.seconds(30);
-/** For queries that read all keys, and for steps that wait for API servers. */
+/** For queries that read or copy all keys, and for steps that wait for API servers. */
 const LONG = Duration.parse("10m");
 
 /** The steps of a restore on control planes and etcd hosts, over SSH alone. */
 export function openRestoreControl(remote: Remote, options: SnapshotCallerOptions): RestoreReadings & RestoreChanges {
     const { inventory } = options;
     const caller = new SnapshotCaller(remote, options);
-    const { run, change, at } = openHostScripts(remote, inventory, SHORT);
+    const scripts = openHostScripts(remote, inventory, SHORT);
+    const { run, change, perform, detach, at } = scripts;
     const isExternal = inventory.etcd.topology === "external";
     const { restore, snapshots, hasStack } = distributionOf(inventory);
-    const hosts = { remote, caller, scripts: { run, change }, inventory };
-    const deleteDatabase = async (host: string) => {
-        await run(host, DELETE_DATABASES, "deleting the decrypted database");
-    };
+    const hosts = { caller, scripts, inventory };
+    const deleteDatabase = (host: string) => perform(host, DELETE_DATABASES, "deleting the decrypted database");
     return {
         storedState: async (host) =>
             parseStoredState(
@@ -68,7 +78,7 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
                 .bare;
         },
         async formerRevision(host, id) {
-            if (snapshots.areInstalled) return (await previousData(hosts.scripts, host, id)).revision;
+            if (snapshots.areInstalled) return (await previousData(scripts, host, id)).revision;
             return Number(/"revision":(\d+)/.exec(await caller.query(host, ["former_revision", id], LONG))?.[1] ?? 0);
         },
         snapshotOfFormer: (host, id, report) =>
@@ -83,26 +93,20 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
                 throw new RemoteError(host, "the host lock could not be written; check its disk");
             return currentLock;
         },
-        async release(host, claim) {
-            await run(host, releaseScript(lockText(claim), claim.id), "releasing the host lock");
-        },
-        async markDrained(host, isDrained) {
-            await run(host, markDrainedScript(isDrained), "recording the state of its load balancer backend");
-        },
-        async keepNodes(host, id) {
-            await run(host, keepNodesScript(id, at(host)), "saving the state of nodes, users and Jobs", LONG);
-        },
-        async holdServer(host) {
-            await run(host, holdApiServerScript(at(host)), "holding the API server's manifest");
-        },
+        release: (host, claim) => perform(host, releaseScript(lockText(claim), claim.id), "releasing the host lock"),
+        markDrained: (host, isDrained) =>
+            perform(host, markDrainedScript(isDrained), "recording the state of its load balancer backend"),
+        keepNodes: async (host, id) =>
+            perform(host, keepNodesScript(id, at(host)), "saving the state of nodes, users and Jobs", LONG),
+        holdServer: async (host) => perform(host, holdApiServerScript(at(host)), "holding the API server's manifest"),
         async carryOver(servers, id, revision) {
             const files = await Promise.all(
                 servers.map((host) => run(host, showSavedScript(id), "reading the saved state")),
             );
             const host = at(servers[0] ?? "");
             // The objects may have secrets in their environment variables.
-            const exec = (script: string, what: string, stdin = "") =>
-                execOk(remote, host, script, { what, stdin, timeout: LONG, isOutputSecret: true });
+            const exec = (script: string, what: string, stdin?: string) =>
+                scripts.secretly(host.name, script, what, stdin, LONG);
             const store: RestoredStore = {
                 saved: files.find((text) => text !== "") ?? "",
                 revision,
@@ -121,14 +125,11 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
             if (host !== source.place.host) await deleteDatabase(host);
         },
         deleteDatabase,
-        async exchangeData(host, id) {
-            await run(host, exchangeDataScript(inventory, id, at(host)), "swapping etcd's data directory");
-        },
-        async rollBackData(host, id) {
-            await run(host, rollBackDataScript(inventory, id, at(host)), "rolling back etcd's data directory");
-        },
-        ...serverChanges({ run, change }, inventory),
-        startEtcd: (hosts, report) => startEtcd(remote, inventory, hosts, report),
+        exchangeData: async (host, id) =>
+            perform(host, exchangeDataScript(inventory, id, at(host)), "swapping etcd's data directory"),
+        rollBackData: async (host, id) =>
+            perform(host, rollBackDataScript(inventory, id, at(host)), "rolling back etcd's data directory"),
+        ...serverChanges(scripts, inventory, openEtcdMaintenance(remote, inventory)),
         async settle(host, id, revision, absent) {
             const stdout = await run(
                 host,
@@ -140,18 +141,52 @@ export function openRestoreControl(remote: Remote, options: SnapshotCallerOption
                 await run(host, renderHostScript(renderInventoryRecord(inventory)), "storing the inventory", LONG);
             return parseRestored(stdout);
         },
-        restoreNodes: (host, id, unknown, report) => restoreNodes(hosts.scripts, inventory, host, id, unknown, report),
+        restoreNodes: (host, id, unknown, report) => restoreNodes(scripts, inventory, host, id, unknown, report),
         async waitForLeaders(host) {
             const what = "waiting for the scheduler and the controller manager";
             return (await run(host, waitForLeadersScript(at(host)), what, LONG)).match(/\S+/g) ?? [];
         },
-        ...adoptionControl({ run, change }, inventory),
+        saveOwnObjects: async (host, id, keysOnly) =>
+            perform(
+                host,
+                keysOnly ? keysOnlyScript(id) : saveOwnObjectsScript(inventory, id),
+                "saving this cluster's nodes and system objects",
+                LONG,
+            ),
+        installKeys: (host, id) =>
+            perform(host, installKeysScript(id), "installing the other cluster's encryption keys"),
+        async writeOwnObjects(host, id, revision) {
+            // A detached step, so that it is awaited even if the connection breaks. Otherwise it could keep running
+            // after a rollback, and write into the cluster's own data.
+            await change(host, {
+                unit: "quorate-adopt-own",
+                script: writeOwnObjectsScript(inventory, id, revision),
+                what: "restoring this cluster's nodes and system objects",
+                deadline: LONG,
+            });
+        },
+        renewSecrets: async (host, revision, id) =>
+            detach(host, {
+                unit: "quorate-renew-secrets",
+                script: renewSecretsScript(inventory, revision, id),
+                what: "re-encrypting Secrets",
+                deadline: RENEW_DEADLINE,
+            }),
+        async waitForTokens(host) {
+            const empty = await run(host, WAIT_FOR_TOKENS, "waiting for new service account tokens", LONG);
+            return empty.match(/\S+/g) ?? [];
+        },
+        async stopServer(host, report) {
+            const script = keepingNodeReady(inventory, host, stopApiServerScript([]));
+            await change(host, { ...STOP, script }, report);
+        },
+        removeKeys: (host) => perform(host, FORGET_KEYS, "removing the other cluster's encryption keys"),
     };
 }
 
 /** A node's host that fails is reported, and does not stop the restore. */
 async function restoreNodes(
-    { run }: HostScripts,
+    { run, at }: HostScripts,
     inventory: ClusterInventory,
     host: string,
     id: string,
@@ -166,17 +201,14 @@ async function restoreNodes(
             report(errorLine(error));
             return undefined;
         });
-    const recreated = byNode(
-        await run(host, recreateNodesScript(id, inventoryHost(inventory, host)), "recreating nodes", LONG),
-        "recreated",
-    );
+    const recreated = byNode(await run(host, recreateNodesScript(id, at(host)), "recreating nodes", LONG), "recreated");
     const restarted = nodes.filter((node) => unknown.includes(node) || recreated.has(node));
     const results = await Promise.all(
         restarted.map((node) => tryOn(node, "systemctl restart kubelet", "restarting kubelet")),
     );
     const notRestarted = restarted.filter((_, index) => results[index] === undefined);
     const starting = restarted.filter((node) => !notRestarted.includes(node));
-    const script = restoreNodesScript(id, starting, notRestarted, inventoryHost(inventory, host));
+    const script = restoreNodesScript(id, starting, notRestarted, at(host));
     const stdout = await run(host, script, "restoring node labels, taints and cordons", REGISTER_DEADLINE);
     for (const [node, previous] of byNode(stdout, "absent"))
         report(
@@ -210,9 +242,5 @@ async function makeData(
     const words = [id, token, initialCluster(inventory, absent), bump, ...(fromOther ? ["other"] : [])];
     const output = await decryptOn(caller, { ...source, host, purpose: "restore", report }, words);
     const found = /^sha256 (\S+)$/m.exec(output)?.[1];
-    if (found === undefined || found === snapshot.databaseSha256) return;
-    throw new RemoteError(
-        host,
-        `${snapshot.name} contains a database that does not match its manifest: sha256 ${found}`,
-    );
+    if (found !== undefined) requireDatabase(host, snapshot, found);
 }
