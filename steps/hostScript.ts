@@ -60,25 +60,30 @@ export interface Owner {
 }
 
 /** A shell file: what its header declares, and the text that hosts get. */
-export type ScriptFile = Readonly<ReturnType<typeof readScript>>;
+export interface ScriptFile {
+    /** The variables that it reads and does not set, and as `name()` the functions that its renderer chooses. */
+    readonly inputs: readonly string[];
+    /** The paths of the files that `loadScript` puts before it. */
+    readonly includes: readonly string[];
+    /** The paths of the files that it calls, and that its renderer or the script that includes it brings. */
+    readonly requires: readonly string[];
+    /** Without the header, so that a change of the header alone reruns no step. */
+    readonly text: string;
+}
 
 const HEADER = /(?<=^|^#!.*\n)(?:# (?:Inputs|Includes|Requires): .*\n)+\n?/;
 
 /** Reads one shell file, without the files that it includes. */
-export function readScript(file: string) {
+export function readScript(file: string): ScriptFile {
     const source = readFileSync(file, "utf8");
     const lines = HEADER.exec(source)?.[0].split("\n") ?? [];
     const words = (key: string): string[] =>
         lines.flatMap((line) => (line.startsWith(`# ${key}: `) ? line.trim().split(/ +/).slice(2) : []));
     const paths = (key: string): string[] => words(key).map((name) => path.join(path.dirname(file), name));
     return {
-        /** The variables that it reads and does not set, and as `name()` the functions that its renderer chooses. */
         inputs: words("Inputs"),
-        /** The paths of the files that `loadScript` puts before it. */
         includes: paths("Includes"),
-        /** The paths of the files that it calls, and that its renderer or the script that includes it brings. */
         requires: paths("Requires"),
-        /** Without the header, so that a change of the header alone reruns no step. */
         text: source.replace(HEADER, ""),
     };
 }

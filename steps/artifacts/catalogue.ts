@@ -164,13 +164,17 @@ export function releaseDownloads(versions: Versions, mirror?: string, given?: Ch
 }
 
 /** What one version of a component needs from the catalogue. */
-export type ComponentArtifacts = Readonly<ReturnType<typeof artifactsOf>>;
+export interface ComponentArtifacts {
+    /** The component's version. All other components have placeholders. */
+    readonly versions: Versions;
+    readonly files: readonly UpstreamFile[];
+    readonly images: readonly Image[];
+}
 
 /** The files and images of one version of a component. @throws ZodError for text that is not a version */
-export function artifactsOf(component: Component, version: string) {
+export function artifactsOf(component: Component, version: string): ComponentArtifacts {
     const versions = versionsSchema.parse({ kubernetes: ANY_VERSION, [component]: version });
     return {
-        /** The component's version. All other components have placeholders. */
         versions,
         files: upstreamFiles(versions).filter((file) => file.component === component),
         images: [...images(versions, "control-plane"), ...addonImages(versions)].filter(

@@ -9,10 +9,15 @@ const interfacesSchema = z.array(
 );
 
 /** Addresses of a host. */
-export type HostAddresses = ReturnType<typeof parseAddresses>;
+export interface HostAddresses {
+    /** The addresses that other hosts can reach. */
+    readonly reachable: string[];
+    /** The addresses on the loopback interface, which receive no new clients. */
+    readonly onLoopback: string[];
+}
 
 /** Reads `ip -j -4 addr show`. @throws Error when the text is not that */
-export function parseAddresses(text: string) {
+export function parseAddresses(text: string): HostAddresses {
     const interfaces = parseJson(interfacesSchema, text);
     if (interfaces === undefined)
         throw new Error(`"ip -j addr" printed ${JSON.stringify(text.slice(0, 200))}; expected a list of interfaces`);
@@ -20,10 +25,5 @@ export function parseAddresses(text: string) {
         interfaces
             .filter(({ ifname }) => (ifname === "lo") === isLoopback)
             .flatMap(({ addr_info }) => addr_info.flatMap(({ local }) => local ?? []));
-    return {
-        /** The addresses that other hosts can reach. */
-        reachable: on(false),
-        /** The addresses on the loopback interface, which receive no new clients. */
-        onLoopback: on(true),
-    };
+    return { reachable: on(false), onLoopback: on(true) };
 }

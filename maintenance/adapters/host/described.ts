@@ -12,7 +12,11 @@ export interface ConfigLine {
 }
 
 /** The parsed output of a script in steps/handWritten, which describes a hand-written HAProxy or keepalived. */
-export type ScriptDescription = Readonly<ReturnType<typeof parseDescribed>>;
+export interface ScriptDescription {
+    values(key: string): string[];
+    has(key: string): boolean;
+    readonly lines: readonly ConfigLine[];
+}
 
 /** What restarts a daemon: systemd, kubelet, or nothing that quorate knows. */
 export type Supervisor = { readonly kind: "unit"; readonly unit: string } | { readonly kind: "pod" | "other" };
@@ -28,7 +32,7 @@ export async function describedBy(
 }
 
 /** Reads lines of a key, a tab and a value. Each `line` belongs to the last `file` before it. */
-export function parseDescribed(output: string) {
+export function parseDescribed(output: string): ScriptDescription {
     const pairs = output.split("\n").map((line) => /^([^\t]+)\t(.*)$/.exec(line)?.slice(1) ?? []);
     const values = (wanted: string) => pairs.flatMap(([key, value = ""]) => (key === wanted ? [value] : []));
     const lines: ConfigLine[] = [];
@@ -37,7 +41,7 @@ export function parseDescribed(output: string) {
         if (key === "file") file = value;
         if (key === "line") lines.push({ file, text: value.trimEnd() });
     }
-    return { values, has: (key: string) => values(key).length > 0, lines };
+    return { values, has: (key) => values(key).length > 0, lines };
 }
 
 /** The supervisor that a script has reported. */

@@ -55,10 +55,25 @@ function described(found: readonly Difference[], file: string, component = ""): 
 }
 
 /** A manifest of the new version, with the edits of the live one. */
-export type UpgradedManifest = Readonly<ReturnType<typeof upgradeManifest>>;
+export interface UpgradedManifest {
+    readonly component: string;
+    /** Undefined if the live file stays. */
+    readonly text: string | undefined;
+    /** The new kubeadm's rendering, without the edits. */
+    readonly rendered: string;
+    readonly image: string;
+    readonly edits: readonly ManualEdit[];
+    /** From the live file to the new one. */
+    readonly changes: readonly ManualEdit[];
+    /** Edited fields that the new kubeadm changes, too. */
+    readonly conflicts: readonly string[];
+}
 
 /** Carries the differences between `base`, kubeadm's rendering of the running version, and `live` over to `next`. Pure. */
-export function upgradeManifest(component: string, texts: Readonly<Record<"base" | "live" | "next", string>>) {
+export function upgradeManifest(
+    component: string,
+    texts: Readonly<Record<"base" | "live" | "next", string>>,
+): UpgradedManifest {
     const file = manifestPath(component);
     const [base, live, next] = [texts.base, texts.live, texts.next].map((text) => parseYaml(text, file));
     // A different image version does not count as a manual edit: a manual upgrade may have stopped between two
@@ -75,15 +90,11 @@ export function upgradeManifest(component: string, texts: Readonly<Record<"base"
     const edits = found.filter(({ path }) => !(hasJoined && /^--initial-cluster(-state)?$/.test(path.at(-1) ?? "")));
     return {
         component,
-        /** Undefined if the live file stays. */
         text: changes.length === 0 ? undefined : text,
-        /** The new kubeadm's rendering, without the edits. */
         rendered: texts.next,
         image: mainContainer(merged, component).image ?? "",
         edits: described(edits, file, component),
-        /** From the live file to the new one. */
         changes,
-        /** Edited fields that the new kubeadm changes, too. */
         conflicts: conflicts.map((path) => fieldName(path, component)),
     };
 }
