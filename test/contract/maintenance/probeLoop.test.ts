@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { openLoop, type Lane, type OpenLoop } from "../../../maintenance/probe/openLoop";
+import { openLoop, type Lane, type OpenLoop, plannedAt } from "../../../maintenance/probe/openLoop";
 import { preciseNow } from "../../../maintenance/probe/preciseClock";
-import { plannedAt } from "../../../maintenance/probe/schedule";
 import { TYPESCRIPT } from "../../runner/typescript";
 
 const ROOT = join(__dirname, "../../..");

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { longestOutage } from "../../../../maintenance/probe/outage";
+import { longestOutage } from "../../../../maintenance/probe/targetSummary";
 import { Histogram } from "../../../../maintenance/probe/percentiles";
 
 const outcome = (planned: number, ok: boolean, channel = 0) => ({ planned, ok, channel });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { JITTER, plannedAt } from "../../../../maintenance/probe/schedule";
+import { JITTER, plannedAt } from "../../../../maintenance/probe/openLoop";
 
 const schedules = fc.record({
     seed: fc.integer(),

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { steadyClock } from "../../../../maintenance/probe/steadyClock";
+import { steadyClock } from "../../../../maintenance/probe/preciseClock";
 
 /** A machine whose clocks start apart from each other. */
 function machine() {
