@@ -3,7 +3,7 @@ import * as https from "node:https";
 import { type Caller, exchange, type Exchange, failoverCaller, type HttpRequest } from "./httpExchange";
 import { Http2Connection } from "./http2Connection";
 import { NaiveClient } from "./naiveClient";
-import type { Moment } from "./stallTracker";
+import type { Moment } from "./stallWatch";
 import type { Target } from "./target";
 import { webSocketCaller } from "./webSocketClient";
 

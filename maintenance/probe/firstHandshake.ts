@@ -2,9 +2,8 @@ import type { TLSSocket } from "node:tls";
 import { ConfigError } from "../../model/configError";
 import { errorLine } from "../base/errors";
 import { printable } from "../base/printable";
-import { awakeTimeout } from "./stallTracker";
+import { awakeTimeout, unwatched } from "./stallWatch";
 import { ATTEMPTS } from "./precheckTarget";
-import { unwatched } from "./stallWatch";
 import type { HttpEndpoint } from "./target";
 import { connectTls } from "./tlsConnection";
 

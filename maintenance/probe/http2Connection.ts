@@ -1,7 +1,7 @@
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from "node:http2";
 import type { TLSSocket } from "node:tls";
 import { errorLine } from "../base/errors";
-import { awakeTimeout, type Moment } from "./stallTracker";
+import { awakeTimeout, type Moment } from "./stallWatch";
 import { failureClass, type FailureClass } from "./failureClass";
 import { type HttpRequest, type Exchange, withChunk } from "./httpExchange";
 import { hostHeader, type HttpEndpoint } from "./target";

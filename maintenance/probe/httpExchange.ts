@@ -4,8 +4,7 @@ import type { Socket } from "node:net";
 import { errorLine } from "../base/errors";
 import { failureClass, type FailureClass } from "./failureClass";
 import type { Method } from "./ingressRequests";
-import { awakeTimeout, type Moment } from "./stallTracker";
-import { unwatched } from "./stallWatch";
+import { awakeTimeout, type Moment, unwatched } from "./stallWatch";
 import type { HttpEndpoint } from "./target";
 import { tlsOptions } from "./tlsConnection";
 

@@ -1,7 +1,7 @@
 import type { Agent } from "node:http";
 import type { Socket } from "node:net";
 import { type HttpRequest, exchange, type Exchange } from "./httpExchange";
-import { type Moment, stalledBetween } from "./stallTracker";
+import { type Moment, stalledBetween } from "./stallWatch";
 
 /** Below the idle timeouts of HAProxy (10 s), Node.js and Apache (5 s): reaching one says nothing about availability. */
 const MAX_IDLE_MS = 4000;

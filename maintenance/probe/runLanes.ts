@@ -6,7 +6,7 @@ import { type KeptWrites, type State, writtenData } from "./keptWrites";
 import type { Lane } from "./openLoop";
 import type { Sample } from "./sample";
 import { TOO_MANY_REQUESTS } from "./servedStatuses";
-import type { Moment } from "./stallTracker";
+import type { Moment } from "./stallWatch";
 import type { HttpTarget, Target } from "./target";
 import { toSample } from "./toSample";
 import type { AcknowledgedWrite } from "./writeLedger";

@@ -3,7 +3,7 @@ import type { Call } from "./httpExchange";
 import type { PlannedRequest } from "./openLoop";
 import { isConclusive, type Sample } from "./sample";
 import { SUCCESS } from "./servedStatuses";
-import { stalledBetween } from "./stallTracker";
+import { stalledBetween } from "./stallWatch";
 import type { Target } from "./target";
 
 /** Bodies in which applications name their pod: `Hostname: web-7d9f` as whoami does, `pod=...`, or such a key in JSON. */

@@ -2,7 +2,7 @@ import { isConclusive, type Sample } from "./sample";
 import type { KeptWrite, State } from "./keptWrites";
 import type { Dispatch } from "./measurement";
 import type { Api, Recorder } from "./runLanes";
-import { stalledBetween } from "./stallTracker";
+import { stalledBetween } from "./stallWatch";
 import type { Target } from "./target";
 import { openWatchStream, type WatchStream } from "./watchStream";
 import { type AcknowledgedWrite, type SettledWrite, writeLedger } from "./writeLedger";

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { errorLine } from "../base/errors";
-import { awakeTimeout, type Moment } from "./stallTracker";
+import { awakeTimeout, type Moment } from "./stallWatch";
 import type { Call, Caller } from "./httpExchange";
 import { failureClass } from "./failureClass";
 import { hostHeader, type HttpEndpoint } from "./target";

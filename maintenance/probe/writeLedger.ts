@@ -1,4 +1,4 @@
-import type { Moment } from "./stallTracker";
+import type { Moment } from "./stallWatch";
 
 /** A write that the API has acknowledged. */
 export interface AcknowledgedWrite {

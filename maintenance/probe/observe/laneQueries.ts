@@ -4,7 +4,6 @@ import { traitsOf } from "../../adapters/loadBalancers/design";
 import type { BalancerView, ServerView } from "../../ports/balancers";
 import type { LaneSources, NodeState } from "../../ports/laneSources";
 import type { LaneEvent } from "../maintenanceEvents";
-import type { LaneValue } from "./laneChanges";
 
 /** The state of a subject that could not be queried. */
 export const NO_ANSWER = "no answer";
@@ -104,4 +103,22 @@ export function nodeValues(inventory: ClusterInventory, states: readonly NodeSta
 /** The names of the hosts that are Kubernetes nodes. */
 function nodeNames(inventory: ClusterInventory): string[] {
     return inventoryNodes(inventory).map(({ name }) => name);
+}
+
+/** The state of one subject, as the availability report shows it. */
+export type LaneValue = Pick<LaneEvent, "subject" | "value">;
+
+/** States by subject. */
+export type LaneValues = ReadonlyMap<string, string>;
+
+/** An event for each subject that is new or has changed. Pure. @param time milliseconds since 1970 */
+export function laneChanges(
+    lane: LaneEvent["lane"],
+    before: LaneValues,
+    now: readonly LaneValue[],
+    time: number,
+): LaneEvent[] {
+    return now
+        .filter(({ subject, value }) => before.get(subject) !== value)
+        .map(({ subject, value }) => ({ time, lane, subject, value }));
 }

@@ -1,7 +1,6 @@
 import type { LaneEvent } from "../maintenanceEvents";
 import type { Clock } from "../../base/clock";
-import { laneChanges, type LaneValues } from "./laneChanges";
-import { unreachableValues, type LaneQuery } from "./laneQueries";
+import { laneChanges, type LaneValues, unreachableValues, type LaneQuery } from "./laneQueries";
 
 /**
  * Polls every query until the returned function is called, and emits each subject's first state and every change. Polls

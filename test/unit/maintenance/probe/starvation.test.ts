@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { TICK } from "../../../../maintenance/probe/stallTracker";
+import { TICK } from "../../../../maintenance/probe/stallWatch";
 import { INTERVAL, TIMEOUT, type Span, starvedProber } from "./starvedProber";
 
 /** Stalls of up to `longest` milliseconds, at least `apart` milliseconds apart. */

@@ -1,5 +1,5 @@
 import { isConclusive, type Sample } from "../../../../maintenance/probe/sample";
-import { type Moment, stallTracker, stalledBetween, TICK } from "../../../../maintenance/probe/stallTracker";
+import { type Moment, stallTracker, stalledBetween, TICK } from "../../../../maintenance/probe/stallWatch";
 import { sample } from "./probeSamples";
 
 /** A start and an end time, in milliseconds. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import type { Moment } from "../../../../maintenance/probe/stallTracker";
+import type { Moment } from "../../../../maintenance/probe/stallWatch";
 import { type AcknowledgedWrite, type SettledWrite, writeLedger } from "../../../../maintenance/probe/writeLedger";
 
 function ledger(deadline = 1000) {

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { LaneSources } from "../../../../../maintenance/ports/laneSources";
-import { laneChanges, type LaneValue } from "../../../../../maintenance/probe/observe/laneChanges";
 import {
+    laneChanges,
+    type LaneValue,
     laneQueries,
     type LaneQuery,
     nodeValues,
