@@ -91,12 +91,8 @@ export class Tally {
     }
 
     of(target: string): TargetTally {
-        let own = this.byTarget.get(target);
-        if (own === undefined) {
-            own = new TargetTally(RECOVERY.atMost + TIMEOUTS_IN_FLIGHT * this.timeout);
-            this.byTarget.set(target, own);
-        }
-        return own;
+        const recent = RECOVERY.atMost + TIMEOUTS_IN_FLIGHT * this.timeout;
+        return this.byTarget.getOrInsertComputed(target, () => new TargetTally(recent));
     }
 }
 
