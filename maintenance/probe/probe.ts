@@ -5,7 +5,7 @@ import { apiSession, renewCredentials } from "./apiSession";
 import { CANARY_OBJECTS, makeCanary } from "./canary";
 import { apiTargets, readinessTargets, type ProbePlan } from "./clusterTargets";
 import { keptWrites } from "./keptWrites";
-import type { Dispatch, Measurement } from "./measurement";
+import type { Measurement } from "./measurement";
 import { openLoop } from "./openLoop";
 import { watchCost } from "./ownCost";
 import { preciseNow } from "./preciseClock";
@@ -73,13 +73,14 @@ export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">>
     const tally = new Tally(open.targets, start, run.deadline.milliseconds);
     const loop = loopOf(run, start);
     const stopped = timeOfAbort(run.stop);
-    const routes = open.lanes.filter(({ isSparse }) => isSparse);
-    const checks = new Map<string, number>();
+    /** By lane, the requests that were sent outside its schedule. */
+    const extra = new Map<string, number>();
+    const sendExtra = async (lane: OpenLane): Promise<void> => {
+        await lane.send({ channel: 0, planned: preciseNow(), timeoutMs: run.deadline.milliseconds });
+        extra.set(lane.name, (extra.get(lane.name) ?? 0) + 1);
+    };
     const checkRoutes = async (): Promise<void> => {
-        const request = { channel: 0, planned: preciseNow(), timeoutMs: run.deadline.milliseconds };
-        const measured = routes.filter((lane) => !lane.isOver?.());
-        await Promise.all(measured.map((lane) => lane.send(request)));
-        for (const { name } of measured) checks.set(name, (checks.get(name) ?? 0) + 1);
+        await Promise.all(open.lanes.filter((lane) => lane.isSparse && !lane.isOver?.()).map(sendExtra));
     };
     run.started({ targets: open.targets, tally }, checkRoutes);
     const renewal = setInterval(() => {
@@ -91,9 +92,11 @@ export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">>
         const end = Math.min(loop.end, stopped() ?? Infinity, preciseNow());
         await Promise.all(open.held.map(async (held) => dispatch.set(held.name, await held.finish())));
         if (open.watch !== undefined) dispatch.set("api-watch", await open.watch.finish());
-        await readOnceMore(open.lanes, dispatch, run.deadline);
+        // Check that the last acknowledged writes are still there after all writing has stopped.
+        const reader = open.lanes.find(({ name }) => name === "api-read/new");
+        if (reader !== undefined) await Promise.all(Array.from({ length: CANARY_OBJECTS }, () => sendExtra(reader)));
         for (const [name, sent] of dispatch)
-            dispatch.set(name, { ...sent, planned: sent.planned + (checks.get(name) ?? 0) });
+            dispatch.set(name, { ...sent, planned: sent.planned + (extra.get(name) ?? 0) });
         return {
             cluster: run.inventory.clusterName,
             seed: run.seed,
@@ -119,16 +122,6 @@ export async function probe(run: ProbeRun): Promise<Omit<Measurement, "events">>
             );
         }
     }
-}
-
-/** Checks that the last acknowledged writes are still there after all writing has stopped. */
-async function readOnceMore(lanes: readonly OpenLane[], dispatch: Map<string, Dispatch>, deadline: Duration) {
-    const reader = lanes.find(({ name }) => name === "api-read/new");
-    const sent = dispatch.get("api-read/new");
-    if (reader === undefined || sent === undefined) return;
-    const read = () => reader.send({ channel: 0, planned: preciseNow(), timeoutMs: deadline.milliseconds });
-    await Promise.all(Array.from({ length: CANARY_OBJECTS }, read));
-    dispatch.set(reader.name, { ...sent, planned: sent.planned + CANARY_OBJECTS });
 }
 
 function loopOf({ seed, duration, deadline, latest, maxInFlight, stop }: ProbeRun, start: number) {
