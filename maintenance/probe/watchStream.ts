@@ -49,28 +49,47 @@ export function openWatchStream(target: WatchTarget): WatchStream {
     let closed = false;
     let lostAt = preciseNow();
     let retry: NodeJS.Timeout | undefined;
-    let request: ClientRequest | undefined;
-    const open = () => {
-        request = startWatch(target, version, {
-            opened() {
+    let request: ClientRequest;
+    const onEvent = ({ type, object }: WatchEvent): void => {
+        // After an error, such as 410 Gone, the watch restarts from the current state.
+        if (type === "ERROR") {
+            version = undefined;
+            return;
+        }
+        const isInitial = type === "ADDED";
+        // Initial events are not ordered by version, so resuming from one of them could miss changes.
+        if (!isInitial) version = object?.metadata?.resourceVersion ?? version;
+        target.onData(object?.data ?? {}, isInitial);
+    };
+    const open = (): void => {
+        const { secure: _secure, ...options } = target.session;
+        const from = version === undefined ? "" : `&resourceVersion=${encodeURIComponent(version)}`;
+        request = https.get({ ...options, path: `${target.path}${from}`, agent: false, timeout: OPEN_TIMEOUT_MS });
+        let isAccepted = false;
+        request.on("response", (response) => {
+            isAccepted = response.statusCode === 200;
+            if (isAccepted) {
                 if (opened > 0) gaps.push({ at: lostAt, milliseconds: Math.round(preciseNow() - lostAt) });
                 opened += 1;
-            },
-            event({ type, object }) {
-                // After an error, such as 410 Gone, the watch restarts from the current state.
-                if (type === "ERROR") {
-                    version = undefined;
-                    return;
-                }
-                const isInitial = type === "ADDED";
-                // Initial events are not ordered by version, so resuming from one of them could miss changes.
-                if (!isInitial) version = object?.metadata?.resourceVersion ?? version;
-                target.onData(object?.data ?? {}, isInitial);
-            },
-            ended(wasOpen) {
-                if (wasOpen) lostAt = preciseNow();
-                if (!closed) retry = setTimeout(open, RETRY_PAUSE);
-            },
+            }
+            request.setTimeout(IDLE_TIMEOUT_MS);
+            let rest = "";
+            response.setEncoding("utf8");
+            response.on("data", (chunk: string) => {
+                const lines = (rest + chunk).split("\n");
+                rest = lines.pop() ?? "";
+                if (!isAccepted) return;
+                // Ignores lines that are not JSON, such as a proxy's error page.
+                const events = lines.flatMap((line) => attempt(() => JSON.parse(line) as WatchEvent) ?? []);
+                for (const event of events) onEvent(event);
+            });
+            response.on("error", () => undefined);
+        });
+        request.on("timeout", () => request.destroy());
+        request.on("error", () => undefined);
+        request.on("close", () => {
+            if (isAccepted) lostAt = preciseNow();
+            if (!closed) retry = setTimeout(open, RETRY_PAUSE);
         });
     };
     open();
@@ -82,41 +101,7 @@ export function openWatchStream(target: WatchTarget): WatchStream {
         close() {
             closed = true;
             clearTimeout(retry);
-            request?.destroy();
+            request.destroy();
         },
     };
-}
-
-interface Listener {
-    opened(): void;
-    event(event: WatchEvent): void;
-    /** Called once; `wasOpen` when the API had accepted the watch. */
-    ended(wasOpen: boolean): void;
-}
-
-function startWatch({ session, path }: WatchTarget, version: string | undefined, listener: Listener): ClientRequest {
-    const { secure: _secure, ...options } = session;
-    const from = version === undefined ? "" : `&resourceVersion=${encodeURIComponent(version)}`;
-    const request = https.get({ ...options, path: `${path}${from}`, agent: false, timeout: OPEN_TIMEOUT_MS });
-    let open = false;
-    let rest = "";
-    request.on("response", (response) => {
-        open = response.statusCode === 200;
-        if (open) listener.opened();
-        request.setTimeout(IDLE_TIMEOUT_MS);
-        response.setEncoding("utf8");
-        response.on("data", (chunk: string) => {
-            const lines = (rest + chunk).split("\n");
-            rest = lines.pop() ?? "";
-            if (!open) return;
-            // Ignores lines that are not JSON, such as a proxy's error page.
-            const events = lines.flatMap((line) => attempt(() => JSON.parse(line) as WatchEvent) ?? []);
-            for (const event of events) listener.event(event);
-        });
-        response.on("error", () => undefined);
-    });
-    request.on("timeout", () => request.destroy());
-    request.on("error", () => undefined);
-    request.on("close", () => listener.ended(open));
-    return request;
 }
