@@ -7,7 +7,13 @@ import {
 } from "../../model/clusterFileBalancers";
 import { ConfigError, keyPath } from "../../model/configError";
 import { layoutOf } from "../../model/hostLayout";
-import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../model/inventory";
+import {
+    type ClusterInventory,
+    hasApiServer,
+    type InventoryHost,
+    inventoryHosts,
+    inventoryNodes,
+} from "../../model/inventory";
 import type { Supervisor } from "../adapters/host/described";
 import {
     backendsOf,
@@ -26,10 +32,11 @@ import {
 } from "../adapters/loadBalancers/haproxy/haproxySetup";
 import { nodeFinder, type NodeFinder } from "../adapters/loadBalancers/serverNodes";
 import { readKeepalived } from "../adapters/loadBalancers/keepalived/keepalivedSetup";
+import { readKubeVip, servesEndpoint } from "../adapters/loadBalancers/kubeVip/processes";
 import type { Remote, RemoteHost } from "../adapters/ssh/remote";
 import { discoverKeepalived } from "../adapters/loadBalancers/keepalived/withoutHaproxy";
 
-// Discovers the HAProxy and keepalived setup in front of an existing cluster, for its cluster file.
+// Discovers the HAProxy, keepalived and kube-vip setup in front of an existing cluster, for its cluster file.
 
 const PARALLEL = 20;
 
@@ -75,6 +82,20 @@ export async function discoverBalancers(
     if (parsed.success) return parsed.data;
     const problems = parsed.error.issues.map(({ path, message }) => ({ path: keyPath(path), message }));
     throw new ConfigError("load balancers", problems);
+}
+
+/** Which addresses of kube-vip quorate can move; undefined if none. @throws RemoteError */
+export async function discoverKubeVip(
+    remote: Remote,
+    inventory: ClusterInventory,
+): Promise<ClusterInventory["kubeVip"]> {
+    const found = await pLimit(PARALLEL).map(inventoryNodes(inventory), (host) => readKubeVip(remote, host));
+    const movable = found.flat().filter(({ unsupported }) => unsupported === undefined);
+    const controlPlane = movable.some(
+        (each) => hasApiServer(inventory, each.host) && servesEndpoint(each, inventory.endpoint),
+    );
+    const services = movable.some(({ servesServices }) => servesServices);
+    return controlPlane || services ? { controlPlane, services } : undefined;
 }
 
 interface Cluster {

@@ -25,12 +25,11 @@ import { readClusterText } from "../adapters/readClusterFile";
 import type { Remote } from "../adapters/ssh/remote";
 import { errorLine, RefusedError } from "../base/errors";
 import { noticeIfSlow } from "../base/noticeIfSlow";
-import { balancersOf } from "./balancers";
+import { balancersOf, discoverKubeVip } from "./balancers";
 import { clusterFileText, disposableComments, withoutDefaults } from "./clusterFileText";
 import { type ClusterObjects, readClusterObjects } from "./clusterObjects";
 import { withEtcdHosts } from "./etcdHosts";
 import { findBalancerHosts, findNodes, type FoundHost, refuseAny } from "./findHosts";
-import { discoverKubeVip } from "./kubeVip";
 import {
     chosenName,
     knownBalancers,

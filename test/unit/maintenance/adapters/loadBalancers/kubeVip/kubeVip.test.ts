@@ -4,7 +4,7 @@ import { REBOOT } from "../../../../../../maintenance/actions/reboot/reboot";
 import { UPGRADE } from "../../../../../../maintenance/actions/upgrade/upgrade";
 import { UnreachableError } from "../../../../../../maintenance/adapters/ssh/remote";
 import { virtualAddress } from "../../../../../../maintenance/checks/virtualAddress";
-import { discoverKubeVip } from "../../../../../../maintenance/discover/kubeVip";
+import { discoverKubeVip } from "../../../../../../maintenance/discover/balancers";
 import { endpointPorts } from "../../../../../../maintenance/adapters/loadBalancers/endpoint";
 import { readKubeVip } from "../../../../../../maintenance/adapters/loadBalancers/kubeVip/processes";
 import { fakeClock } from "../../../../../fakes/fakeClock";
