@@ -3,7 +3,6 @@ import { RefusedError } from "../base/errors";
 import { withoutDefaults } from "./clusterFileText";
 import type { FoundHost } from "./findHosts";
 import { knownHost } from "./reachHosts";
-import { withoutRepeatedNames } from "./sshNames";
 
 /** A cluster file that discovery updates, as it is written; empty for a new one. */
 export type PreviousFile = Partial<ClusterFileInput>;
@@ -79,6 +78,27 @@ export function withFileSettings(file: ClusterFileInput, previous: PreviousFile)
         }),
     };
     return withoutRepeatedNames(merged, previous);
+}
+
+/** The file with each destination that `ssh.useNames` implies written out, which is how discovery handles hosts. */
+export function withDestinations(file: PreviousFile): PreviousFile {
+    if (!file.ssh?.useNames || file.hosts === undefined) return file;
+    return { ...file, hosts: file.hosts.map((host) => ({ ...host, ssh: { address: host.name, ...host.ssh } })) };
+}
+
+/**
+ * Collapses destinations into `ssh.useNames`. A new file gets it if SSH reaches most hosts by name; an existing file
+ * keeps its choice.
+ */
+function withoutRepeatedNames(file: ClusterFileInput, previous: PreviousFile): ClusterFileInput {
+    const named = file.hosts.filter(({ name, ssh }) => ssh?.address === name);
+    const useNames = previous.ssh?.useNames ?? (previous.hosts === undefined && named.length * 2 > file.hosts.length);
+    if (!useNames) return file;
+    const hosts = file.hosts.map((host) => ({
+        ...host,
+        ssh: withoutDefaults({ address: host.address, ...host.ssh }, { address: host.name }),
+    }));
+    return { ...file, ssh: { ...file.ssh, useNames }, hosts };
 }
 
 function hookBalancers({ balancers }: PreviousFile, hosts: readonly HostInput[]): ClusterFileInput["balancers"] {

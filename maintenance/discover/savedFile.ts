@@ -10,7 +10,7 @@ import { editYaml, entryKey } from "../base/editYaml";
 import { RefusedError } from "../base/errors";
 import { refuseUnwritable, replaceFile } from "../base/replaceFile";
 import { decodeText, encodeLike, readBytes } from "../base/textFile";
-import { withDestinations } from "./sshNames";
+import { withDestinations } from "./previousFile";
 
 /** The file of `quorate discover --save`. */
 export interface SavedFile {
