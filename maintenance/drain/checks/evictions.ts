@@ -218,14 +218,9 @@ function mergeAlike([first, ...others]: readonly PodObstacle[]): Finding[] {
 }
 
 /** Advice for an eviction error that is not caused by a PDB, by the API server's message. */
-const REMEDIES: readonly (readonly [words: RegExp, next: string])[] = [
-    [
-        /being terminated/,
-        "wait until its namespace is deleted, or check what blocks the deletion (`kubectl describe namespace`)",
-    ],
-    [/webhook|AdmissionPolicy/i, "fix the webhook or policy, or contact its owner"],
-];
-
 function remedy(reason: string): string {
-    return REMEDIES.find(([words]) => words.test(reason))?.[1] ?? "fix what blocks it";
+    if (reason.includes("being terminated"))
+        return "wait until its namespace is deleted, or check what blocks the deletion (`kubectl describe namespace`)";
+    if (/webhook|AdmissionPolicy/i.test(reason)) return "fix the webhook or policy, or contact its owner";
+    return "fix what blocks it";
 }
