@@ -36,28 +36,21 @@ export function schedulingProblem(
     isExcluded: (node: V1Node) => boolean = () => false,
 ): SchedulingProblem | undefined {
     const isOther = (node: V1Node) => node.metadata?.name !== pod.spec?.nodeName && !isExcluded(node);
-    const fits = (node: V1Node) =>
-        isOther(node) &&
-        volumes.every((volume) => isReachable(volume, node)) &&
-        matchesNodeAffinity(pod, node) &&
-        untoleratedTaints(pod, node).length === 0;
-    if (nodes.some(fits)) return undefined;
+    const matches = (node: V1Node) =>
+        volumes.every((volume) => isReachable(volume, node)) && matchesNodeAffinity(pod, node);
+    const isTolerated = (node: V1Node) => untoleratedTaints(pod, node).length === 0;
+    if (nodes.some((node) => isOther(node) && matches(node) && isTolerated(node))) return undefined;
     const others = nodes.filter(isOther);
-    const reached = volumes.map((volume) => ({
-        name: volume.metadata?.name ?? "",
-        nodes: others.filter((node) => isReachable(volume, node)),
-    }));
-    const bound = reached.find(({ nodes }) => nodes.length === 0);
+    const bound = volumes.find((volume) => !others.some((node) => isReachable(volume, node)));
     if (bound !== undefined) {
         return {
-            why: `has the volume ${bound.name}, which no other node can reach`,
+            why: `has the volume ${bound.metadata?.name ?? ""}, which no other node can reach`,
             next: "move its data to another node",
             isBound: true,
             hasLocalData: true,
         };
     }
-    const withVolumes = others.filter((node) => reached.every(({ nodes }) => nodes.includes(node)));
-    const matching = withVolumes.filter((node) => matchesNodeAffinity(pod, node));
+    const matching = others.filter(matches);
     if (matching.length === 0) {
         return {
             why: "may run on no other node by its node selector or affinity",
@@ -72,7 +65,7 @@ export function schedulingProblem(
         why: `does not tolerate the taints of the other nodes (${[...taints].join(", ")})`,
         next: "add a worker, or tolerations",
         // If it tolerates no other node at all, the cluster lacks capacity.
-        ...(others.some((node) => untoleratedTaints(pod, node).length === 0) && { isBound: true }),
+        ...(others.some(isTolerated) && { isBound: true }),
     };
 }
 
