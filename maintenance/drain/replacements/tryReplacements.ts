@@ -147,9 +147,9 @@ export function missingReferences(
 ): (namespace: string, spec: Partial<V1PodSpec>) => Promise<Omit<ReplacementResult, "workload"> | undefined> {
     const lists = new Map<string, Promise<readonly MetadataOnly[]>>();
     const exists = async (namespace: string, { kind, name }: Reference): Promise<boolean> => {
-        const list = lists.get(`${kind} ${namespace}`) ?? reads.listMetadata(RESOURCES[kind], { namespace });
-        lists.set(`${kind} ${namespace}`, list);
-        return (await list).some(({ metadata }) => metadata?.name === name);
+        const read = () => reads.listMetadata(RESOURCES[kind], { namespace });
+        const list = await lists.getOrInsertComputed(`${kind} ${namespace}`, read);
+        return list.some(({ metadata }) => metadata?.name === name);
     };
     return async (namespace, spec) => {
         const required = [...referencesOf(spec), ...(withAccount ? accountOf(spec) : [])].filter(

@@ -76,9 +76,8 @@ export function eligibleNodes(nodes: readonly V1Node[]): (pod: V1Pod) => Readonl
         const key = JSON.stringify([pod.spec?.nodeSelector, pod.spec?.affinity?.nodeAffinity, pod.spec?.tolerations]);
         const isEligible = (node: V1Node) =>
             matchesNodeAffinity(pod, node) && untoleratedTaints(pod, node).length === 0;
-        const names = known.get(key) ?? new Set(nodes.filter(isEligible).map(({ metadata }) => metadata?.name ?? ""));
-        known.set(key, names);
-        return names;
+        const names = () => new Set(nodes.filter(isEligible).map(({ metadata }) => metadata?.name ?? ""));
+        return known.getOrInsertComputed(key, names);
     };
 }
 
