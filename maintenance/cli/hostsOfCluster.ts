@@ -1,6 +1,5 @@
 import type { ClusterInventory } from "../../model/inventory";
 import { openSnapshots } from "../adapters/host/snapshotProgram";
-import { openRecoveryPorts } from "../adapters/open/openRecoveryPorts";
 import { readStackOutputs } from "../adapters/pulumi/stackOutputs";
 import { announcingWaits } from "../adapters/ssh/announcingWaits";
 import type { Remote, Tunnels } from "../adapters/ssh/remote";
@@ -52,7 +51,12 @@ export async function withSnapshots<T>(
     return withHosts(options, io, ({ inventory, remote }) => {
         distributionOf(inventory).snapshots.require(inventory);
         const snapshots = openSnapshots(remote, { inventory, clock: systemClock, timeout: options.timeout });
-        const drains = () => openRecoveryPorts(remote, inventory, options.timeout).drains();
+        const drains: RecoveryPorts["drains"] = () => {
+            // Loaded late, because only an unreadable location needs these adapters.
+            const late =
+                require("../adapters/open/openRecoveryPorts") as typeof import("../adapters/open/openRecoveryPorts");
+            return late.openRecoveryPorts(remote, inventory, options.timeout).drains();
+        };
         return work({ inventory, snapshots, drains });
     });
 }

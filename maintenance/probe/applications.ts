@@ -14,8 +14,8 @@ export function valuesOf(option: Repeatable): string[] {
 }
 
 /** Pairs URLs with host names in order, without duplicates. The last entry of the shorter list is repeated. */
-export function applicationsOf(urlOption: Repeatable, HOST_OPTION: Repeatable): Application[] {
-    const [urls, hosts] = [valuesOf(urlOption), valuesOf(HOST_OPTION)];
+export function applicationsOf(urlOption: Repeatable, hostOption: Repeatable): Application[] {
+    const [urls, hosts] = [valuesOf(urlOption), valuesOf(hostOption)];
     const pairs = Array.from({ length: Math.max(urls.length, hosts.length) }).flatMap((_, index) => {
         const url = urls[index] ?? urls.at(-1);
         // An empty name means that this URL keeps its own host.
