@@ -86,7 +86,11 @@ function mainContainer(args: Replicated, claimMounts: readonly VolumeMount[]) {
 function otherContainer(args: Replicated, other: ListedContainer) {
     const { given, isSidecar } = other;
     const served = portsServedBy(other, args).find(({ protocol = "TCP" }) => protocol === "TCP");
-    const restricted = containerSecurity({ ...args.security, capabilities: [] });
+    const restricted = containerSecurity({
+        ...args.security,
+        capabilities: [],
+        ...(isSidecar && { readOnlyRoot: false }),
+    });
     return {
         ...(!isSidecar && { resources: resourceRequirements(args.resources) }),
         ...(served && { readinessProbe: { tcpSocket: { port: served.name }, periodSeconds: 2 } }),
@@ -151,6 +155,7 @@ function placement({ name, spread, pod }: Replicated, revisionLabels: readonly s
     const own = spreadRules(spread, selectorOf(name), revisionLabels);
     const given = pod?.topologySpreadConstraints ?? [];
     const [overNodes] = own.topologySpreadConstraints;
+    const [ofAnyRevision] = spreadRules(spread, selectorOf(name), []).topologySpreadConstraints;
     const apart: Record<string, unknown[]> = defined(pod?.affinity?.podAntiAffinity);
     for (const [kind, terms] of Object.entries(own.affinity.podAntiAffinity))
         apart[kind] = [...terms, ...(apart[kind] ?? [])];
@@ -160,7 +165,10 @@ function placement({ name, spread, pod }: Replicated, revisionLabels: readonly s
             ...own.topologySpreadConstraints.filter(
                 (one) => !given.some((each) => each.topologyKey === one.topologyKey),
             ),
-            ...given.map((constraint) => ({ ...overNodes, ...defined(constraint) })),
+            ...given.map((constraint) => ({
+                ...(constraint.labelSelector ? ofAnyRevision : overNodes),
+                ...defined(constraint),
+            })),
         ],
     };
 }

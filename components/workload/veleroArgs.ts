@@ -91,7 +91,7 @@ const volumesChosen: Rule<Backups> = ({ volumes, volumePassword }) =>
     problemIf(
         volumes === undefined && volumePassword === undefined,
         "volumes",
-        "is required without a volumePassword; for new backups, run `openssl rand -hex 32 | pulumi config set --secret quorate:volumePassword`, and in your own program pass that as volumePassword; write true if the store already has volume backups, which need Velero's public password, or false to restore claims without their data",
+        "is required without a volumePassword; for new backups, run `openssl rand -hex 32 | pulumi config set --secret quorate:volumePassword --stack STACK`, and in your own program pass that as volumePassword; write true if the store already has volume backups, which need Velero's public password, or false to restore claims without their data",
     );
 
 /** The validated arguments, with defaults. */

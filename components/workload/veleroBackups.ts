@@ -25,9 +25,11 @@ export class VeleroBackups extends pulumi.ComponentResource {
             new kubernetes.rbac.v1.ClusterRoleBinding(`${name}-binding`, objects.binding, below),
         ];
         if (objects.password !== undefined) {
-            // Creating it fails if Velero has made its own, so the password of earlier backups is never overwritten.
+            // Creating it fails if Velero has made its own, and it is never updated: earlier backups need that password.
             const password = { ...objects.password, data: pulumi.secret(objects.password.data) };
-            needed.push(new kubernetes.core.v1.Secret(`${name}-password`, password, below));
+            needed.push(
+                new kubernetes.core.v1.Secret(`${name}-password`, password, { ...below, ignoreChanges: ["data"] }),
+            );
         }
         const credentials = new kubernetes.core.v1.Secret(
             `${name}-credentials`,

@@ -34,7 +34,7 @@ const JOBS_UNKNOWN =
 const CARRIED_OVER = {
     up: [
         "Personal kubeconfigs from after the snapshot stop working. Revoked users stay revoked, and a pause of the timers stays.",
-        "Running Jobs of the snapshot that have since finished, advanced or been deleted come back suspended, and are named. CronJobs repeat no run.",
+        "Running Jobs of the snapshot that have since finished, advanced or been deleted come back suspended, and are named. CronJobs repeat no finished run.",
     ],
     down: [
         "The API is down, so what has happened since the snapshot is not known.",
@@ -135,7 +135,7 @@ export function carriedOverLines({ isKnown, users, jobs, unreadable }: CarriedOv
     const risk = "; their Jobs may run again, and revoked users may be back";
     return [
         ...(isKnown
-            ? line(users, "these users of the snapshot stay revoked")
+            ? line(users, "these users of the snapshot did not exist before this restore, and stay revoked")
             : line(users, `${unknown}, so all its users are back`, "; check them with `quorate users list`")),
         ...line(jobs, `${why}, and are suspended`, "; delete each, or set its spec.suspend to false to run it"),
         ...line(unreadable, "objects that are encrypted in etcd were not checked", risk),

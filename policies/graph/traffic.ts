@@ -78,10 +78,13 @@ export function containersWithPorts(podSpec: Value): readonly Container[] {
     );
 }
 
-/** Whether a Service is for more than scrapers. A headless one needs no port. */
-export function isForClients(service: GraphResource): boolean {
+/** Whether a Service brings these pods more than scrapers. A headless one needs no port if they declare one. */
+export function isForClients(service: GraphResource, { podSpec }: PodSource): boolean {
     const ports = items(at(service.properties, "spec", "ports"));
-    return !isForScrapers(service) && (ports.length === 0 || ports.some((port) => bringsRequests(service, port)));
+    if (isForScrapers(service)) return false;
+    return ports.length === 0
+        ? containersWithPorts(podSpec).length > 0
+        : ports.some((port) => bringsRequests(service, port));
 }
 
 /** Whether its pods listen on a port of their node. */

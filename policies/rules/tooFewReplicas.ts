@@ -56,7 +56,7 @@ export function shortOfReplicas(resources: readonly GraphResource[], minimum: nu
                 workload,
                 route: isDeliberate ? undefined : thin.find((each) => each.route)?.route,
                 isSelected: services.length > 0,
-                hasClients: [...sure].some(isForClients) || hasHostPort(workload),
+                hasClients: [...sure].some((service) => isForClients(service, workload)) || hasHostPort(workload),
                 isShared: thin.length === 0 && services.some(({ total }) => total !== undefined),
                 unknown: isOpen ? UNKNOWN_VALUES : vague && unknownIn(vague),
             };

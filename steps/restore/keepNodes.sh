@@ -16,7 +16,7 @@ current_users() {
 }
 current_jobs() {
     api get jobs.batch -A -o 'jsonpath={range .items[*]}job {.metadata.uid} {.status.succeeded}/{.status.conditions[?(@.status=="True")].type}{"\n"}{end}' &&
-        api get cronjobs.batch -A -o 'jsonpath={range .items[*]}cronjob {.metadata.uid} {.status.lastScheduleTime}{"\n"}{end}'
+        api get cronjobs.batch -A -o 'jsonpath={range .items[*]}cronjob {.metadata.uid} {.status.lastScheduleTime} {.status.active[*].uid}{"\n"}{end}'
 }
 { describe_nodes && drained_nodes && own_records && current_users && current_jobs; } >"$nodes_file.new" &&
     sync -d "$nodes_file.new" && mv -f "$nodes_file.new" "$nodes_file"

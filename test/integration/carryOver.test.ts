@@ -189,6 +189,22 @@ describe("the users and Jobs of a restored cluster, on a real API server with --
         assert.deepEqual((await carryOver()).jobs, REPEATING);
     });
 
+    it("start a CronJob's run again that the restore has ended", async () => {
+        host().write(
+            "/var/lib/quorate/nodes-before-0a",
+            saved.replace(`${SINCE} `, `${SINCE} a-job-after-the-snapshot`),
+        );
+        await carryOver();
+        assert.deepEqual(get("cronjob/hourly").status, { lastScheduleTime: THEN });
+    });
+
+    it("are left alone once another command has taken the host lock", async () => {
+        host().write("/var/lib/quorate/restore", "the restore");
+        fakeEtcdctl(`echo abort >${host().at("/var/lib/quorate/restore")}`);
+        await assert.rejects(carryOver());
+        assert.deepEqual(suspendedJobs(), ["waiting"]);
+    });
+
     it("keep what an operator has changed before the restore is resumed", async () => {
         await carryOver();
         kubectl('patch job finished -p {"spec":{"suspend":false}}');

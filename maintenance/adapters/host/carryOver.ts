@@ -83,7 +83,12 @@ export async function carryOver(store: RestoredStore, id: string, now: Date): Pr
 
     const savedTimes = byNode(saved, "cronjob");
     const cronJobs = (await list("cronjobs/")).filter(({ isOfSnapshot }) => isOfSnapshot);
-    const lastRunOf = ({ uid }: Stored) => Date.parse(savedTimes.get(uid) ?? now.toISOString());
+    const restoredJobs = new Set(jobs.map(({ uid }) => uid));
+    const lastRunOf = ({ uid }: Stored): number => {
+        const [time = "", ...active] = (savedTimes.get(uid) ?? now.toISOString()).trimEnd().split(" ");
+        // The restore ends a Job that is not in the snapshot, so that run is still due.
+        return active.every((job) => restoredJobs.has(job)) ? Date.parse(time) : NaN;
+    };
 
     // The Jobs come last: a rerun finds their pods and CronJobs only while they are not suspended.
     const lines = [
@@ -142,7 +147,7 @@ function suspended({ value, object }: Stored, id: string): Buffer {
 /**
  * The controller starts the newest run that was due after `lastScheduleTime`. With `concurrencyPolicy: Forbid`, it would
  * start none while it counts a suspended Job as active.
- * @param lastRun in milliseconds since 1970; NaN if the CronJob has never run
+ * @param lastRun in milliseconds since 1970; NaN keeps the time in the snapshot
  */
 function rescheduled({ value, object }: Stored, lastRun: number, suspendedJobs: ReadonlySet<string>): Buffer {
     const active = valuesAt(object, CRON_JOB.active);

@@ -73,6 +73,11 @@ describe("the resources of VeleroBackups", () => {
         }
     });
 
+    it("keep the password that the existing backups need, if the argument changes", async () => {
+        const program = await built({ volumePassword: "another" });
+        assert.deepEqual(program.get("velero-password").options.ignoreChanges, ["data"]);
+    });
+
     it("never show the store's secret key", async () => {
         const program = await built();
         assert.ok(isSecret(program.get("velero-credentials").inputs["stringData"]));

@@ -18,6 +18,7 @@ const noHook = withApp({ lifecycle: undefined });
 const noProbe = withApp({ readinessProbe: undefined });
 const served = (pod) => [workload({ pod }), service(), budget()];
 const headless = (name) => service({ clusterIP: "None", ports: [{ name, port: 8080 }] });
+const portless = service({ clusterIP: "None", ports: [] });
 const ingress = object("networking.k8s.io/v1", "Ingress", "web", { defaultBackend: { service: { name: "web" } } });
 const ownZone = { topologyKey: "topology.kubernetes.io/zone", labelSelector: { matchLabels: { app: "web" } } };
 const onePerZone = { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [ownZone] } } };
@@ -69,6 +70,12 @@ describe("the gate of the pack and of doctor -f", () => {
         ["one replica behind a headless Service", [single(mounting("/data", claim)), headless("sql")], "replicas"],
         ["one replica on a host port", [single({ hostNetwork: true }, { kind: "StatefulSet" })], "replicas"],
         ["one replica without clients", [single()], ""],
+        [
+            "a scheduler whose Service only names it",
+            [single(withApp({ ports: [] }), { kind: "StatefulSet" }), portless],
+            "",
+        ],
+        ["a server behind a Service without ports", [single({}, { kind: "StatefulSet" }), portless], "replicas"],
         ["one replica that is only scraped", [single(), service({ ports: [{ name: "metrics", port: 8080 }] })], ""],
         ["a headless port for logs", [single(noProbe, { kind: "StatefulSet" }), headless("worker-logs")], ""],
         [

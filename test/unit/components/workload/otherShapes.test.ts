@@ -65,6 +65,13 @@ for (const [kind, render] of Object.entries({ HaWorkload: stateless, HaStatefulW
             assert.deepEqual(pod.topologySpreadConstraints, [nodes, { ...nodes, ...zones }]);
         });
 
+        it("lets a constraint with its own selector count the pods of other workloads", () => {
+            const shared = { topologyKey: ZONE, maxSkew: 1, labelSelector: { matchLabels: { tier: "web" } } };
+            const { pod } = render({ pod: { topologySpreadConstraints: [shared] } });
+            const { labelSelector, matchLabelKeys } = pod.topologySpreadConstraints.at(-1);
+            assert.deepEqual([labelSelector, matchLabelKeys], [shared.labelSelector, undefined]);
+        });
+
         it("keeps one replica on each node, next to other anti-affinity", () => {
             const required = "requiredDuringSchedulingIgnoredDuringExecution";
             const other = { topologyKey: HOSTNAME, labelSelector: { matchLabels: { app: "database" } } };
@@ -78,15 +85,15 @@ for (const [kind, render] of Object.entries({ HaWorkload: stateless, HaStatefulW
             ]);
         });
 
-        it("makes the root of every container read-only, unless the container says otherwise", () => {
+        it("makes the root of init containers read-only too, unless they say otherwise, and leaves sidecars alone", () => {
             const writable = sidecar("cache", { securityContext: { readOnlyRootFilesystem: false } });
             const { pod } = render({
                 security: { readOnlyRoot: true },
-                pod: { initContainers: [sidecar("migrate")], containers: [sidecar("logs"), writable] },
+                pod: { initContainers: [sidecar("migrate"), writable], containers: [sidecar("logs")] },
             });
             assert.deepEqual(
                 [...pod.initContainers, ...pod.containers].map((each) => each.securityContext.readOnlyRootFilesystem),
-                [true, true, true, false],
+                [true, false, true, false],
             );
         });
 
