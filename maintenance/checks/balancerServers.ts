@@ -152,26 +152,14 @@ function notServing(view: SharedFacts & PlannedDisruption, { balancer, backend, 
 
 function notUp(view: ServerView): Finding[] {
     const { balancer, backend, host, administrative, up, lastCheck } = view;
-    const server = `${backend}/${host}`;
+    const fault = (state: string, expected: string, next: string) => [
+        problem({ subject: balancer, host, found: `server ${backend}/${host} is ${state}`, expected, next }),
+    ];
     if (administrative !== "ready") {
-        return [
-            problem({
-                subject: balancer,
-                host,
-                found: `server ${server} is set to ${administrative}`,
-                expected: "ready, unless its host is under maintenance",
-                next: `if no maintenance is running, run \`quorate undrain ${host}\``,
-            }),
-        ];
+        const next = `if no maintenance is running, run \`quorate undrain ${host}\``;
+        return fault(`set to ${administrative}`, "ready, unless its host is under maintenance", next);
     }
     if (up) return [];
-    return [
-        problem({
-            subject: balancer,
-            host,
-            found: `server ${server} is down${lastCheck ? ` (${lastCheck})` : ""}`,
-            expected: "up",
-            next: `check ${host}, and if it is healthy, the network from ${balancer} to it`,
-        }),
-    ];
+    const next = `check ${host}, and if it is healthy, the network from ${balancer} to it`;
+    return fault(lastCheck ? `down (${lastCheck})` : "down", "up", next);
 }

@@ -13,22 +13,15 @@ export const drainedHosts: Check<{ readonly unfiltered?: SharedFacts }> = {
             const { host } = drained;
             const uses = usesOf(host, facts);
             const undrain = `after the repair, run \`quorate undrain ${host}\``;
-            if (drained.fence === "declared")
-                return warning({
-                    subject: host,
-                    found: `it was ${drainedText(drained)}, but is not confirmed to be off, so its pods are not released`,
-                    expected: "off",
-                    next: `run \`quorate fence ${host}\` again, or with --is-off once you have turned it off; ${undrain}`,
-                });
-            return warning({
-                subject: host,
-                found: `it was ${drainedText(drained)}${uses.length === 0 ? "" : `, but ${joinWithAnd(uses)}`}`,
-                expected: "in service",
-                next:
-                    uses.length === 0
-                        ? undrain
-                        : `run \`quorate drain ${host}\` again before you shut it down; ${undrain}`,
-            });
+            const report = (but: string, expected: string, next: string) =>
+                warning({ subject: host, found: `it was ${drainedText(drained)}${but}`, expected, next });
+            if (drained.fence === "declared") {
+                const next = `run \`quorate fence ${host}\` again, or with --is-off once you have turned it off; ${undrain}`;
+                return report(", but is not confirmed to be off, so its pods are not released", "off", next);
+            }
+            if (uses.length === 0) return report("", "in service", undrain);
+            const next = `run \`quorate drain ${host}\` again before you shut it down; ${undrain}`;
+            return report(`, but ${joinWithAnd(uses)}`, "in service", next);
         }) ?? [],
 };
 

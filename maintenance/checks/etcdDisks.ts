@@ -45,26 +45,18 @@ export const etcdDisks: Check<SharedFacts & Observation> = {
 function spaceFindings(subject: string, { freeBytes, totalBytes }: MemberDisk, hasImages: boolean): Finding[] {
     const images = hasImages ? "`crictl rmi --prune` removes unused images, and " : "";
     const next = `free up disk space: ${images}restores keep etcd's previous data in /var/lib/etcd/before-*`;
-    const where = "are free on the disk of its etcd data";
-    if (freeBytes < MIN_FREE_BYTES)
-        return [
-            problem({
-                subject,
-                found: `${Math.floor(freeBytes / MEBI)} MiB ${where}`,
-                expected: `${MIN_FREE_BYTES / MEBI} MiB or more`,
-                next: `${next}; a member whose disk is full stops`,
-            }),
-        ];
+    const shortage = (free: string, least: string) => ({
+        subject,
+        found: `${free} are free on the disk of its etcd data`,
+        expected: `${least} or more`,
+    });
+    if (freeBytes < MIN_FREE_BYTES) {
+        const finding = shortage(`${Math.floor(freeBytes / MEBI)} MiB`, `${MIN_FREE_BYTES / MEBI} MiB`);
+        return [problem({ ...finding, next: `${next}; a member whose disk is full stops` })];
+    }
     const share = freeBytes / totalBytes;
     if (share >= FREE_SHARE) return [];
-    return [
-        warning({
-            subject,
-            found: `${Math.floor(share * 100)} % ${where}`,
-            expected: `${FREE_SHARE * 100} % or more`,
-            next,
-        }),
-    ];
+    return [warning({ ...shortage(`${Math.floor(share * 100)} %`, `${FREE_SHARE * 100} %`), next })];
 }
 
 /** @param successor the host that could lead instead; undefined for a follower, whose disk delays no write */

@@ -65,25 +65,19 @@ function inventoryMismatches(view: MemberFacts & PlannedDisruption, members: rea
 function nonVoterFindings({ inventory }: MemberFacts, member: EtcdMemberView): Finding[] {
     const remedies = remediesFor(inventory);
     const { id, host, started, learner } = member;
+    const fault = (found: string, expected: string, next: string) => [
+        problem({ subject: describeHost(member), found, expected, next }),
+    ];
     if (!started) {
-        return [
-            problem({
-                subject: describeHost(member),
-                found: "its etcd member was added but has never started",
-                expected: "a started member",
-                next: `${remedies.finishJoin}, or remove it with ${remedies.removeMember(id)}`,
-            }),
-        ];
+        const next = `${remedies.finishJoin}, or remove it with ${remedies.removeMember(id)}`;
+        return fault("its etcd member was added but has never started", "a started member", next);
     }
     if (!learner) return [];
-    return [
-        problem({
-            subject: describeHost(member),
-            found: "its etcd member is a learner",
-            expected: "a voter",
-            next: `wait until it is in sync, then ${remedies.promoteMember(host)}`,
-        }),
-    ];
+    return fault(
+        "its etcd member is a learner",
+        "a voter",
+        `wait until it is in sync, then ${remedies.promoteMember(host)}`,
+    );
 }
 
 /** A member's host, for messages. */

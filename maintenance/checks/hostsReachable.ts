@@ -19,15 +19,15 @@ export const hostsReachable: Check<SharedFacts> = {
     name: "hosts-reachable",
     title: "every host answers SSH",
 
-    findings: ({ inventory, unreachable, etcd }) =>
-        inventory.hosts
-            .filter(({ name }) => name in unreachable)
+    findings: (view) =>
+        view.inventory.hosts
+            .filter(({ name }) => name in view.unreachable)
             .map((host) =>
                 problem({
                     subject: host.name,
-                    found: withoutName(unreachable[host.name] ?? "", host.name),
+                    found: withoutName(view.unreachable[host.name] ?? "", host.name),
                     expected: `SSH ${loginText(host)}`,
-                    next: advice({ inventory, unreachable, etcd }, host),
+                    next: advice(view, host),
                 }),
             ),
 };
@@ -38,10 +38,7 @@ function isRemoved(etcd: SharedFacts["etcd"], name: string): boolean {
     return etcd.members.some(isHealthyVoter) && etcd.members.every(({ host }) => host !== "" && host !== name);
 }
 
-function advice(
-    { inventory, unreachable, etcd }: Pick<SharedFacts, "inventory" | "unreachable" | "etcd">,
-    host: InventoryHost,
-): string {
+function advice({ inventory, unreachable, etcd }: SharedFacts, host: InventoryHost): string {
     const error = unreachable[host.name] ?? "";
     if (SLOW.test(error)) return "it may only be slow: check its load and network, or raise --timeout";
     if (hasMember(inventory, host.name) && isRemoved(etcd, host.name)) {

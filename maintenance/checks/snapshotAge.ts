@@ -66,15 +66,11 @@ function timerFindings({ facts }: Observation, host: string, { alarmAgeMs }: Pol
         return [warning({ subject: host, found, expected, next: "run `quorate snapshot list`" })];
     }
     const lastCheck = answer.value;
-    const age = lastCheck === undefined ? Infinity : facts.observedAt.getTime() - lastCheck.lookedAt.getTime();
-    if (lastCheck === undefined || age > alarmAgeMs) {
-        const found =
-            lastCheck === undefined
-                ? "its snapshot timer has not run yet"
-                : `its snapshot timer last ran ${formatAge(age)} ago`;
-        const next = "check `systemctl status quorate-snapshot.timer` on the host; `quorate reconcile` starts it";
-        return [problem({ subject: host, found, expected, next })];
-    }
+    const next = "check `systemctl status quorate-snapshot.timer` on the host; `quorate reconcile` starts it";
+    const stalled = (what: string) => [problem({ subject: host, found: `its snapshot timer ${what}`, expected, next })];
+    if (lastCheck === undefined) return stalled("has not run yet");
+    const age = facts.observedAt.getTime() - lastCheck.lookedAt.getTime();
+    if (age > alarmAgeMs) return stalled(`last ran ${formatAge(age)} ago`);
     if (lastCheck.failure === "") return [];
     return [
         problem({
