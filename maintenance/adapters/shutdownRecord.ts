@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { z } from "zod";
 import type { ClusterInventory } from "../../model/inventory";
 import { refuseNewerFormat, STORED_FORMATS, StoredFormatError } from "../../model/storedFormat";
-import { attempt } from "../base/attempt";
+import { attempt } from "../../model/attempt";
 import { replaceFile } from "../base/replaceFile";
 import type { DrainControl, DrainRecord } from "../ports/drains";
 import { type ShutdownRecord, shutdownRecordSchema, type ShutdownStore } from "../ports/wholeCluster";

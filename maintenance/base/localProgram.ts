@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { accessSync, constants, statSync } from "node:fs";
 import type { Duration } from "../../model/duration";
-import { attempt } from "./attempt";
+import { attempt } from "../../model/attempt";
 import { suspendSafeTimeout } from "./suspendSafeTimeout";
 
 /** Characters of each output stream that are read. */

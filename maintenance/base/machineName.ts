@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync, readlinkSync } from "node:fs";
 import { hostname, networkInterfaces } from "node:os";
-import { attempt } from "./attempt";
+import { attempt } from "../../model/attempt";
 
 /** The initial PID namespace, used outside containers (linux/include/uapi/linux/nsfs.h, PID_NS_INIT_INO). */
 const INITIAL_PID_NAMESPACE = "pid:[4026531836]";

@@ -1,6 +1,6 @@
 import { homedir, hostname, userInfo } from "node:os";
 import { ConfigError } from "../../model/configError";
-import { attempt } from "./attempt";
+import { attempt } from "../../model/attempt";
 
 /** Lookups in the system's user database. Both throw for a UID without an entry, which is common in containers. */
 export interface UserDatabase {

@@ -1,4 +1,4 @@
-import { attempt } from "./attempt";
+import { attempt } from "../../model/attempt";
 
 /** Three-letter names with one meaning. Node.js resolves others too, and surprisingly: BST is Asia/Dhaka, ART is Africa/Cairo. */
 const UNAMBIGUOUS = "UTC UCT GMT CET EET MET WET PRC ROC ROK JST HST CAT EAT AET".split(" ");

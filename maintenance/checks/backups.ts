@@ -1,5 +1,5 @@
 import { parseSchedule } from "../../model/cron";
-import { attempt } from "../base/attempt";
+import { attempt } from "../../model/attempt";
 import { shortList } from "../base/shortList";
 import type { BackupSchedule } from "../ports/components";
 import { valueOf } from "./facts/queryResult";

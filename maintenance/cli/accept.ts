@@ -3,7 +3,7 @@ import { Duration } from "../../model/duration";
 import { acceptHost } from "../actions/accept/acceptHost";
 import { openSsh } from "../adapters/ssh/ssh";
 import { stackIdentity } from "../adapters/ssh/sshDial";
-import { attempt } from "../base/attempt";
+import { attempt } from "../../model/attempt";
 import { systemClock } from "../base/clock";
 import { runProcess } from "./processIo";
 

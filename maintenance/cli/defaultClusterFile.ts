@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Command } from "commander";
-import { attempt } from "../base/attempt";
+import { attempt } from "../../model/attempt";
 import type { Io } from "../base/io";
 import { nameOf } from "./admitCommand";
 import { usageError } from "./usageError";

@@ -6,7 +6,7 @@ import type { PoolOptions } from "../adapters/ssh/pooledRemote";
 import type { Remote, RemoteHost, Tunnels } from "../adapters/ssh/remote";
 import { openSsh } from "../adapters/ssh/ssh";
 import { SudoPassword, SudoPasswordError } from "../adapters/ssh/sudoPassword";
-import { attempt } from "../base/attempt";
+import { attempt } from "../../model/attempt";
 import type { Io } from "../base/io";
 import { RefusedError } from "../base/errors";
 import { readTextFile } from "../base/textFile";

@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import { text as readAll } from "node:stream/consumers";
 import { ReadStream } from "node:tty";
-import { attempt } from "../base/attempt";
+import { attempt } from "../../model/attempt";
 import { systemClock } from "../base/clock";
 import { EXIT } from "../base/exitCodes";
 import type { Io, Output } from "../base/io";

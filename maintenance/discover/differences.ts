@@ -6,7 +6,7 @@ import { keyHashes } from "../adapters/host/keyHashes";
 import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
 import { openDrainStore } from "../adapters/kubernetes/runRecords";
 import type { Remote } from "../adapters/ssh/remote";
-import { attempt } from "../base/attempt";
+import { attempt } from "../../model/attempt";
 import { errorLine } from "../base/errors";
 import { markDrained } from "../ports/drains";
 import type { FileDifference } from "../ports/fileDifference";

@@ -10,7 +10,7 @@ import { nameSchema } from "../../model/fields";
 import { STORED_FORMATS } from "../../model/storedFormat";
 import { readClusterText } from "../adapters/readClusterFile";
 import type { Remote } from "../adapters/ssh/remote";
-import { attempt } from "../base/attempt";
+import { attempt } from "../../model/attempt";
 import { errorLine, RefusedError } from "../base/errors";
 import { balancersOf } from "./balancers";
 import { clusterFileText, withoutDefaults } from "./clusterFileText";

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { z } from "zod";
-import { attempt } from "../base/attempt";
+import { attempt } from "../../model/attempt";
 import { type Clock, systemClock } from "../base/clock";
 import { errorLine } from "../base/errors";
 import { EXIT } from "../base/exitCodes";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { appendWholeTo } from "../base/appendWhole";
-import { attempt } from "../base/attempt";
+import { attempt } from "../../model/attempt";
 import { systemClock } from "../base/clock";
 import type { Io } from "../base/io";
 import { type RunReporter, combineReporters } from "../base/runReporter";

@@ -5,7 +5,7 @@ import { z } from "zod";
 import { ConfigError, type ConfigProblem, keyPath } from "../../model/configError";
 import { isRecord } from "../../model/records";
 import { parseExact } from "../adapters/kubernetes/client/exactJson";
-import { attempt } from "../base/attempt";
+import { attempt } from "../../model/attempt";
 import { oneLine } from "../base/printable";
 import { readBytes, readTextFile } from "../base/textFile";
 import type { ApiObject } from "./apiObject";

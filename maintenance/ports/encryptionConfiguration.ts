@@ -1,6 +1,6 @@
 import { parse } from "yaml";
 import { z } from "zod";
-import { attempt } from "../base/attempt";
+import { attempt } from "../../model/attempt";
 
 /** Compares EncryptionConfigurations (kubernetes.io/docs/tasks/administer-cluster/encrypt-data). No result or error contains a secret. */
 

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { ClusterInventory } from "../../model/inventory";
 import { versionProblem } from "../../model/storedFormat";
-import { parseJson } from "../base/attempt";
+import { parseJson } from "../../model/attempt";
 import type { Report } from "./report";
 
 /** The unencrypted metadata file that is stored next to a snapshot. steps/snapshot/take.sh writes it. */

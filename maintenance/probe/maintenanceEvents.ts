@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { z } from "zod";
 import { readTextFile } from "../base/textFile";
-import { parseJson } from "../base/attempt";
+import { parseJson } from "../../model/attempt";
 import { type ServiceOutage, serviceOutageSchema } from "./services/outages";
 
 /** Milliseconds since 1970, or ISO 8601. */

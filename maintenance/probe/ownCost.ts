@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { Measurement } from "./measurement";
-import { attempt } from "../base/attempt";
+import { attempt } from "../../model/attempt";
 
 /** Starts measuring the prober's own CPU time and memory, and how long it waits for a CPU. */
 export function watchCost(): () => Measurement["cost"] {

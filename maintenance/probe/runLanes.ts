@@ -10,7 +10,7 @@ import type { Moment } from "./stallWatch";
 import type { HttpTarget, Target } from "./target";
 import { toSample } from "./toSample";
 import type { AcknowledgedWrite } from "./writeLedger";
-import { attempt } from "../base/attempt";
+import { attempt } from "../../model/attempt";
 
 /** A lane with open connections. */
 export interface OpenLane extends Lane {

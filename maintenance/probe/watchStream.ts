@@ -3,7 +3,7 @@ import type { ClientRequest } from "node:http";
 import type { ApiSession } from "./apiSession";
 import { preciseNow } from "./preciseClock";
 import type { Pause } from "./reportShape";
-import { attempt } from "../base/attempt";
+import { attempt } from "../../model/attempt";
 
 /** An event of a watch on existing ConfigMaps. */
 interface WatchEvent {

@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
+import { attempt } from "../../model/attempt";
 
 /** One message of a policy. */
 export interface Violation {
@@ -35,7 +36,8 @@ const REFUSAL = /^(quorate:|Ha[A-Z]).*: \d+ problems?$/;
 /** Reads the output of `pulumi preview --event-log`: one JSON engine event per line. */
 export function previewOf(eventLog: string): Preview {
     const lines = eventLog.split("\n").filter((line) => /(policy|diagnostic|summary)Event"|:Stack","/.test(line));
-    const events = lines.flatMap(parsed);
+    // A killed `pulumi` can leave a line unfinished.
+    const events = lines.flatMap((line) => attempt(() => JSON.parse(line) as EngineEvent) ?? []);
     const violations = events.flatMap(({ policyEvent }) => {
         if (policyEvent === undefined) return [];
         const [first = "", ...rest] = linesOf(policyEvent.message);
@@ -57,15 +59,6 @@ export function previewOf(eventLog: string): Preview {
         isNew: events.some(({ resourcePreEvent: pre }) => pre?.metadata.type === STACK && pre.metadata.op === "create"),
         changes: summary?.resourceChanges ?? {},
     };
-}
-
-/** Nothing for a line that a killed `pulumi` left unfinished. */
-function parsed(line: string): EngineEvent[] {
-    try {
-        return [JSON.parse(line) as EngineEvent];
-    } catch {
-        return [];
-    }
 }
 
 function linesOf(message: string): string[] {

@@ -1,3 +1,4 @@
+import { attempt } from "../../model/attempt";
 import { Duration } from "../../model/duration";
 import type { HostText } from "./commands";
 
@@ -36,7 +37,7 @@ export function initialMembers({ text }: HostText): readonly string[] {
  * one; undefined if the text configures no API server.
  */
 export function shutdownDelay({ text }: HostText): Duration | undefined {
-    const delays = [...text.matchAll(SHUTDOWN_DELAY)].map(([, duration = ""]) => parsed(duration));
+    const delays = [...text.matchAll(SHUTDOWN_DELAY)].map(([, value = ""]) => attempt(() => Duration.parse(value)));
     const known = delays.filter((duration) => duration !== undefined);
     if (delays.length > known.length) return undefined;
     if (known.length === 0) return startsApiServer(text) ? Duration.seconds(0) : undefined;
@@ -49,7 +50,7 @@ function startsApiServer(text: string): boolean {
 
 /** The shortest node monitor grace period in a text; undefined if it sets none. */
 export function nodeGracePeriod({ text }: HostText): Duration | undefined {
-    const delays = [...text.matchAll(GRACE_PERIOD)].map(([, duration = ""]) => parsed(duration));
+    const delays = [...text.matchAll(GRACE_PERIOD)].map(([, value = ""]) => attempt(() => Duration.parse(value)));
     return delays
         .filter((duration) => duration !== undefined)
         .sort((one, other) => one.milliseconds - other.milliseconds)[0];
@@ -69,12 +70,4 @@ export function connectionTimeout(texts: readonly HostText[], hasUnknownText: bo
     const known = CONNECTION_VARIABLES.flatMap(longest);
     if (known.length < CONNECTION_VARIABLES.length) return undefined;
     return Duration.seconds(known.reduce((sum, seconds) => sum + seconds, 0));
-}
-
-function parsed(duration: string): Duration | undefined {
-    try {
-        return Duration.parse(duration);
-    } catch {
-        return undefined;
-    }
 }

@@ -5,7 +5,7 @@ import { type AlertServer, type GateSource, NEVER_BLOCKING } from "../../../mode
 import type { Clock } from "../../base/clock";
 import type { Blocker, HealthReadings, Labels } from "../../ports/health";
 import { selectorText } from "../../drain/objects/labelSelector";
-import { parseJson } from "../../base/attempt";
+import { parseJson } from "../../../model/attempt";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
 import { readBody } from "../kubernetes/client/apiRead";
 import { listPages } from "../kubernetes/client/freshReads";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { parseJson } from "../../base/attempt";
+import { parseJson } from "../../../model/attempt";
 
 const interfacesSchema = z.array(
     z.object({

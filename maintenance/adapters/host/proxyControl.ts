@@ -5,7 +5,7 @@ import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import { bracketed, familyOf, type IpFamily } from "../../../model/ipFamily";
 import { showProxiesScript } from "../../../steps/proofs/proxyScripts";
-import { parseJson } from "../../base/attempt";
+import { parseJson } from "../../../model/attempt";
 import type { LastSync, ProxyControl } from "../../ports/proxies";
 import { ApiError, CONFLICT, orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";

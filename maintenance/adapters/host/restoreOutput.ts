@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { refuseNewerFormat, StoredFormatError } from "../../../model/storedFormat";
 import { HOST_LOCK } from "../../../steps/restore/restoreFiles";
-import { attempt } from "../../base/attempt";
+import { attempt } from "../../../model/attempt";
 import type { NewerObjects, RestoreLock, RestoredState, StoredRestoreState } from "../../ports/restore";
 
 const lockSchema = z.object({ id: z.string(), snapshot: z.string(), holder: z.string(), since: z.iso.datetime() });

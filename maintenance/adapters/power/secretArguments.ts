@@ -2,7 +2,7 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, symlinkSync, wr
 import { homedir, tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import type { Duration } from "../../../model/duration";
-import { attempt } from "../../base/attempt";
+import { attempt } from "../../../model/attempt";
 import { errorLine } from "../../base/errors";
 import { runProgram } from "../../base/localProgram";
 import { PowerError } from "../../ports/power";

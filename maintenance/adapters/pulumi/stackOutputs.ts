@@ -4,7 +4,7 @@ import { z } from "zod";
 import { ConfigError } from "../../../model/configError";
 import { EMPTY_SIDECAR, REMOVE_EMPTY_SIDECARS } from "../../../model/stateBackend";
 import { parseInventory, type ClusterInventory } from "../../../model/inventory";
-import { parseJson } from "../../base/attempt";
+import { parseJson } from "../../../model/attempt";
 import { readTextFile } from "../../base/textFile";
 
 /** The outputs of a stack that `quorate` uses. */

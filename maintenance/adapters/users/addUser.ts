@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { attempt } from "../../base/attempt";
+import { attempt } from "../../../model/attempt";
 import { errorLine, RefusedError } from "../../base/errors";
 import { accountName } from "../../base/userName";
 import { ApiError, CONFLICT, NoAnswerError, orUndefined } from "../../ports/apiErrors";

@@ -1,5 +1,5 @@
 import { Version } from "../../../model/version";
-import { attempt } from "../../base/attempt";
+import { attempt } from "../../../model/attempt";
 import { distributionOf } from "../../ports/distributions/distribution";
 import { valueOf } from "./queryResult";
 import type { Observation } from "./clusterFacts";

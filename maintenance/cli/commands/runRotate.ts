@@ -12,7 +12,7 @@ import {
 } from "../../actions/rotate/rotate";
 import { finishedText, PUBLISH_KEYS, switchedText } from "../../actions/rotate/rotationText";
 import { pulumiErrorText, unidentifiedProviders } from "../../adapters/pulumi/stackOutputs";
-import { parseJson } from "../../base/attempt";
+import { parseJson } from "../../../model/attempt";
 import { type Finding, findingsOf } from "../../base/check";
 import { errorLine } from "../../base/errors";
 import { EXIT } from "../../base/exitCodes";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { refuseNewerFormat } from "../../../model/storedFormat";
-import { attempt } from "../../base/attempt";
+import { attempt } from "../../../model/attempt";
 
 const time = z.string();
 const host = z.string();

@@ -1,5 +1,5 @@
 import { gunzipSync, gzipSync } from "node:zlib";
-import { attempt } from "../../base/attempt";
+import { attempt } from "../../../model/attempt";
 import { type JournalEntry, parseJournal } from "./journal";
 
 // The copy of a journal that a run publishes in the cluster, from which another machine can abort it.

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { parseJson } from "../../base/attempt";
+import { parseJson } from "../../../model/attempt";
 import type { Journal, JournalEntry, NewEntry } from "./journal";
 import { packJournal } from "./journalCopy";
 import type { RunMirror } from "../../ports/runStore";

@@ -4,7 +4,7 @@ import { z } from "zod";
 import { parseMirror } from "../../../model/cluster/registries";
 import { repositoryAndTag } from "../../../steps/artifacts/catalogue";
 import { ARCHITECTURES, type UpstreamFile, mirrored } from "../../../steps/artifacts/downloads";
-import { parseJson } from "../../base/attempt";
+import { parseJson } from "../../../model/attempt";
 import { httpGet, type HttpResponse } from "./httpGet";
 import { LookupError } from "./lookupError";
 

@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { Duration } from "../../../../model/duration";
-import { attempt } from "../../../base/attempt";
+import { attempt } from "../../../../model/attempt";
 import { InterruptedError } from "../../../base/errors";
 import { verifyLock } from "../../../base/lockGuard";
 import { oneLine } from "../../../base/printable";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { isatty } from "node:tty";
 import { z } from "zod";
 import { Duration } from "../../../../model/duration";
-import { parseJson } from "../../../base/attempt";
+import { parseJson } from "../../../../model/attempt";
 import { errorLine, InterruptedError } from "../../../base/errors";
 import type { ExecConfig } from "./kubeconfigContext";
 import { pluginPath, refuseDeniedPlugin } from "./kuberc";

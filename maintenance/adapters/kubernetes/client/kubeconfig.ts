@@ -4,7 +4,7 @@ import { layoutOf } from "../../../../model/hostLayout";
 import { type ClusterInventory, inventoryHosts } from "../../../../model/inventory";
 import { certificatesIn } from "../../../../model/caCertificates";
 import { InterruptedError } from "../../../base/errors";
-import { attempt } from "../../../base/attempt";
+import { attempt } from "../../../../model/attempt";
 import { type Dial, dialDirectly, proxyDial } from "./dial";
 import { type ClusterSettings, invalid, pemOf, selectContext } from "./kubeconfigContext";
 import type { KubeconfigSource } from "./kubeconfigFile";

@@ -3,7 +3,7 @@ import { delimiter, join, resolve } from "node:path";
 import { parseDocument } from "yaml";
 import { ConfigError } from "../../../../model/configError";
 import { QUORATE_REMEDIES, type Remedies } from "../../../../model/remedies";
-import { attempt } from "../../../base/attempt";
+import { attempt } from "../../../../model/attempt";
 import { isRecord } from "../../../../model/records";
 
 /** A kubeconfig's text, and the directory against which its relative file names are resolved. */

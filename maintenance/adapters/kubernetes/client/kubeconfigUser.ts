@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { Duration } from "../../../../model/duration";
-import { attempt } from "../../../base/attempt";
+import { attempt } from "../../../../model/attempt";
 import { readTextFile } from "../../../base/textFile";
 import { trusting } from "../../../base/trust";
 import { credentialPlugin, type Secrets } from "./credentialPlugin";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { parseJson } from "../../../base/attempt";
+import { parseJson } from "../../../../model/attempt";
 
 /** When a JWT expires, by its unverified claims; undefined for any other token, or if it never does. */
 export function expiryOf(token: string | undefined): Date | undefined {

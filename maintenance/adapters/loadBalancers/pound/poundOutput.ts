@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { InventoryPound } from "../../../../model/inventory";
-import { parseJson } from "../../../base/attempt";
+import { parseJson } from "../../../../model/attempt";
 import type { BalancerServer } from "../../../ports/balancers";
 
 /** A server as one Pound runs it. */
