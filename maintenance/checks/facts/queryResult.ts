@@ -24,16 +24,10 @@ export function valueOf<T>(answer: QueryResult<T> | undefined): T | undefined {
 
 /** Runs a query and never throws. It gives up after `timeout`, whatever the port's own timeout is. */
 export async function tryQuery<T>(query: () => Promise<T>, timeout: Duration): Promise<QueryResult<T>> {
-    let timer: NodeJS.Timeout | undefined;
-    const timedOut = new Promise<QueryResult<T>>((resolve) => {
-        timer = setTimeout(() => resolve(queryFailed(`no response within ${timeout}`)), timeout.milliseconds);
-    });
+    const { promise: timedOut, resolve } = Promise.withResolvers<QueryResult<T>>();
+    const timer = setTimeout(() => resolve(queryFailed(`no response within ${timeout}`)), timeout.milliseconds);
     const result = query().then(querySucceeded, (error: unknown) => queryFailed<T>(errorLine(error)));
-    try {
-        return await Promise.race([result, timedOut]);
-    } finally {
-        clearTimeout(timer);
-    }
+    return Promise.race([result, timedOut]).finally(() => clearTimeout(timer));
 }
 
 /** Queries one host. The timeout starts when the query does. */
