@@ -15,23 +15,17 @@ export const apiServers: Check<SharedFacts> = {
         const staying = names.filter((name) => staysUp(view, name));
         const unready = staying.filter((name) => view.apiServers[name] !== "");
         const out = names.filter((name) => !staysUp(view, name)).join(" and ");
-        return [
-            ...unready.map((name) =>
-                problem({
-                    subject: name,
-                    found: `its API server is not ready (${view.apiServers[name] ?? "it was not queried"})`,
-                    expected: "200 from /readyz and the cluster's certificate",
-                    next: "read the log of the kube-apiserver static pod in /var/log/pods on the host",
-                }),
-            ),
-            ...(out !== "" && unready.length === staying.length && !(view.allowsDowntime && names.length === 1)
-                ? [
-                      blocker(
-                          `without ${out}, no API server would be available`,
-                          "make sure that another control plane is ready",
-                      ),
-                  ]
-                : []),
-        ];
+        const problems = unready.map((name) =>
+            problem({
+                subject: name,
+                found: `its API server is not ready (${view.apiServers[name] ?? "it was not queried"})`,
+                expected: "200 from /readyz and the cluster's certificate",
+                next: "read the log of the kube-apiserver static pod in /var/log/pods on the host",
+            }),
+        );
+        const isAccepted = view.allowsDowntime && names.length === 1;
+        if (out === "" || unready.length < staying.length || isAccepted) return problems;
+        const next = "make sure that another control plane is ready";
+        return [...problems, blocker(`without ${out}, no API server would be available`, next)];
     },
 };
