@@ -101,24 +101,15 @@ const unitDown: Rule = ({ host, lines, cluster }) => {
             .map((line) => line.split(" "))
             .find(([, each]) => each !== "active") ?? [];
     if (unit === undefined) return undefined;
-    const evidence = [`${unit}.service is ${state}`];
-    if (state === "inactive")
-        return {
-            rule: `${unit}-stopped`,
-            cause: `${unit} is stopped`,
-            evidence,
-            next: onHost(host, `systemctl start ${unit}`),
-        };
-    if (state === "suspended") {
-        const next = onHost(host, `systemctl kill --signal=CONT ${unit}`);
-        return { rule: `${unit}-hung`, cause: `${unit} was suspended by a signal`, evidence, next };
-    }
-    return {
-        rule: `${unit}-failing`,
-        cause: `${unit} does not start`,
-        evidence: [...evidence, ...lastErrors(lines(`journal ${unit}`))],
-        next: `${remediesFor(cluster.inventory).findEdits}; ${onHost(host, `journalctl -u ${unit} -n 50`)}`,
+    const fault = (kind: string, cause: string, next: string, errors: readonly string[] = []): Cause => {
+        const evidence = [`${unit}.service is ${state}`, ...errors];
+        return { rule: `${unit}-${kind}`, cause: `${unit} ${cause}`, evidence, next };
     };
+    if (state === "inactive") return fault("stopped", "is stopped", onHost(host, `systemctl start ${unit}`));
+    if (state === "suspended")
+        return fault("hung", "was suspended by a signal", onHost(host, `systemctl kill --signal=CONT ${unit}`));
+    const next = `${remediesFor(cluster.inventory).findEdits}; ${onHost(host, `journalctl -u ${unit} -n 50`)}`;
+    return fault("failing", "does not start", next, lastErrors(lines(`journal ${unit}`)));
 };
 
 function lastErrors(journal: readonly string[]): string[] {
