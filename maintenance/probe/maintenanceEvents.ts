@@ -33,7 +33,6 @@ const outageEvent = z.object({ time, outage: serviceOutageSchema });
 
 const eventSchema = z.union([phaseEvent, laneEvent, outageEvent]);
 
-export type MaintenanceEvent = z.output<typeof eventSchema>;
 export type PhaseEvent = z.output<typeof phaseEvent>;
 export type LaneEvent = z.output<typeof laneEvent>;
 
