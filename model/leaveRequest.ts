@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { parseJson } from "./attempt";
 import { ROLES } from "./cluster/hosts";
 import { ConfigError } from "./configError";
 import { parseStored } from "./storedFormat";
@@ -153,15 +154,8 @@ const SUBJECT = "quorate leave, standard input";
 
 /** @throws ConfigError with every problem at once; never with a value, because a private key may be among them */
 export function parseLeaveRequest(text: string): LeaveRequest {
-    return parseStored("leaveRequest", schema, readJson(text), SUBJECT);
-}
-
-function readJson(text: string): unknown {
-    try {
-        return JSON.parse(text);
-    } catch {
-        throw new ConfigError(SUBJECT, [
-            { path: "(whole)", message: "is not JSON; this command is run by `pulumi up`, not by hand" },
-        ]);
-    }
+    const request = parseJson(z.unknown(), text);
+    if (request !== undefined) return parseStored("leaveRequest", schema, request, SUBJECT);
+    const message = "is not JSON; this command is run by `pulumi up`, not by hand";
+    throw new ConfigError(SUBJECT, [{ path: "(whole)", message }]);
 }

@@ -1,5 +1,6 @@
 import * as ipaddr from "ipaddr.js";
 import { z } from "zod";
+import { attempt } from "./attempt";
 import { Duration } from "./duration";
 
 /**
@@ -16,13 +17,8 @@ export function storedText(what: string, isValid: (text: string) => boolean) {
 const matching = (what: string, pattern: RegExp) => storedText(what, (text) => pattern.test(text));
 
 /** Whether a parser accepts its input. */
-export function parses(parse: () => unknown): boolean {
-    try {
-        parse();
-        return true;
-    } catch {
-        return false;
-    }
+export function parses(parse: () => object): boolean {
+    return attempt(parse) !== undefined;
 }
 
 /** The name of a cluster, which is part of file names and patterns. */

@@ -37,11 +37,8 @@ export function openShutdownStore(state: string, inventory: ClusterInventory, so
 export function notingDrains(drains: DrainControl, state: string, inventory: ClusterInventory): DrainControl {
     const file = fileOf(state, inventory, "drains");
     const note = (record: DrainRecord): DrainRecord => {
-        try {
-            store(file, { outOfService: Object.keys(record), wrongPower: [] });
-        } catch {
-            // No command needs a writable disk for this. A start shuts down a fenced host that it has turned on.
-        }
+        // No command needs a writable disk for this. A start shuts down a fenced host that it has turned on.
+        attempt(() => store(file, { outOfService: Object.keys(record), wrongPower: [] }));
         return record;
     };
     return {

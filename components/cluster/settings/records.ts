@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { attempt } from "../../../model/attempt";
 import type { ClusterConfig } from "../../../model/clusterConfig";
 import { ConfigError } from "../../../model/configError";
 import { type StackInventory, parseInventory } from "../../../model/inventory";
@@ -64,7 +65,9 @@ export async function anyRecord(component: pulumi.Resource): Promise<RecordedOut
 
 function stackOutputs(): Promise<Outputs> {
     const read = async (): Promise<Outputs> => {
-        const self = new pulumi.StackReference(`${organization()}/${pulumi.getProject()}/${pulumi.getStack()}`);
+        // Pulumi's mocks may not set one.
+        const organization = attempt(() => pulumi.getOrganization()) ?? "organization";
+        const self = new pulumi.StackReference(`${organization}/${pulumi.getProject()}/${pulumi.getStack()}`);
         const output = async (name: string): Promise<unknown> => {
             const { value, secretValue } = await self.getOutputDetails(name);
             return value ?? secretValue;
@@ -72,15 +75,6 @@ function stackOutputs(): Promise<Outputs> {
         return { inventory: await output("inventory"), kubeconfig: await output("kubeconfig") };
     };
     return (thisRun().outputs ??= read());
-}
-
-/** Pulumi's mocks may not set an organization. */
-function organization(): string {
-    try {
-        return pulumi.getOrganization();
-    } catch {
-        return "organization";
-    }
 }
 
 function parsed({ inventory, kubeconfig }: Outputs): RecordedOutputs {

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { parseJson } from "../../../model/attempt";
 import type { EtcdMember, EtcdStatus, EtcdHealth, EtcdAlarm } from "../../ports/etcd";
 
 /** IDs exceed JavaScript's safe integers, so they are read as strings. */
@@ -111,12 +112,9 @@ export function parseAlarms(text: string): EtcdAlarm[] {
  * @throws Error quoting unexpected output
  */
 export function read<T extends z.ZodType>(schema: T, text: string, what: string): z.output<T> {
-    const quoted = text.replace(ID_FIELDS, '"$1":"$2"');
-    try {
-        return schema.parse(JSON.parse(quoted));
-    } catch {
-        throw new Error(
-            `etcdctl ${what} answered ${JSON.stringify(text.slice(0, 200))}; expected its JSON output of etcd 3.5 or later`,
-        );
-    }
+    const parsed = parseJson(schema, text.replace(ID_FIELDS, '"$1":"$2"'));
+    if (parsed !== undefined) return parsed;
+    throw new Error(
+        `etcdctl ${what} answered ${JSON.stringify(text.slice(0, 200))}; expected its JSON output of etcd 3.5 or later`,
+    );
 }
