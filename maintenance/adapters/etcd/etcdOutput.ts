@@ -111,7 +111,7 @@ export function parseAlarms(text: string): EtcdAlarm[] {
  * @param what the subcommand, for the error
  * @throws Error quoting unexpected output
  */
-export function read<T extends z.ZodType>(schema: T, text: string, what: string): z.output<T> {
+export function read<T>(schema: z.ZodType<T>, text: string, what: string): T {
     const parsed = parseJson(schema, text.replace(ID_FIELDS, '"$1":"$2"'));
     if (parsed !== undefined) return parsed;
     throw new Error(
