@@ -20,12 +20,12 @@ export const HOOKS = [BEFORE, AFTER] as const;
  * before hook fails, the host is rolled back. If the after hook fails, the run stops.
  */
 export function withHooks(sequences: Sequences, { before, after }: Hooks, run: LocalCommand): Sequences {
-    const hook = (name: string, purpose: Purpose, command: string | undefined, call: Call): Phase<HostScope>[] => {
+    function hook(name: string, purpose: Purpose, command: string | undefined, call: Call): Phase<HostScope>[] {
         if (command === undefined) return [];
         const start = ({ host, runId }: HostScope) =>
             run(command, { HOST: host.name, ROLE: host.role, QUORATE_RUN: runId });
         return [{ name, purpose, title: ({ host }) => `${name} of ${host.name}`, run: (scope) => call(start, scope) }];
-    };
+    }
     const added = (sequence: Sequence): Sequence => {
         if (sequence.lockstep) return sequence;
         const { away, back } = sequence;

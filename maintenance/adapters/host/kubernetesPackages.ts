@@ -10,7 +10,7 @@ import type { KubernetesPackages, PackageOffer } from "../../ports/releases";
 import type { Report } from "../../ports/report";
 import type { Remote } from "../ssh/remote";
 import { type HostScripts, openHostScripts } from "./hostScripts";
-import { linesOf } from "./releaseOutput";
+import { linesOf } from "../../base/linesOf";
 
 const DEADLINE = Duration.parse("30m");
 

@@ -5,7 +5,7 @@ import type { PackageControl } from "../../ports/releases";
 import type { Report } from "../../ports/report";
 import { type Remote, RemoteError } from "../ssh/remote";
 import { openHostScripts } from "./hostScripts";
-import { linesOf } from "./releaseOutput";
+import { linesOf } from "../../base/linesOf";
 
 /** For scripts that wait for the package manager's lock, and refresh package lists. */
 const LONG = Duration.parse("30m");

@@ -1,6 +1,7 @@
 import { type Release, releaseSchema } from "../../../model/release";
 import { refuseNewerFormat, StoredFormatError } from "../../../model/storedFormat";
 import { type AutomaticReboot, UPDATE_PROGRAMS, type PackageState } from "../../ports/hosts";
+import { linesOf } from "../../base/linesOf";
 import type { ClusterRelease, HostReleases, ReportedKey, RunningComponents } from "../../ports/releases";
 
 /** The controller manager and the scheduler report no version to anonymous clients. */
@@ -68,11 +69,6 @@ function parseRelease(output: string, which: "active" | "staged", host: string):
 /** The version in a text, or the whole text if it has none, such as the error of a binary that does not start. */
 function versionIn(text: string): string {
     return /\d+\.\d+\.\d+(-[\w.]+)?/.exec(text)?.[0] ?? text;
-}
-
-/** The rest of each line that starts with this word. */
-export function linesOf(output: string, word: string): string[] {
-    return output.split("\n").flatMap((line) => (line.startsWith(`${word} `) ? [line.slice(word.length + 1)] : []));
 }
 
 function pairsOf(output: string, word: string, separator: string): (readonly [string, string])[] {

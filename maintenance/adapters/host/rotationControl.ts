@@ -18,7 +18,7 @@ import { signingKeyOf } from "../kubernetes/client/serviceAccountToken";
 import type { Remote } from "../ssh/remote";
 import { certificatesIn } from "./certificateFiles";
 import { openHostScripts } from "./hostScripts";
-import { linesOf } from "./releaseOutput";
+import { linesOf } from "../../base/linesOf";
 
 const SHORT = Duration.seconds(90);
 /** Hosts that receive their files concurrently. */

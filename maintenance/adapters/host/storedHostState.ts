@@ -1,6 +1,6 @@
 import type { Role } from "../../../model/clusterConfig";
 import { refuseNewerFormat } from "../../../model/storedFormat";
-import { linesOf } from "./releaseOutput";
+import { linesOf } from "../../base/linesOf";
 
 /** The script on a host that removes everything that quorate installed. */
 export const RESET = "/usr/local/lib/quorate/reset";

@@ -8,7 +8,8 @@ import type { AddonControl, KubernetesPackages, ReleaseControl } from "../../por
 import { isOnlyControlPlane } from "../../ports/outages";
 import { openHostScripts } from "../host/hostScripts";
 import { openReleaseSteps, rollingBack } from "../host/releaseControl";
-import { linesOf, parseRunning } from "../host/releaseOutput";
+import { linesOf } from "../../base/linesOf";
+import { parseRunning } from "../host/releaseOutput";
 import type { Remote } from "../ssh/remote";
 import { readCluster, type ReadObject } from "./clusterObjects";
 import { manifestPath } from "./edits";

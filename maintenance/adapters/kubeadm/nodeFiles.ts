@@ -5,7 +5,7 @@ import type { InventoryHost } from "../../../model/inventory";
 import { minorDistance, oldestFirst } from "../../../model/release";
 import { CONTROL_PLANE, renderScript, SHOW_NODE } from "../../../steps/kubeadmUpgrade/upgradeScripts";
 import { imageParts, type KubeadmTarget, type ManifestVersions, tagVersion } from "../../ports/kubeadm";
-import { linesOf } from "../host/releaseOutput";
+import { linesOf } from "../../base/linesOf";
 import { execOk, type Remote } from "../ssh/remote";
 import { type ClusterConfiguration, readConfiguration, type ReadObject } from "./clusterObjects";
 import * as edits from "./edits";

@@ -1,7 +1,7 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import * as scripts from "../../../steps/kubeadmUpgrade/upgradeScripts";
 import type { KubeadmTarget, SettingsCheck } from "../../ports/kubeadm";
-import { linesOf } from "../host/releaseOutput";
+import { linesOf } from "../../base/linesOf";
 import { mainContainer, manifestPath, parseYaml, type UpgradedManifest } from "./edits";
 import type { NodeFiles } from "./nodeFiles";
 

@@ -17,7 +17,7 @@ import {
 } from "../../../steps/proofs/ingressScripts";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, type Remote } from "../ssh/remote";
-import { linesOf } from "../host/releaseOutput";
+import { linesOf } from "../../base/linesOf";
 
 const TIMEOUT = Duration.seconds(60);
 /** A host name that no DNS zone has (RFC 6761), so no Ingress matches it by accident. */

@@ -41,7 +41,7 @@ describe("shell scripts", function () {
     }
 
     it("are all listed in renderedScripts.ts", () => {
-        assert.deepEqual(sorted(steps().map(({ step }) => step)), named(/\bstep: "([a-z-]+)"/g));
+        assert.deepEqual(sorted(steps().map(({ step }) => step)), named(/\b(?:step: |daemonStep\()"([a-z-]+)"/g));
         assert.deepEqual(sorted(SENT.map(nameOf).filter(Boolean)), named(/\bmaintenanceScript\(\s*"([a-z-]+)"/g));
     });
 });

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { rmSync, symlinkSync } from "node:fs";
 import type { ClusterConfigInput } from "../../../../model/clusterConfig";
 import { etcdPrograms, programs } from "../../../../steps/artifacts/catalogue";
 import type { HostScript } from "../../../../steps/hostScript";
@@ -45,9 +44,7 @@ export const filesOf = (host: BashHost, except: RegExp) =>
 
 /** `sync -f` would flush the test machine's whole file system. */
 export function withoutSync(host: BashHost): void {
-    host.write("/fakes/sync", "");
-    rmSync(host.at("/fakes/sync"));
-    symlinkSync("/bin/true", host.at("/fakes/sync"));
+    host.write("/fakes/sync", "#!/bin/sh\n", 0o755);
 }
 
 /** A fake kubeadm that prints its version, and writes the manifests and kubelet's files. */

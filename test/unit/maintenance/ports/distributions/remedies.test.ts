@@ -45,12 +45,12 @@ const MANAGED_ONLY = [
     /^actions\/upgrade\/(planUpgrade|upgrade|upgradeRules)\.ts/,
     /^(adapters\/pulumi|setup\/(bundle|init)|phases\/departure)\//,
     /^cli\/(accept|main|commands\/(\w+Command|run(Diff|Leave|Versions)|snapshot\/runSnapshotCreate))\.ts/,
-    /\/(quorate|gatherDrift|mergeKubeconfig|snapshotAge|pulumiActivity)\.ts/,
+    /\/(gatherDrift|mergeKubeconfig|snapshotAge|pulumiActivity)\.ts/,
 ];
 
 /** Single lines that may be skipped too: each needs a stack's output, lock, load balancer or pod network. */
 const MANAGED_LINES =
-    /isUpRun\(|quorate:sshPrivateKey|"pulumi up"|is in progress there|Pulumi's placeholder|has injected a fault|if they change nothing|security\.networkPolicy|each Pulumi Kubernetes provider|has no clusterIdentifier|\/`\(/;
+    /isUpRun\(|quorate:sshPrivateKey|"pulumi up"|is in progress there|Pulumi's placeholder|has injected a fault|if they change nothing|security\.networkPolicy|each Pulumi Kubernetes provider|has no clusterIdentifier|add an age public key to it|\/`\(/;
 
 describe("advice on an existing cluster", () => {
     const refused = LIMITS.flatMap(({ commands }) => commands).filter((name) => name !== "upgrade");
