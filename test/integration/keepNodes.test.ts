@@ -100,6 +100,8 @@ describe("nodes after a restore, on a real API server", function () {
                 spec: { taints: [taint("node.kubernetes.io/unschedulable")], unschedulable: true },
             },
         );
+        // A rerun after the swap.
+        host().write("/var/lib/etcd/before-0a/snap/db", "");
         run(keepNodesScript("0a"));
         run(restoreNodesScript("0a", [], []));
         assert.deepEqual(nodes(), before);

@@ -38,7 +38,7 @@ async function planNext(world: World, rng: Random, options: object) {
         world,
         simPorts(world, rng, () => undefined),
     );
-    const job = rotateJob(cluster, request, fakeIo().io, renewalForRotation(world.inventory, request), () => undefined);
+    const job = rotateJob(cluster, request, fakeIo().io, renewalForRotation(world.inventory, request), async () => []);
     const { action, plan, context } = await job.plan({}, RUN_ID);
     if (plan.steps.length === 0) return undefined;
     // As a resumed run reads them.
