@@ -13,8 +13,8 @@ export interface Profile {
     readonly configure?: (cluster: ClusterConfigInput) => ClusterConfigInput;
     /** The `maxUnavailable` of the reference application's PDB, which limits batches; 1 by default. */
     readonly maxUnavailable?: number;
-    /** Leaves more CPU time to the control planes than the defaults in `lab/hosts` do. */
-    readonly workerCpu?: { readonly weight: number; readonly timerSlackNs: number };
+    /** Replaces the workers' defaults in `lab/hosts`. */
+    readonly workerCpu?: { readonly weight: number; readonly timerSlackNs?: number };
     /** Whether it also runs the workloads of `lab/stateful`. */
     readonly stateful?: boolean;
     /** Whether its Pulumi program also installs Cilium; see `lab/cilium`. */
@@ -91,6 +91,8 @@ export const profiles = {
         hosts: EXISTING_CLUSTER_HOSTS,
         dualStack: true,
         variant: "kubeadm",
+        // While one worker reboots, the other runs the ingress controller and every application.
+        workerCpu: { weight: 3 },
     },
     "kubeadm-flags": {
         about: "the same with --etcd-prefix, and a service account issuer outside the cluster",
