@@ -80,6 +80,7 @@ export default defineConfig(
         files: [
             "maintenance/**/*Command.ts",
             "maintenance/**/*Commands.ts",
+            "maintenance/cli/hostsOfCluster.ts",
             "maintenance/cli/naming/namedOutput.ts",
             "stacks/index.ts",
         ],
