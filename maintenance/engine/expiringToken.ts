@@ -1,8 +1,8 @@
-import { Duration } from "../../model/duration";
+import { HEALTH_TIMEOUT } from "../../model/resourceChecks";
 import type { Context } from "../phases/hostScope";
 
 /** What a token must have left when a host starts: the default of `--health-timeout`, for which one host may wait. */
-const PER_HOST = Duration.parse("30m");
+const PER_HOST = HEALTH_TIMEOUT;
 
 /**
  * Why the operator's token rules out another host; undefined if it does not. Without the API, a run can neither return
