@@ -1,3 +1,4 @@
+import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { z } from "zod";
 
 // Kubernetes objects as etcd stores them, for when no API server runs. A path lists protobuf field numbers, which are
@@ -48,13 +49,10 @@ export function textAt(message: FieldValue | undefined, path: readonly number[])
 
 /** Encodes one field. */
 export function field(number: number, value: FieldValue | string): Buffer {
-    if (typeof value === "number") return Buffer.from([...varint(number * 8), ...varint(value)]);
-    const bytes = Buffer.from(value);
-    return Buffer.concat([Buffer.from([...varint(number * 8 + 2), ...varint(bytes.length)]), bytes]);
-}
-
-function varint(value: number): number[] {
-    return value < 128 ? [value] : [(value % 128) + 128, ...varint(Math.floor(value / 128))];
+    const writer = new BinaryWriter();
+    if (typeof value === "number") writer.tag(number, WireType.Varint).int64(value);
+    else writer.tag(number, WireType.LengthDelimited).bytes(Buffer.from(value));
+    return Buffer.from(writer.finish());
 }
 
 function replaced(message: FieldValue | undefined, path: readonly number[], values: readonly FieldValue[]): Buffer {
@@ -68,21 +66,13 @@ function replaced(message: FieldValue | undefined, path: readonly number[], valu
 function fieldsOf(message: FieldValue | undefined) {
     if (typeof message !== "object") return [];
     const fields: { number: number; value: FieldValue; bytes: Buffer }[] = [];
-    let at = 0;
-    const readVarint = () => {
-        for (let value = 0, factor = 1; ; factor *= 128) {
-            const byte = message[at++] ?? 0;
-            value += (byte & 127) * factor;
-            if (byte < 128) return value;
-        }
-    };
-    while (at < message.length) {
-        const start = at;
-        const tag = readVarint();
-        if (tag % 8 !== 0 && tag % 8 !== 2) return [];
-        const first = readVarint();
-        const value = tag % 8 === 0 ? first : message.subarray(at, (at += first));
-        fields.push({ number: Math.floor(tag / 8), value, bytes: message.subarray(start, at) });
+    const reader = new BinaryReader(message);
+    while (reader.pos < reader.len) {
+        const start = reader.pos;
+        const [number, type] = reader.tag();
+        if (type !== WireType.Varint && type !== WireType.LengthDelimited) return [];
+        const value = type === WireType.Varint ? Number(reader.int64()) : Buffer.from(reader.bytes());
+        fields.push({ number, value, bytes: message.subarray(start, reader.pos) });
     }
     return fields;
 }
