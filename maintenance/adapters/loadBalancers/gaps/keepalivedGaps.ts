@@ -48,7 +48,7 @@ const UNLISTED = {
 const IPVS_RESETS = {
     id: "ipvs-connections",
     problem: "quorate cannot forward IPVS connections, so they can be reset when the VIP moves",
-    next: "synchronize them between the hosts with keepalived's lvs_sync_daemon, or serve the VIP with HAProxy",
+    next: "serve the VIP with HAProxy; keepalived's lvs_sync_daemon also keeps them, but quorate cannot check it",
 };
 
 const ON_WORKER = {
