@@ -16,9 +16,9 @@ export interface MemberHash {
     readonly compactedTo: number;
 }
 
-/** Objects of one kind, for example below `/registry/events`. */
+/** Objects of one kind, for example `events`. */
 export interface KindSize {
-    readonly prefix: string;
+    readonly kind: string;
     readonly count: number;
     /** Estimated from a sample. */
     readonly bytes: number;

@@ -9,10 +9,10 @@ const DISK = loadScript(__dirname, "disk.sh");
 /** The timeout of one query to a member with millions of keys. */
 const SECONDS = 120;
 
-/** Prints which kinds of object fill etcd. */
-export function showFillScript(host: EtcdHost): string {
+/** Prints which kinds of object fill etcd. @param registry the API server's `--etcd-prefix` */
+export function showFillScript(host: EtcdHost, registry: string): string {
     const store = `${findEtcdctl(host)}store() { timeout ${SECONDS} ${etcdctl(host, 'get "$@"', undefined, SECONDS)}; }`;
-    return maintenanceScript("etcd-fill", {}, store, loadScript(__dirname, "fill.sh"));
+    return maintenanceScript("etcd-fill", { registry }, store, loadScript(__dirname, "fill.sh"));
 }
 
 /** Prints the usage and latency of etcd's data disk. */

@@ -10,6 +10,8 @@ run=/run/quorate-snapshot
 own_disk=/var/backups/quorate
 staging=$own_disk/.staging
 bundle=.tar.zst.age
+# The API server's --etcd-prefix.
+registry=/registry
 # Ends the name of an on-demand snapshot. The retention of quorate 0.1.0 does not match such a name, and leaves it alone.
 on_demand=.on-demand
 mkdir -p "$run"

@@ -62,7 +62,7 @@ count_objects() {
         kill -0 "$member" 2>/dev/null && [ $SECONDS -lt $end ] || { fail "etcd does not start with the restored database: $(tail -n 1 "$aside/member")"; break; }
         sleep 0.2
     done
-    [ -s "$aside/failures" ] || { alone 900 get /registry/ --prefix --keys-only >"$staging/keys" && kinds <"$staging/keys" && namespaces; } ||
+    [ -s "$aside/failures" ] || { alone 900 get "$registry/" --prefix --keys-only >"$staging/keys" && kinds <"$staging/keys" && namespaces; } ||
         fail "cannot count the objects in the snapshot: $(tail -n 1 "$aside/member")"
     kill "$member" 2>/dev/null
     wait "$member" 2>/dev/null
@@ -71,7 +71,7 @@ count_objects() {
 
 # kinds: counts the keys of objects by their kind: /registry/KIND/..., or /registry/GROUP/KIND/... for custom resources.
 kinds() {
-    awk -F/ '$2 == "registry" { count[$3 ~ /\./ ? $4 "." $3 : $3 == "services" && $4 != "specs" ? $4 : $3]++ }
+    cut -c "$((${#registry} + 2))-" | awk -F/ 'NF { count[$1 ~ /\./ ? $2 "." $1 : $1 == "services" && $2 != "specs" ? $2 : $1]++ }
         END { for (kind in count) print "objects " count[kind] " " kind }' | sort -k3
 }
 
@@ -79,7 +79,7 @@ kinds() {
 # name comes before the UID in them, and it may contain a UUID itself.
 namespaces() {
     local key uid
-    alone 900 get /registry/namespaces/ --prefix --keys-only --limit 100 >"$staging/keys" || return
+    alone 900 get "$registry/namespaces/" --prefix --keys-only --limit 100 >"$staging/keys" || return
     while read -r key; do
         [ -n "$key" ] || continue
         alone 900 get "$key" --print-value-only >"$staging/value" || return

@@ -9,8 +9,8 @@ newer() {
         { fail "$endpoint did not report its revision: $(tail -n 1 "$aside/said")"; return 1; }
     revision=${BASH_REMATCH[1]}
     printf 'revision %s\n' "$revision"
-    timeout 600 etcdctl --endpoints "$endpoint" --command-timeout 600s get /registry/ --prefix --keys-only | kinds
-    timeout 600 etcdctl --endpoints "$endpoint" --command-timeout 600s get /registry/ --prefix --keys-only -w fields |
+    timeout 600 etcdctl --endpoints "$endpoint" --command-timeout 600s get "$registry/" --prefix --keys-only | kinds
+    timeout 600 etcdctl --endpoints "$endpoint" --command-timeout 600s get "$registry/" --prefix --keys-only -w fields |
         awk -v revision="$1" '$1 == "\"Key\"" { key = substr($3, 2, length($3) - 2) } $1 == "\"ModRevision\"" && $3 > revision { print key }' |
         kinds | sed 's/^objects/newer/'
 }

@@ -8,6 +8,8 @@
 # The host's files are copied to the places that they have in a snapshot.
 kubernetes=$staging/kubernetes
 home=$staging
+# shellcheck disable=SC2034 # the other parts read it
+registry=$(etcd_prefix)
 export ETCDCTL_CACERT=$etcd_ca ETCDCTL_CERT=$etcd_cert ETCDCTL_KEY=$etcd_key
 if [ ${#members[@]} -gt 0 ]; then
     ETCDCTL_CACERT=$(api_flag etcd-cafile) ETCDCTL_CERT=$(api_flag etcd-certfile) ETCDCTL_KEY=$(api_flag etcd-keyfile)

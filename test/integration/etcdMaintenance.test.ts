@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { until } from "../../lab/wait";
 import { compactJob, defragJob } from "../../maintenance/actions/etcd/defrag";
 import { moveLeaderJob } from "../../maintenance/actions/etcd/members";
@@ -39,6 +39,16 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
     const put = (key: string, value: string | Buffer = large, name = "cp1") =>
         etcd().etcdctl(name, ["put", key], value);
 
+    // Only another installer's API servers can have an --etcd-prefix.
+    const root = installer === "kubeadm" ? "/clusters/prod" : "/registry";
+    beforeEach(() => {
+        for (const name of installer === "kubeadm" ? HOSTS : []) {
+            const manifests = etcd().at(name, "/etc/kubernetes/manifests");
+            mkdirSync(manifests, { recursive: true });
+            writeFileSync(`${manifests}/kube-apiserver.yaml`, `    - --etcd-prefix=${root}\n`);
+        }
+    });
+
     async function runCommand(command: (io: Io) => Promise<number>, change: Partial<Io> = {}) {
         const { io, printed } = fakeIo(change);
         return { code: await command(io), ...printed() };
@@ -58,7 +68,7 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
     /** Writes batches of 10 kB Events, and smaller batches near the quota, so that almost no space is left. */
     function putEvents(count: number): void {
         const events = Array.from({ length: count < 4 ? 100 : 10 }, (_, index) => `${count}-${index}`);
-        const puts = events.map((name) => `put /registry/events/default/${name} ${"x".repeat(10_000)}\n`);
+        const puts = events.map((name) => `put ${root}/events/default/${name} ${"x".repeat(10_000)}\n`);
         etcd().etcdctl("cp1", ["txn"], `\n${puts.join("")}\n\n`);
     }
 
@@ -88,7 +98,7 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
     });
 
     it("compacts revisions that are older than watches may need", async () => {
-        const key = "/registry/leases/kube-system/kube-controller-manager";
+        const key = `${root}/leases/kube-system/kube-controller-manager`;
         for (let minute = 0; minute < 10; minute++) {
             put(key, storedLease(new Date(Date.UTC(2026, 0, 1, 0, minute))));
             put("/registry/pods/default/a", `${minute}`);
@@ -143,7 +153,7 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
             assert.match(error.message, /full again at once; most of it: \d{3} events with about \d\.\d MiB; delete/);
             return true;
         });
-        etcd().etcdctl("cp1", ["del", "/registry/events/", "--prefix"]);
+        etcd().etcdctl("cp1", ["del", `${root}/events/`, "--prefix"]);
         assert.equal((await repair()).code, EXIT.ok);
         put("/b", "b");
     });

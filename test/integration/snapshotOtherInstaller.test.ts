@@ -155,6 +155,20 @@ describe("a snapshot of another installer's cluster", function () {
         ]);
     });
 
+    it("has its objects and namespaces counted below an --etcd-prefix", async () => {
+        useHostEtcdctl();
+        const manifest = "/etc/kubernetes/manifests/kube-apiserver.yaml";
+        host().write(manifest, `    - --etcd-prefix=/clusters/prod\n${host().read(manifest)}`);
+        const uid = "0a1b2c3d-0000-4000-8000-0123456789ab";
+        member().etcdctl("put", "/clusters/prod/namespaces/shop", uid);
+        const cluster = open();
+        const name = await cluster.snapshots.create("cp1", ignore);
+        member().etcdctl("put", "/clusters/prod/example.com/widgets/shop/a", "");
+        const { plan, uids } = await inspect(cluster, name);
+        assert.deepEqual(plan.objects, [{ kind: "widgets.example.com", before: 0, now: 1, newer: 1 }]);
+        assert.deepEqual(uids, { shop: uid });
+    });
+
     it("is created from the data from before a restore, to undo that", async () => {
         // etcd commits to its database file every 100 ms, and before a defragmentation.
         member().etcdctl("defrag");

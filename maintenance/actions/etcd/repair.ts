@@ -70,8 +70,7 @@ const checkSpace: Phase<HostScope<RepairContext>> = {
         if (quotaBytes === 0) return progress.warn("its quota could not be read, so it may be full again soon");
         if (bytesInUse < quotaBytes * FULL_SHARE) return;
         const kinds = (await etcdMaintenance.fill(host.name)).map(
-            ({ prefix, count, bytes }) =>
-                `${count} ${prefix.replace(/^\/registry\//, "")} with about ${mebibytes(bytes)}`,
+            ({ kind, count, bytes }) => `${count} ${kind} with about ${mebibytes(bytes)}`,
         );
         throw new RefusedError(
             SUBJECT,

@@ -1,9 +1,11 @@
 import { z } from "zod";
 import { Duration } from "../../../model/duration";
-import type { ClusterInventory } from "../../../model/inventory";
+import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../model/inventory";
+import { API_FLAG } from "../../../steps/apiServer/apiServerScripts";
 import { FILL_DEADLINE, showFillScript } from "../../../steps/etcd/etcdScripts";
 import { etcdctlScript } from "../../../steps/etcd/etcdctlCommand";
 import { DEFRAGMENT_DEADLINE, defragmentScript } from "../../../steps/members/defragmentScript";
+import { shellQuote } from "../../../steps/shellQuote";
 import type { EtcdMaintenance, KindSize } from "../../ports/etcdMaintenance";
 import { runDetached } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
@@ -25,7 +27,7 @@ const FUTURE = /required revision is a future revision/;
 const COMPACTED = /required revision has been compacted/;
 
 /** The controller manager renews this Lease every 2 s, so its history maps revisions to times. */
-const LEASE = "/registry/leases/kube-system/kube-controller-manager";
+const LEASE = "leases/kube-system/kube-controller-manager";
 
 const hashListSchema = z.tuple([z.object({ HashKV: z.object({ hash: z.number(), compact_revision: z.number() }) })]);
 
@@ -38,9 +40,12 @@ export function openEtcdMaintenance(remote: Remote, inventory: ClusterInventory)
         });
     };
     const perform = async (host: string, command: string) => void succeeded(host, command, await exec(host, command));
+    const prefixOn = (on: InventoryHost) =>
+        execOk(remote, on, `${API_FLAG}etcd_prefix`, { what: "reading the API server's --etcd-prefix" });
+    const registry = async () => (await Promise.any(inventoryHosts(inventory, "control-plane").map(prefixOn))).trim();
     /** The Lease at a revision, or the current one for 0; undefined if it is missing or compacted. */
-    const leaseAt = async (host: string, revision: number): Promise<Renewal | undefined> => {
-        const command = `get ${LEASE} -w json --rev=${revision}`;
+    const leaseAt = async (host: string, key: string, revision: number): Promise<Renewal | undefined> => {
+        const command = `get ${shellQuote(key)} -w json --rev=${revision}`;
         const result = await exec(host, command);
         if (COMPACTED.test(result.stderr)) return undefined;
         const [stored] = read(getSchema, succeeded(host, command, result), "get").kvs;
@@ -69,18 +74,17 @@ export function openEtcdMaintenance(remote: Remote, inventory: ClusterInventory)
             return { hash: response.hash, revision, compactedTo: response.compact_revision };
         },
         async revisionBefore(host, age) {
-            const newest = await leaseAt(host, 0);
+            const key = `${await registry()}/${LEASE}`;
+            const newest = await leaseAt(host, key, 0);
             if (newest === undefined)
-                throw new RemoteError(
-                    host,
-                    `etcd has no Lease at ${LEASE}, which is needed to determine the age of a revision`,
-                );
-            return lastRenewal(newest, newest.time - age, (revision) => leaseAt(host, revision));
+                throw new RemoteError(host, `etcd has no Lease at ${key}, which tells the age of a revision`);
+            return lastRenewal(newest, newest.time - age, (revision) => leaseAt(host, key, revision));
         },
         async fill(host) {
             const on = inventoryHost(inventory, host);
             const what = "measuring etcd's usage by resource";
-            return parseFill(await execOk(remote, on, showFillScript(on), { timeout: FILL_DEADLINE, what }));
+            const script = showFillScript(on, await registry());
+            return parseFill(await execOk(remote, on, script, { timeout: FILL_DEADLINE, what }));
         },
         async compact(host, revision) {
             const result = await exec(host, `compact ${revision} --physical`, LONG);
@@ -129,10 +133,10 @@ function succeeded(host: string, command: string, { code, stdout, stderr }: Exec
     throw new RemoteError(host, `etcdctl ${command} failed with exit status ${code}`, code, tail(stderr, 1));
 }
 
-/** Reads lines `fill COUNT BYTES PREFIX`. */
+/** Reads lines `fill COUNT BYTES KIND`. */
 function parseFill(text: string): readonly KindSize[] {
-    return [...text.matchAll(/^fill (\d+) (\d+) (\S+)$/gm)].map(([, count, bytes, prefix = ""]) => ({
-        prefix,
+    return [...text.matchAll(/^fill (\d+) (\d+) (\S+)$/gm)].map(([, count, bytes, kind = ""]) => ({
+        kind,
         count: Number(count),
         bytes: Number(bytes),
     }));

@@ -272,7 +272,7 @@ export const SENT: readonly string[] = [
     balancer.installBalancerScript(sampleInventory().endpoint),
     etcdctlScript(kubeadm.hosts[0]!, "alarm list"),
     showDiskScript(controlPlane),
-    showFillScript({ name: "cp1" }),
+    showFillScript({ name: "cp1" }, "/registry"),
     defragmentScript(kubeadm, kubeadm.hosts[0]!),
     keepNodeReadyScript(sampleInventory(), "cp1"),
     keepingNodeReady(sampleInventory(), "cp1", STOP_KUBELET),
