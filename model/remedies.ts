@@ -43,7 +43,8 @@ export const QUORATE_REMEDIES = {
     /** For a lost host whose etcd member has already been removed, as by a recovery. */
     dropLostHost: "replace it in `hosts` and run `pulumi up`",
     /** How to replace control planes after a recovery. It may end with numbered steps, each on its own lines. */
-    replaceLostControlPlanes: reinstallHosts,
+    replaceLostControlPlanes: (recovered: Recovered) =>
+        `move ${recovered.survivor.name} to the top of \`hosts\`, ${reinstallHosts(recovered)}`,
     /** The same, if not all of the lost hosts are control planes. */
     replaceLostMembers: reinstallHosts,
     updateNodeProxies: "run `pulumi up`",

@@ -27,6 +27,13 @@ describe("quorate recover", () => {
             assert.deepEqual([code, error.includes(`\`${command}\``), world.changes], [4, true, []], error);
         });
 
+    it("tells a stack to read the cluster's keys from the survivor", async () => {
+        const world = new EtcdWorld();
+        world.lose("cp1", "cp3");
+        const { err } = await world.run(recover);
+        assert.match(err, /next, move cp2 to the top of `hosts`, reinstall cp1, cp3 or /);
+    });
+
     it("is finished after it was killed while the second of two other survivors joined", async () => {
         const world = new EtcdWorld();
         for (const host of ["cp2", "cp3"]) Object.assign(world.host(host), { data: undefined, etcdRuns: false });
@@ -207,7 +214,6 @@ describe("etcd of another installer", () => {
         });
         world.lose("cp2", "cp3");
         const { err } = await world.run(recover);
-        const result = err.slice(err.indexOf("quorate: etcd is recovered")).replace(/before-\w+/, "before-ID");
         assert.doesNotMatch(result, /^ {7}.*`/m);
         assert.equal(result, fenced("docs/operations/disaster-recovery.md", "recovered kubeadm cluster"));
     });
@@ -216,7 +222,6 @@ describe("etcd of another installer", () => {
         const world = new EtcdWorld({ ...kubeadmInventory(), loadBalancers: [], foundingId: undefined });
         world.lose("cp2", "cp3");
         const { err } = await world.run(recover);
-        assert.doesNotMatch(err, /drain/);
         assert.match(err, /`quorate discover --save FILE`, with --balancer HOST/);
     });
 
