@@ -58,7 +58,7 @@ function remainingPools(view: SharedFacts & PlannedDisruption): Pool[] {
         view.inventory.loadBalancers.some((each) => each.host === balancer && !traitsOf(each).alwaysListsServers);
     // A missing admin socket is an availability gap, which stops no run.
     return view.balancers
-        .filter(({ balancer, unreachable }) => unreachable === "" && staysUp(view, balancer))
+        .filter(({ balancer, unreachable }) => unreachable === undefined && staysUp(view, balancer))
         .filter(({ balancer, servers }) => servers.length > 0 || !mayListNone(balancer))
         .flatMap(({ balancer, servers }) => {
             const declared = settableBalancers(view.inventory).find(({ host }) => host === balancer)?.backends ?? [];
@@ -79,7 +79,7 @@ function losesOnlyServer(view: SharedFacts & PlannedDisruption, { backend }: Poo
 
 function unreachableBalancers(view: SharedFacts & PlannedDisruption): Finding[] {
     return view.balancers
-        .filter(({ balancer, unreachable }) => unreachable !== "" && staysUp(view, balancer))
+        .filter(({ balancer, unreachable }) => unreachable !== undefined && staysUp(view, balancer))
         .map(({ balancer, unreachable }) => {
             const { whose, expected, advice } = unreachablePhrases(view.inventory, balancer);
             return problem({

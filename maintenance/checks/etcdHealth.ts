@@ -77,7 +77,7 @@ function unhealthyMembers(
                     staysUp(view, host) && started && !learner && !drainOf(view.inventory, host),
             )
             // The check etcd-members already reports a member on an unknown host, except during a removal.
-            .filter(({ host, unhealthy }) => unhealthy !== "" && (host !== "" || view.forGood))
+            .filter(({ host, unhealthy }) => unhealthy !== undefined && (host !== "" || view.forGood))
             .map((member) =>
                 problem({
                     subject: describeHost(member),

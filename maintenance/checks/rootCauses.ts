@@ -97,7 +97,7 @@ const CAUSES: readonly Cause[] = [
             isAbout(other, [subject], SERVERS) ||
             (typeof view.etcd !== "string" &&
                 view.etcd.leader === subject &&
-                view.etcd.members.some(({ host, unhealthy }) => host === subject && unhealthy !== "") &&
+                view.etcd.members.some(({ host, unhealthy }) => host === subject && unhealthy !== undefined) &&
                 (other.check === "etcd-health" || isApiOutage(other, view))),
     },
     {

@@ -55,8 +55,8 @@ export interface ServerView extends Pick<BalancerServer, "backend" | "label" | "
 /** The servers of one load balancer, or why it is unreachable. */
 export interface BalancerView {
     readonly balancer: string;
-    /** The error; empty if it responded. */
-    readonly unreachable: string;
+    /** The error; undefined if it responded. */
+    readonly unreachable: string | undefined;
     /** None for a hand-written HAProxy without an admin socket. */
     readonly servers: readonly ServerView[];
 }

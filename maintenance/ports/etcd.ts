@@ -8,8 +8,8 @@ export interface EtcdMemberView {
     readonly name?: string;
     readonly started: boolean;
     readonly learner: boolean;
-    /** The error; empty if it serves a linearizable read. */
-    readonly unhealthy: string;
+    /** The error; undefined if it serves a linearizable read. */
+    readonly unhealthy: string | undefined;
 }
 
 export interface EtcdView {
@@ -22,7 +22,7 @@ export interface EtcdView {
 
 /** Whether a member counts toward quorum and could become the leader. */
 export function isHealthyVoter({ started, learner, unhealthy }: EtcdMemberView): boolean {
-    return started && !learner && unhealthy === "";
+    return started && !learner && unhealthy === undefined;
 }
 
 /** In place of an alarm's host when etcd found that members differ, and could not tell which one is corrupt. */

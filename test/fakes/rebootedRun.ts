@@ -69,7 +69,7 @@ function sourcesAt(time: number): LaneSources {
     const apiIsDown = (host: string) => between(time - 4, host, "stop-api-server", "reboot") || isAway(host);
     const view = (balancer: string) => ({
         balancer,
-        unreachable: isAway(balancer) ? "no SSH" : "",
+        unreachable: isAway(balancer) ? "no SSH" : undefined,
         servers: inventory.loadBalancers[0]!.backends.flatMap(({ name: backend, purpose, servers }) =>
             servers.map(({ name: host }) => {
                 const set = purpose === "ingress" && between(time, host, "withdraw-ingress", "restore-ingress");

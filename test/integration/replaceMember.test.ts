@@ -48,7 +48,7 @@ describe("a member on a running host", function () {
         const { members } = await openEtcdControl(openEtcd(remote), inventory, systemClock).view();
         cluster().startKubelet("cp2");
         await cluster().answers("cp2");
-        const health = Object.fromEntries(members.map(({ host, unhealthy }) => [host, unhealthy === ""]));
+        const health = Object.fromEntries(members.map(({ host, unhealthy }) => [host, unhealthy === undefined]));
         assert.deepEqual(health, { cp1: true, cp2: false, cp3: true });
     });
 

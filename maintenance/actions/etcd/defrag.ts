@@ -91,7 +91,7 @@ const drainApi: Phase<MemberScope> = {
                 ({ purpose, administrative }) => purpose === "api" && administrative === "ready",
             );
             return (
-                unreachable === "" &&
+                unreachable === undefined &&
                 ready.some(({ host }) => host === name) &&
                 ready.some(({ host, up }) => host !== name && up)
             );
@@ -135,14 +135,18 @@ export const defragment: Phase<MemberScope> = {
             what: `the etcd member of ${host} to respond`,
             deadline: HEALTHY_DEADLINE,
             clock,
-            observe: () =>
-                etcd.view().then((now) => now.members.find((member) => member.host === host)?.unhealthy, errorLine),
-            satisfied: (why) => why === "",
-            describe: (why) => why ?? "it is not listed",
+            observe: () => etcd.view().then((now) => whyUnhealthy(now, host), errorLine),
+            satisfied: (why) => why === undefined,
+            describe: String,
         });
         settings.members.push({ host, before, after: (await etcdMaintenance.database(host)).bytes });
     },
 };
+
+function whyUnhealthy({ members }: EtcdView, host: string): string | undefined {
+    const member = members.find((each) => each.host === host);
+    return member === undefined ? "it is not listed" : member.unhealthy;
+}
 
 export const DEFRAG: Action<RecoveryContext<DefragResult>> = {
     name: "defrag",
@@ -248,8 +252,8 @@ export function compactJob(cluster: SshCluster, { keep }: { readonly keep: Durat
     const { inventory, recovery: ports } = cluster;
     return hostJob(cluster, { command: `${COMPACT.command} --keep ${keep}`, isRoutine: true }, async () => {
         const { members } = await requireQuorum(COMPACT.noun, { inventory, ports });
-        const host = members.find((member) => member.host !== "" && member.started && member.unhealthy === "")?.host;
-        const why = members.map((member) => `${member.host}: ${member.unhealthy}`);
+        const host = members.find((member) => member.host !== "" && member.started && member.unhealthy === undefined)?.host;
+        const why = members.map((member) => `${member.host}: ${member.unhealthy ?? ""}`);
         if (host === undefined) throw new RefusedError(COMPACT.noun, why, "nothing was changed; see `quorate status`");
         const revision = (await ports.etcdMaintenance.revisionBefore(host, keep.milliseconds)) ?? null;
         const settings = { result: { revision, host, bytes: 0, bytesInUse: 0 } };

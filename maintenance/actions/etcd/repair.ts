@@ -162,10 +162,10 @@ function refuseCorrupt(view: EtcdView, remedies: Remedies): void {
 
 /** The hosts whose members are healthy. @throws RefusedError if they do not form a quorum */
 function respondingHosts({ members }: EtcdView, remedies: Remedies): string[] {
-    const responds = (member: EtcdMemberView) => member.started && member.unhealthy === "";
+    const responds = (member: EtcdMemberView) => member.started && member.unhealthy === undefined;
     const voters = members.filter(({ learner }) => !learner);
     if (voters.filter(responds).length * 2 > voters.length)
         return members.filter((member) => responds(member) && member.host !== "").map(({ host }) => host);
-    const why = voters.filter((member) => !responds(member)).map(({ host, unhealthy }) => `${host}: ${unhealthy}`);
+    const why = voters.filter((member) => !responds(member)).map(({ host, unhealthy = "" }) => `${host}: ${unhealthy}`);
     throw new RefusedError(SUBJECT, why, `nothing was changed; ${noQuorumAdvice(remedies)}`);
 }

@@ -79,7 +79,7 @@ export function hostOfMember(inventory: ClusterInventory, { peerUrls, started }:
     return inventoryMembers(inventory).find(({ address }) => at(address))?.name ?? "";
 }
 
-function whyUnhealthy(health: EtcdHealth | string | undefined): string {
+function whyUnhealthy(health: EtcdHealth | string | undefined): string | undefined {
     if (typeof health === "string") return health;
-    return health?.healthy ? "" : health?.reason || "no linearizable read";
+    return health?.healthy ? undefined : health?.reason || "no linearizable read";
 }

@@ -52,7 +52,7 @@ export function controlAll(balancers: readonly Balancer[]): Omit<BalancerControl
         observe: () =>
             onAll((each) =>
                 views(each).then(
-                    (servers) => ({ balancer: each.declared.host, unreachable: "", servers }),
+                    (servers) => ({ balancer: each.declared.host, unreachable: undefined, servers }),
                     (error: unknown) => ({ balancer: each.declared.host, unreachable: errorLine(error), servers: [] }),
                 ),
             ),

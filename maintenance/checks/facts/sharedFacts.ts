@@ -58,7 +58,7 @@ export function sharedFacts({ inventory, facts }: Observation): SharedFacts {
         balancers: settableBalancers(inventory).flatMap((balancer) => {
             const answer = facts.balancers[balancer.host];
             if (answer === undefined) return [];
-            const why = answer.answered ? "" : answer.why;
+            const why = answer.answered ? undefined : answer.why;
             return { balancer: balancer.host, unreachable: why, servers: serverViews(valueOf(answer) ?? [], balancer) };
         }),
         movableIngress: valueOf(facts.movableIngress),

@@ -20,7 +20,7 @@ export async function memberFailures(context: HostContext): Promise<Failures> {
     const { members } = await ports.etcd.view();
     const member = members.find((candidate) => candidate.host === host.name);
     if (member === undefined) return { "etcd member": `etcd has no member on ${host.name}` };
-    return member.unhealthy === "" ? {} : { "etcd member": `etcd on ${host.name}: ${member.unhealthy}` };
+    return member.unhealthy === undefined ? {} : { "etcd member": `etcd on ${host.name}: ${member.unhealthy}` };
 }
 
 /** Starts an etcd unit that a drain has stopped. */

@@ -70,11 +70,11 @@ export function serverValues(inventory: ClusterInventory, views: readonly Balanc
         const { host: balancer, backends } = declared;
         const view = views.find((one) => one.balancer === balancer);
         // This load balancer has no admin socket.
-        if (!traitsOf(declared).alwaysListsServers && view?.unreachable === "" && view.servers.length === 0) return [];
+        if (!traitsOf(declared).alwaysListsServers && view?.servers.length === 0 && !view.unreachable) return [];
         return backends.flatMap(({ name: backend, servers }) =>
             servers.map(({ name: host }) => ({
                 subject: `${balancer}/${backend}/${host}`,
-                value: view === undefined || view.unreachable !== "" ? NO_ANSWER : inView(view, backend, host),
+                value: view === undefined || view.unreachable !== undefined ? NO_ANSWER : inView(view, backend, host),
             })),
         );
     });

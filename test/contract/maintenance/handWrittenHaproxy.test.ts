@@ -250,7 +250,7 @@ describe("a hand-written HAProxy", function () {
         const control = openBalancerControl(remote, inventory);
         await control.setApi("cp1", "drain");
         assert.equal(await control.endApiConnections("cp1"), 0);
-        assert.deepEqual(await control.observe(), [{ balancer: "lb1", unreachable: "", servers: [] }]);
+        assert.deepEqual(await control.observe(), [{ balancer: "lb1", unreachable: undefined, servers: [] }]);
         assert.deepEqual(await control.unserved("lb1"), []);
         await stop();
         assert.match((await control.observe())[0]!.unreachable, /no HAProxy listens on port 18451/);

@@ -74,7 +74,7 @@ describe("the hook of an external load balancer", function () {
             const control = openHookControl(inventoryWithHook(example()).balancerHook!);
             const state = async () => {
                 const [view] = await control.observe();
-                assert.equal(view?.unreachable, "");
+                assert.equal(view?.unreachable, undefined);
                 const server = view?.servers.find(({ backend, host }) => backend === "k8s-api" && host === "cp1");
                 return [server?.administrative, server?.up, server?.sessions];
             };

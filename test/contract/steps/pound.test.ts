@@ -252,6 +252,6 @@ describe("Pound in front of the API", function () {
         await control.setIngress("cp2", "ready");
         assert.deepEqual(await hosts(), ["cp1", "cp2", "cp3"]);
         const [view] = await control.observe();
-        assert.deepEqual([view?.unreachable, view?.servers.length], ["", 9]);
+        assert.deepEqual([view?.unreachable, view?.servers.length], [undefined, 9]);
     });
 });

@@ -32,7 +32,7 @@ describe("the advice for an unreachable host", () => {
     });
 
     it("says that its etcd member is removed only if a healthy member lists every member's host", () => {
-        const voter = { host: "cp1", started: true, learner: false, unhealthy: "" };
+        const voter = { host: "cp1", started: true, learner: false, unhealthy: undefined };
         const adviceWith = (...members) =>
             hostsReachable.findings({
                 inventory: sampleInventory(),
@@ -48,7 +48,7 @@ describe("the advice for an unreachable host", () => {
         const [{ next }] = hostsReachable.findings({
             inventory: { ...sampleInventory(), installer: "kubespray" },
             unreachable: { cp2: FAILED },
-            etcd: { members: [{ host: "cp1", started: true, learner: false, unhealthy: "" }] },
+            etcd: { members: [{ host: "cp1", started: true, learner: false, unhealthy: undefined }] },
         });
         assert.match(next, /keep it off, remove it from Kubespray's inventory, delete its Node/);
     });

@@ -8,7 +8,7 @@ import { sampleInventory } from "../../../fakes/sampleCluster";
 function etcd(count: number, change: Readonly<Record<string, Partial<EtcdMemberView>>> = {}): EtcdView {
     const members = Array.from({ length: count }, (_, index) => {
         const host = `cp${index + 1}`;
-        return { host, id: `id-${host}`, started: true, learner: false, unhealthy: "", ...change[host] };
+        return { host, id: `id-${host}`, started: true, learner: false, unhealthy: undefined, ...change[host] };
     });
     return { members, leader: "cp1", alarms: [] };
 }

@@ -76,7 +76,7 @@ export class RebootingHost {
     unready: string[][] = [[]];
     /** Errors for the next queries of etcd's leader. */
     readonly etcdFailures: Error[] = [];
-    memberUnhealthy: string[] = [""];
+    memberUnhealthy: (string | undefined)[] = [undefined];
     /** The VIP's owner at successive queries. Undefined means none. */
     owners: (string | undefined)[] = ["lb1"];
     unserved: string[][] = [[]];
@@ -238,7 +238,7 @@ export class RebootingHost {
                 view: async () => ({
                     members: [
                         { host: this.name, unhealthy: next(this.memberUnhealthy) },
-                        ...["peer1", "peer2"].map((host) => ({ host, started: true, unhealthy: "" })),
+                        ...["peer1", "peer2"].map((host) => ({ host, started: true, unhealthy: undefined })),
                     ],
                 }),
             },

@@ -11,7 +11,7 @@ const member = (host: string, change: Partial<EtcdMemberView> = {}): EtcdMemberV
     id: `id-${host}`,
     started: true,
     learner: false,
-    unhealthy: "",
+    unhealthy: undefined,
     ...change,
 });
 const dead = { unhealthy: "no answer" };

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { refuseUnknownMembers } from "../../../../../maintenance/actions/restore/restore";
 import { QUORATE_REMEDIES } from "../../../../../model/remedies";
 
-const member = (host: string, id: string) => ({ host, id, started: true, learner: false, unhealthy: "" });
+const member = (host: string, id: string) => ({ host, id, started: true, learner: false, unhealthy: undefined });
 const refuse = (...members: readonly ReturnType<typeof member>[]) =>
     refuseUnknownMembers(
         "restore of x",

@@ -69,9 +69,9 @@ describe("controlling etcd", () => {
         assert.deepEqual(
             seen.map(({ host, unhealthy }) => [host, unhealthy]),
             [
-                ["cp1", ""],
+                ["cp1", undefined],
                 ["cp2", "too slow"],
-                ["cp3", ""],
+                ["cp3", undefined],
             ],
         );
         assert.deepEqual([leader, alarms], ["cp1", [{ host: "cp3", alarm: "NOSPACE" }]]);

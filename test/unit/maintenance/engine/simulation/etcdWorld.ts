@@ -399,7 +399,7 @@ export class EtcdWorld {
                                 administrative: this.apiDrained.has(host) ? "drain" : "ready",
                             },
                         }));
-                    return [{ balancer: "lb1", unreachable: "", servers }];
+                    return [{ balancer: "lb1", unreachable: undefined, servers }];
                 }),
                 setApi: change(
                     "setApi",
@@ -418,7 +418,7 @@ export class EtcdWorld {
                     const cluster = this.quorate();
                     if (!this.runs(this.leader, cluster)) this.leader = followers()[0]!;
                     const members = [...cluster.members].map(([host, member]) => ({
-                        ...{ host, ...member, unhealthy: this.runs(host, cluster) ? "" : "no response" },
+                        ...{ host, ...member, unhealthy: this.runs(host, cluster) ? undefined : "no response" },
                     }));
                     return { members, leader: this.leader, alarms: cluster.alarms };
                 }),

@@ -120,7 +120,7 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
                     id: name,
                     started: true,
                     learner: false,
-                    unhealthy: isMemberUp(world, host(name)) ? "" : "no answer",
+                    unhealthy: isMemberUp(world, host(name)) ? undefined : "no answer",
                 })),
                 leader: world.leader,
                 alarms: [],
@@ -245,7 +245,7 @@ function balancers(world: World, request: Request): ClusterPorts["balancers"] {
         observe: request(() =>
             balancerHosts().map((balancer) => {
                 const up = isBalancing(world, world.hosts.get(balancer)!);
-                return { balancer, unreachable: up ? "" : "no answer", servers: up ? servers(balancer) : [] };
+                return { balancer, unreachable: up ? undefined : "no answer", servers: up ? servers(balancer) : [] };
             }),
         ),
         ingressServers: request((name: string) =>

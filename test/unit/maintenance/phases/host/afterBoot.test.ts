@@ -11,9 +11,9 @@ describe("a host that has booted", () => {
         const host = new RebootingHost("cp1");
         await nodeReady.run(host.scope);
         host.unready = [["kube-system/etcd-cp1 shows its state of before the boot"], []];
-        host.memberUnhealthy = ["context deadline exceeded", ""];
+        host.memberUnhealthy = ["context deadline exceeded", undefined];
         await awaitNode.run(host.scope);
-        assert.deepEqual([host.unready, host.memberUnhealthy], [[[]], [""]]);
+        assert.deepEqual([host.unready, host.memberUnhealthy], [[[]], [undefined]]);
     });
 
     it("has the DaemonSet pods that the shutdown stopped deleted, so that replacements start immediately", async () => {

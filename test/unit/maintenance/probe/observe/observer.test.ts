@@ -188,7 +188,7 @@ describe("the lane queries of a run", () => {
         const values = serverValues(inventory, [
             {
                 balancer: "lb1",
-                unreachable: "",
+                unreachable: undefined,
                 servers: [
                     { ...server, host: "cp1", administrative: "maint", up: false },
                     { ...server, host: "cp2", administrative: "ready", up: false },

@@ -28,7 +28,7 @@ export function simLaneSources(world: World): LaneSources {
             Promise.resolve(
                 inventory.loadBalancers.map(({ host: balancer }) => ({
                     balancer,
-                    unreachable: ready(balancer) ? "" : "no answer",
+                    unreachable: ready(balancer) ? undefined : "no answer",
                     servers: servers(balancer),
                 })),
             ),

@@ -170,7 +170,7 @@ describe("the styles of the chart", () => {
             nodeValues(inventory, [{ name: "w1", condition, cordoned }]).find(({ subject }) => subject === "w1")!.value;
         const server = (administrative: "ready" | "drain" | "maint", up: boolean) => {
             const one = { balancer: "lb1", purpose: "api", backend: "k8s-api", host: "cp1", sessions: 0 } as const;
-            const view = { balancer: "lb1", unreachable: "", servers: [{ ...one, administrative, up }] };
+            const view = { balancer: "lb1", unreachable: undefined, servers: [{ ...one, administrative, up }] };
             return serverValues(inventory, [view])[0]!.value;
         };
         const styles = {

@@ -390,7 +390,7 @@ describe("availability gaps", () => {
         const { discover, gaps } = cluster();
         const facts = sampleDisruptionFacts({
             inventory: inventoryWith(await discover()),
-            balancers: ["lb1", "lb2"].map((balancer) => ({ balancer, unreachable: "", servers: [] })),
+            balancers: ["lb1", "lb2"].map((balancer) => ({ balancer, unreachable: undefined, servers: [] })),
             gaps: await gaps(),
         });
         const warnings = (hosts: string[]) => {

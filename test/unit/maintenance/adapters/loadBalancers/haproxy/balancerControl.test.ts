@@ -166,7 +166,7 @@ describe("controlling HAProxy", () => {
     it("reports an unreachable load balancer in an observation, and then fails to set anything", async () => {
         const control = open(new FakeHaproxies([], ["lb2"]));
         const [first, second] = await control.observe();
-        assert.deepEqual([first?.unreachable, first?.servers.length], ["", 6]);
+        assert.deepEqual([first?.unreachable, first?.servers.length], [undefined, 6]);
         assert.match(second?.unreachable ?? "", /lb2: no SSH/);
         await assert.rejects(control.setIngress("cp1", "maint"), /lb2: no SSH/);
     });
