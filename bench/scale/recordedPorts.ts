@@ -61,7 +61,7 @@ export function recordedPorts(api: ApiCaller): ClusterPorts {
             automaticReboots: () => Promise.resolve([]),
             hostLock: () => Promise.resolve(undefined),
             runningStep: () => Promise.resolve(""),
-            unreadyApiServer: () => Promise.resolve(""),
+            unreadyApiServer: () => Promise.resolve(undefined),
         },
     };
     return ports as unknown as ClusterPorts;

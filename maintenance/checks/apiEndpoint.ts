@@ -34,8 +34,8 @@ export const apiEndpoint: Check<Observation> = {
     ],
 };
 
-function unreadyFindings(why: string, subject: string, what: string, next: string): Finding[] {
-    if (why === "") return [];
+function unreadyFindings(why: string | undefined, subject: string, what: string, next: string): Finding[] {
+    if (why === undefined) return [];
     const expected = "200 from /readyz and the cluster's certificate";
     return [problem({ subject, found: `${what} is not ready (${why})`, expected, next })];
 }

@@ -13,7 +13,7 @@ export const apiServers: Check<SharedFacts> = {
     findings(view) {
         const names = inventoryHosts(view.inventory, "control-plane").map(({ name }) => name);
         const staying = names.filter((name) => staysUp(view, name));
-        const unready = staying.filter((name) => view.apiServers[name] !== "");
+        const unready = staying.filter((name) => !(name in view.apiServers) || view.apiServers[name] !== undefined);
         const out = names.filter((name) => !staysUp(view, name)).join(" and ");
         const problems = unready.map((name) =>
             problem({

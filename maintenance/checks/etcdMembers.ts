@@ -26,7 +26,7 @@ function noMemberList({ inventory, apiServers = {} }: MemberFacts, why: string):
         subject: "etcd",
         found: `no member returns the member list (${why})`,
         expected: `${inventory.etcd.members.length} members`,
-        next: Object.values(apiServers).includes("")
+        next: Object.values(apiServers).includes(undefined)
             ? "an API server is ready, so etcd is running; fix that error, or pass a longer --timeout"
             : `${startMembers(inventory)}, or if most of them are permanently lost, ${remediesFor(inventory).recoverQuorum}`,
     });

@@ -19,7 +19,7 @@ const DEADLINE = Duration.seconds(15);
 export function isOtherApiServerReady(context: Pick<Scope, "host" | "inventory" | "ports">): Promise<boolean> {
     const requireReady = async (name: string): Promise<boolean> => {
         const why = await context.ports.hosts.unreadyApiServer(name);
-        if (why !== "") throw new Error(why);
+        if (why !== undefined) throw new Error(why);
         return true;
     };
     return Promise.any(otherControlPlanes(context).map(requireReady)).catch(() => false);

@@ -40,8 +40,8 @@ export interface Readiness {
     /** The first line of the body: `ok`, or the failed check. */
     readonly answer: string;
     readonly milliseconds: number;
-    /** Empty if the cluster's CA signed the certificate, and it has the expected address or name. */
-    readonly certificateProblem: string;
+    /** Undefined if the cluster's CA signed the certificate, and it has the expected address or name. */
+    readonly certificateProblem: string | undefined;
     readonly certificateNotAfter: Date;
 }
 

@@ -34,8 +34,8 @@ export interface DisruptionFacts {
     readonly nodes: readonly NodeView[];
     /** A string is the error if etcd did not respond. */
     readonly etcd: EtcdView | string;
-    /** By control plane, why its API server's `/readyz` fails; empty if it is ready. */
-    readonly apiServers: Readonly<Record<string, string>>;
+    /** By control plane, why its API server's `/readyz` fails; undefined if it is ready. No key: it was not queried. */
+    readonly apiServers: Readonly<Record<string, string | undefined>>;
     readonly balancers: readonly BalancerView[];
     /** Queried only if a server is down. Without it, every server has to be up. */
     readonly movableIngress?: readonly MovableIngress[] | undefined;

@@ -105,8 +105,8 @@ export interface HostReadings {
     runningStep(host: string): Promise<string>;
     /** The lock of a restore or another change to etcd. @throws StoredFormatError for one that cannot be read */
     hostLock(host: string): Promise<RestoreLock | undefined>;
-    /** Why a control plane's API server is not ready, checked on the host itself; empty if it is ready. */
-    unreadyApiServer(host: string): Promise<string>;
+    /** Why a control plane's API server is not ready, checked on the host itself; undefined if it is ready. */
+    unreadyApiServer(host: string): Promise<string | undefined>;
     /** Which of the targets of `podNetworkCheck` respond now. */
     reachable(host: string): Promise<Reachable>;
     /**

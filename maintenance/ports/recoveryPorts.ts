@@ -29,8 +29,8 @@ export interface RecoveryPorts {
     readonly certificates: Pick<CertificateControl, "onHost" | "prepare" | "renewInPlace">;
     /** What a host's etcd member reports about itself, also without quorum. */
     memberStatus(host: string): Promise<MemberStatus>;
-    /** Why a control plane's API server is not ready; empty when it is. */
-    unreadyApiServer(host: string): Promise<string>;
+    /** Why a control plane's API server is not ready; undefined when it is. */
+    unreadyApiServer(host: string): Promise<string | undefined>;
     /**
      * Reads all control planes and etcd hosts. Until the next survey, commands to an unreachable one fail at once.
      * @throws StoredFormatError for a host lock that cannot be read
@@ -85,7 +85,7 @@ export async function servingHosts(
 ): Promise<string[]> {
     const hosts = inventoryHosts(inventory, "control-plane").map(({ name }) => name);
     const why = await Promise.all(hosts.map((host) => ports.unreadyApiServer(host).catch(errorLine)));
-    return hosts.filter((_, index) => why[index] === "");
+    return hosts.filter((_, index) => why[index] === undefined);
 }
 
 /** Higher than any cluster's average write rate. */

@@ -53,8 +53,8 @@ export interface ShutdownStore {
 export interface Machines extends Pick<PowerControl, "status" | "on"> {
     /** @throws UnreachableError while the host is unreachable */
     bootId(host: string): Promise<string>;
-    /** Why a control plane's API server is not ready; empty if it is. */
-    unreadyApiServer(host: string): Promise<string>;
+    /** Why a control plane's API server is not ready; undefined if it is. */
+    unreadyApiServer(host: string): Promise<string | undefined>;
     /** Stops kubelet and the API server at once. Both start at the next boot, or after 10 minutes without one. */
     stopApiServer(host: string, report: Report): Promise<void>;
     /**

@@ -104,7 +104,7 @@ function apiServerRow(
         name,
         address,
         port,
-        ready: readiness?.status === 200 && readiness.certificateProblem === "",
+        ready: readiness?.status === 200 && readiness.certificateProblem === undefined,
         status: readiness?.status ?? null,
         milliseconds: readiness?.milliseconds ?? null,
         error: answer?.answered === false ? answer.why : (readiness?.certificateProblem ?? ""),

@@ -63,7 +63,7 @@ export class LeaveCluster {
         storedState: async (host) => this.storedState(host),
         whyUnready: async (host) => {
             this.dial(host);
-            return this.notServing.has(host.name) ? "/readyz says 500" : "";
+            return this.notServing.has(host.name) ? "/readyz says 500" : undefined;
         },
         reach: async (serving, isOurs) => {
             this.reached = { through: serving.map(({ name }) => name), isOurs };

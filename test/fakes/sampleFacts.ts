@@ -127,7 +127,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
         status: 200,
         answer: "ok",
         milliseconds: 12,
-        certificateProblem: "",
+        certificateProblem: undefined,
         certificateNotAfter: IN_A_YEAR,
     };
     const servers = ["k8s-api", "ingress-http"].flatMap((backend) =>

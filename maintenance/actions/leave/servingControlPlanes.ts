@@ -28,8 +28,8 @@ type Request = Pick<HostLeaveRequest, "cluster" | "controlPlanes"> & { readonly 
 
 export interface ServingReadings {
     readonly storedState: ReadStoredState;
-    /** Why a control plane's API server is not ready; empty when it is. */
-    readonly whyUnready: (host: LeavingHost) => Promise<string>;
+    /** Why a control plane's API server is not ready; undefined when it is. */
+    readonly whyUnready: (host: LeavingHost) => Promise<string | undefined>;
 }
 
 /** The clock and the progress output of a wait. */
@@ -97,10 +97,10 @@ async function servingControlPlanes(
             }
         }),
     );
-    const [first, ...others] = readings.filter(({ why }) => why === "").map(({ host }) => host);
+    const [first, ...others] = readings.filter(({ why }) => why === undefined).map(({ host }) => host);
     return {
         serving: first && [first, ...others],
-        seen: readings.map(({ why }) => why).filter((why) => why !== ""),
+        seen: readings.map(({ why }) => why).filter((why) => why !== undefined),
         isNew: readings.every(({ isNew }) => isNew),
         mayServe: readings.some(({ mayServe }) => mayServe),
     };

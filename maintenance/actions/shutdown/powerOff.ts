@@ -77,13 +77,13 @@ async function powerOff(scope: ShutdownScope, group: "workers" | "servers"): Pro
             if (clock.monotonic() >= forcedAt) await request(host).catch(unlessLockLost);
             return "it still responds";
         }
-        if (!hasAgent(inventory, host, record)) return "";
+        if (!hasAgent(inventory, host, record)) return undefined;
         const status = await limit.within(group, () => agents(() => machines.status(host))).catch(unlessLockLost);
         if (status === "on") return "its fence agent reports that it is on";
         if (status === "off") {
             state.confirmed.add(host);
             doubts.delete(host);
-            return "";
+            return undefined;
         }
         const why = `it has stopped responding, but its fence agent fails: ${status}`;
         const since = failingSince.getOrInsert(host, clock.monotonic());

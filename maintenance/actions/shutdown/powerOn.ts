@@ -21,13 +21,13 @@ function booting({
     ports: { machines, clock },
     settings,
     progress,
-}: StartScope): (host: string) => Promise<string> {
+}: StartScope): (host: string) => Promise<string | undefined> {
     const agents = pLimit(PARALLEL);
     const dueAt = new Map<string, number>();
     const warned = new Set<string>();
     return async (host) => {
-        const why = await machines.resume(host).then(() => "", unlessLockLost);
-        if (why === "" || !hasAgent(inventory, host, settings.record) || clock.monotonic() < (dueAt.get(host) ?? 0))
+        const why = await machines.resume(host).then(() => undefined, unlessLockLost);
+        if (why === undefined || !hasAgent(inventory, host, settings.record) || clock.monotonic() < (dueAt.get(host) ?? 0))
             return why;
         await agents(() => machines.on(host)).catch((error: unknown) => {
             const failure = unlessLockLost(error);
@@ -95,10 +95,10 @@ export const startServers: Phase<StartScope> = {
             batch,
             async (host) => {
                 const why = await boot(host);
-                if (isServing) return "";
-                if (why !== "" || !hasApiServer(inventory, host)) return why;
+                if (isServing) return undefined;
+                if (why !== undefined || !hasApiServer(inventory, host)) return why;
                 const unready = await ports.machines.unreadyApiServer(host);
-                isServing ||= unready === "";
+                isServing ||= unready === undefined;
                 return unready;
             },
         );
@@ -166,7 +166,7 @@ export const shutDownFenced: Phase<StartScope> = {
                 `${settings.mistaken?.join(", ")} stays on, although it is out of service`,
             );
         const failed = await lackingAfter(scope, settings.bootTimeout, settings.mistaken ?? [], (host) =>
-            ports.machines.powerOff(host, true).then(() => ""),
+            ports.machines.powerOff(host, true).then(() => undefined),
         );
         settings.state.problems.push(
             ...[...failed].map(([host, why]) => `${host} is on, although it is out of service: ${why}`),

@@ -67,19 +67,19 @@ export function missingAfter(
 
 /**
  * Polls each host by itself, so that a slow one delays no other.
- * @param check returns what the host lacks; empty if nothing
+ * @param check returns what the host lacks; undefined if nothing
  * @returns by host, what it lacks at the deadline
  */
 export async function lackingAfter(
     { ports, progress }: Waiting,
     deadline: Duration,
     hosts: readonly string[],
-    check: (host: string) => Promise<string>,
+    check: (host: string) => Promise<string | undefined>,
 ): Promise<Map<string, string>> {
     const lacking = new Map<string, string>();
     let reported = { at: ports.clock.monotonic(), text: "" };
-    const note = (host: string, found: string): void => {
-        if (found === "") lacking.delete(host);
+    const note = (host: string, found: string | undefined): void => {
+        if (found === undefined) lacking.delete(host);
         else lacking.set(host, withoutName(found, host));
         if (ports.clock.monotonic() - reported.at < REPORT_INTERVAL.milliseconds) return;
         const text = summary([...lacking].map((entry) => entry.join(": ")).sort());

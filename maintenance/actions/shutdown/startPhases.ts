@@ -209,7 +209,7 @@ async function failedChecks(
         async (host) => {
             const { passed, seen, whyInconclusive } = await limit(() => check(host));
             if (passed && whyInconclusive !== undefined) inconclusive.add(whyInconclusive);
-            return passed ? "" : seen;
+            return passed ? undefined : seen;
         },
     );
     if (inconclusive.size > 0)

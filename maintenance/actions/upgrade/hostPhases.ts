@@ -367,7 +367,7 @@ export const verifyRelease: Phase<Scope> = {
  */
 async function apiServerFailures({ host, ports }: HostContext): Promise<Failures> {
     const why = await ports.hosts.unreadyApiServer(host.name);
-    return why === "" ? {} : { "API server": why };
+    return why === undefined ? {} : { "API server": why };
 }
 
 /**

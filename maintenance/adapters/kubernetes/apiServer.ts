@@ -70,10 +70,10 @@ function readiness(
     });
 }
 
-function certificateProblem(socket: TLSSocket, certificate: PeerCertificate, path: ApiServerPath): string {
+function certificateProblem(socket: TLSSocket, certificate: PeerCertificate, path: ApiServerPath): string | undefined {
     if (!socket.authorized) return `not trusted by the cluster's CA (${String(socket.authorizationError)})`;
     const check = path.isDirect ? checkApiServerIdentity : checkServerIdentity;
-    return check(path.identity, certificate)?.message ?? "";
+    return check(path.identity, certificate)?.message;
 }
 
 /** The first failing check in a response of `/readyz`, or else its first line. */

@@ -61,7 +61,8 @@ export function openRecoveryPorts(
         async unreadyApiServer(name) {
             const host = inventoryHost(inventory, name);
             // The API server of an empty cluster must provide neither the Lease nor the state of the nodes.
-            return (await unreadyApiServer(remote, host)) || ((await etcd.runsEmptyCluster(host)) ? EMPTY_CLUSTER : "");
+            const why = await unreadyApiServer(remote, host);
+            return why ?? ((await etcd.runsEmptyCluster(host)) ? EMPTY_CLUSTER : undefined);
         },
         async survey() {
             unreachable.clear();

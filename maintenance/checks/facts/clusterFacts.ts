@@ -169,12 +169,12 @@ export function memberHosts({ inventory, facts }: Observation): MemberHosts {
 
 /** Whether an API server is ready, directly or at the endpoint. */
 export function isApiUp({ apiServers: { direct, endpoint } }: ClusterFacts): boolean {
-    return [endpoint, ...Object.values(direct)].some((answer) => whyUnready(answer) === "");
+    return [endpoint, ...Object.values(direct)].some((answer) => whyUnready(answer) === undefined);
 }
 
-/** Why a route to the API is not ready; empty if it is ready, or was not queried. */
-export function whyUnready(answer: QueryResult<Readiness> | undefined): string {
-    if (answer === undefined) return "";
+/** Why a route to the API is not ready; undefined if it is ready, or was not queried. */
+export function whyUnready(answer: QueryResult<Readiness> | undefined): string | undefined {
+    if (answer === undefined) return undefined;
     if (!answer.answered) return answer.why;
     const { status, answer: text, certificateProblem } = answer.value;
     if (status !== 200) return `/readyz says ${status} ${text}`;

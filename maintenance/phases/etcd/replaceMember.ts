@@ -68,7 +68,7 @@ const stopMember: Phase<ReplaceScope> = {
         if ((await progressOf(scope)).aside) return;
         // An API server that is not ready has no clients to wait for.
         const isImmediate =
-            hasApiServer(inventory, host.name) && (await ports.unreadyApiServer(host.name).catch(errorLine)) !== "";
+            hasApiServer(inventory, host.name) && (await ports.unreadyApiServer(host.name).catch(errorLine)) !== undefined;
         await ports.etcd.moveLeaderAway(host.name);
         await ports.restore.stop(host.name, (line) => progress.report(line), { isImmediate });
     },
@@ -189,7 +189,7 @@ export async function addEtcdEndpoint(scope: ReplaceScope): Promise<void> {
     if (servers.every(({ endpoints }) => endpoints.includes(host.name))) {
         // An interrupted attempt may have left the last API server stopped.
         for (const { name } of servers)
-            if ((await ports.unreadyApiServer(name).catch(errorLine)) !== "") await restartAsBefore(scope, name);
+            if ((await ports.unreadyApiServer(name).catch(errorLine)) !== undefined) await restartAsBefore(scope, name);
         return;
     }
     for (const { name, endpoints } of servers) {

@@ -73,7 +73,7 @@ describe("a real sshd with restrictions", function () {
                 assert.equal((await writeJson(caller, "POST", { path: "/large", object: {} })).items.length, 1);
                 const path = { address: "127.0.0.1", port: api.port, identity: "127.0.0.1" };
                 const { status, certificateProblem } = await readReadiness(access, timeout, path);
-                assert.deepEqual([status, certificateProblem], [200, ""]);
+                assert.deepEqual([status, certificateProblem], [200, undefined]);
             });
 
             it("verifies the API server's certificate through the tunnel", async () => {

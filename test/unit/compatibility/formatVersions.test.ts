@@ -162,7 +162,7 @@ describe("the version of a stored format", () => {
                 assert.equal(code, 1);
             }
             assert.deepEqual(contents(host()), before);
-            const queries = { storedState: openHostTeardown(remote()).storedState, whyUnready: async () => "" };
+            const queries = { storedState: openHostTeardown(remote()).storedState, whyUnready: async () => undefined };
             const progress = { report: () => undefined, warn: () => undefined };
             await assert.rejects(
                 awaitServing({ controlPlanes: [cp1] }, queries, { clock, progress }, () => true),

@@ -55,8 +55,8 @@ export async function whyNotServing(
     const on = inventoryHost(inventory, host);
     if ((await proxyOn(remote, on, endpoint)) === undefined)
         return [`nothing listens for ${endpoint.address}:${endpoint.port}`];
-    const unready = proxy === undefined ? await unreadyApiServer(remote, on) : "";
-    return unready === "" ? [] : [`its API server is not ready (${unready})`];
+    const unready = proxy === undefined ? await unreadyApiServer(remote, on) : undefined;
+    return unready === undefined ? [] : [`its API server is not ready (${unready})`];
 }
 
 /**

@@ -44,7 +44,7 @@ describe("the direct check of API servers", () => {
     });
 
     it("also applies with managed load balancers", () => {
-        const facts = sampleDisruptionFacts({ apiServers: { cp1: "", cp2: "", cp3: "no answer" } });
+        const facts = sampleDisruptionFacts({ apiServers: { cp1: undefined, cp2: undefined, cp3: "no answer" } });
         assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", goingDown: ["cp1"] }), [
             findingFor("cp3", "no answer"),
         ]);

@@ -22,7 +22,7 @@ export const readiness = {
     status: 200,
     answer: "ok",
     milliseconds: 9,
-    certificateProblem: "",
+    certificateProblem: undefined,
     certificateNotAfter: days(300),
 };
 

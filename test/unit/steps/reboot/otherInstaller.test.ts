@@ -19,7 +19,7 @@ describe("the reboot of another installer's host", () => {
             host().fake("curl", `[[ $* == *--cert* ]] && printf 'text\\n${status}' || printf 'Unauthorized\\n401'`);
         const whyUnready = () => unreadyApiServer(bashRemote(host), cp1);
         respond(200);
-        assert.equal(await whyUnready(), "");
+        assert.equal(await whyUnready(), undefined);
         assert.match(host().read("/calls"), /ssl\/apiserver-kubelet-client.key .* https:\/\/10.89.0.21:8443\/readyz$/m);
         respond(500);
         assert.equal(await whyUnready(), "/readyz says 500");

@@ -110,7 +110,7 @@ class Updates {
             hosts: inventory.hosts.filter(({ name }) => this.isRecorded || name !== this.name),
         };
         return {
-            whyUnready: async () => "",
+            whyUnready: async () => undefined,
             reach: async () => ({ inventory, ports, recorded, ...ports }),
             async storedState({ name }) {
                 const { isInstalled, isBeingRemoved } = hosts.get(name);

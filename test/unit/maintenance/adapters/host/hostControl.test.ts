@@ -82,8 +82,8 @@ describe("hosts over SSH", () => {
 
     it("checks an API server's readiness from its own host", async () => {
         const answers = {
-            "ok\n200": "",
-            "\n401": "",
+            "ok\n200": undefined,
+            "\n401": undefined,
             "[+]ping ok\n[-]etcd failed: reason withheld\nreadyz check failed\n500":
                 "/readyz says 500: etcd failed: reason withheld",
         };

@@ -36,7 +36,7 @@ describe("checking an API server's /readyz", () => {
         const readiness = await readReadiness({ certificateAuthority: ca.pem, dial: dialDirectly }, TIMEOUT, path);
         assert.equal(readiness.status, 200);
         assert.equal(readiness.answer, "ok");
-        assert.equal(readiness.certificateProblem, "");
+        assert.equal(readiness.certificateProblem, undefined);
         assert.deepEqual(readiness.certificateNotAfter, IN_AN_HOUR);
         assert.ok(readiness.milliseconds >= 0);
     });
@@ -132,7 +132,7 @@ describe("checking an API server's /readyz", () => {
             ...path,
             identity: "192.0.2.10",
         });
-        assert.equal(readiness.certificateProblem, "");
+        assert.equal(readiness.certificateProblem, undefined);
     });
 
     it("gives up on a server that hangs", async () => {

@@ -77,7 +77,7 @@ export function sampleDisruptionFacts(
             leader: members[1],
             alarms: [],
         },
-        apiServers: Object.fromEntries(controlPlanes.map((name) => [name, ""])),
+        apiServers: Object.fromEntries(controlPlanes.map((name) => [name, undefined])),
         balancers: ["lb1", "lb2"].map((balancer) => ({ balancer, unreachable: undefined, servers: servers(balancer) })),
         addressOwners: ["lb1"],
         pods: [],

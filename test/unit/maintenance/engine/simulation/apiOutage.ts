@@ -41,7 +41,7 @@ export function withApiOutages(world: World, ports: ClusterPorts, alive: () => v
         etcd: failing("etcd", () => !hasQuorum(world)),
         hosts: {
             ...ports.hosts,
-            unreadyApiServer: async (name) => (serves(world, name) ? "" : "connection refused"),
+            unreadyApiServer: async (name) => (serves(world, name) ? undefined : "connection refused"),
             stopApiServer(name, options) {
                 if ((options.keepsServing ?? false) !== isOnly(world, "control-plane"))
                     world.violations.push(

@@ -345,7 +345,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
         rebootObstacles: () => Promise.resolve({ problems: [], warnings: [] }),
         runningStep: request(() => ""),
         hostLock: () => Promise.resolve(undefined),
-        unreadyApiServer: request((name: string) => (ready(name) ? "" : "connection refused")),
+        unreadyApiServer: request((name: string) => (ready(name) ? undefined : "connection refused")),
         stopApiServer: request((name: string, { withIngress }: StopOptions) => {
             if (!isKubeletOffline(world, host(name))) delete host(name).markedAt;
             if (withIngress) world.violations.push(...brokenByPodStop(world, host(name), "stopped its ingress pods"));

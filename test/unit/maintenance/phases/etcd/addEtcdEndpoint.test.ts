@@ -21,7 +21,7 @@ describe("an etcd host that rejoins after a recovery had removed it", () => {
                     },
                     setEtcdServers: (host, members) => note(`${members.join("+")} for`)(host),
                 },
-                unreadyApiServer: () => Promise.resolve(""),
+                unreadyApiServer: () => Promise.resolve(undefined),
                 restore: { stop: note("stop"), start: note("start") },
             },
         });

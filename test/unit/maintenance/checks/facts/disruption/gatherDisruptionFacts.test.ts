@@ -32,7 +32,7 @@ describe("the facts before a reboot", () => {
         ports.hosts.unreadyApiServer = (name) =>
             name === "cp3" ? Promise.reject(new Error("cp3: timed out")) : unreadyApiServer(name);
         const { apiServers } = await gather();
-        assert.deepEqual(apiServers, { cp1: "", cp2: "connection refused", cp3: "cp3: timed out" });
+        assert.deepEqual(apiServers, { cp1: undefined, cp2: "connection refused", cp3: "cp3: timed out" });
     });
 
     it("name the single-replica pods before a plan", async () => {
