@@ -71,7 +71,7 @@ function timerFindings({ facts }: Observation, host: string, { alarmAgeMs }: Pol
     if (lastCheck === undefined) return stalled("has not run yet");
     const age = facts.observedAt.getTime() - lastCheck.lookedAt.getTime();
     if (age > alarmAgeMs) return stalled(`last ran ${formatAge(age)} ago`);
-    if (lastCheck.failure === "") return [];
+    if (lastCheck.failure === undefined) return [];
     return [
         problem({
             subject: host,

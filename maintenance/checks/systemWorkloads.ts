@@ -53,10 +53,10 @@ export const clusterDns: Check<Observation> = {
     title: "the cluster's DNS resolves names",
 
     findings({ inventory, facts }) {
-        const failures = Object.values(facts.dnsFailures).flatMap((answer) => valueOf(answer) ?? []);
+        const failures = Object.values(facts.dnsFailures).flatMap((answer) => (answer.answered ? [answer.value] : []));
         // Without the API, CoreDNS is not the cause. A failure on only some control planes is not a cluster-wide
         // failure.
-        if (!facts.kubernetes.answered || failures.length === 0 || failures.includes("")) return [];
+        if (!facts.kubernetes.answered || failures.length === 0 || failures.includes(undefined)) return [];
         return [
             problem({
                 subject: "DNS",

@@ -71,8 +71,8 @@ export interface DisruptionFacts {
     readonly baseline?: RunBaseline | undefined;
     /** The results of the health checks. Read only before a plan that drains a node. */
     readonly health?: readonly HealthResult[] | undefined;
-    /** Why the ingress verification would be inconclusive; empty if it would not, or if it was not queried. */
-    readonly whyIngressInconclusive: string;
+    /** Why the ingress verification would be inconclusive; undefined if it would not, or if it was not queried. */
+    readonly whyIngressInconclusive?: string | undefined;
     /** The availability gaps. Read only before a plan for another installer's cluster. */
     readonly gaps?: readonly AvailabilityGap[];
     /** The pods of all nodes that get requests from a Service. Read only for the choice of batches. */

@@ -17,8 +17,8 @@ export const OVERLOAD = { clients: 100, perSecond: 1000 } as const;
 export interface Overload {
     readonly sent: number;
     readonly served: number;
-    /** Empty if no request has failed. */
-    readonly lastError: string;
+    /** Undefined if no request has failed. */
+    readonly lastError: string | undefined;
 }
 
 /** The queries with which a drill detects the cluster's reaction. */
@@ -29,8 +29,8 @@ export interface FaultObserver extends LaneSources {
 
 /** What a drill needs in addition to the cluster's ports. */
 export interface FaultControl {
-    /** Why a host cannot have a fault; empty if it can. */
-    obstacle(host: string, fault: Fault): Promise<string>;
+    /** Why a host cannot have a fault; undefined if it can. */
+    obstacle(host: string, fault: Fault): Promise<string | undefined>;
     /** Whether the host still has the fault of an earlier drill. */
     isActive(host: string): Promise<boolean>;
     /** The host reverts the fault by itself after `lifetime`. */

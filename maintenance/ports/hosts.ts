@@ -80,8 +80,8 @@ export interface HostReadings {
     volumeUsage(host: string, places: readonly VolumePlace[]): Promise<readonly (VolumeUsage | undefined)[]>;
     /** IPv4 addresses of the bridge cni0; empty until the node's first pod has started. */
     podBridge(host: string): Promise<readonly string[]>;
-    /** Why the cluster's DNS Service resolves no name for this node; empty if it does. */
-    dnsFailure(host: string): Promise<string>;
+    /** Why the cluster's DNS Service resolves no name for this node; undefined if it does. */
+    dnsFailure(host: string): Promise<string | undefined>;
     releaseState(host: string): Promise<Pick<HostReleases, "active" | "stagedKubeletFields">>;
     /**
      * @throws UnreachableError while the host is unreachable
@@ -115,8 +115,8 @@ export interface HostReadings {
     ingressCheck(host: string, down?: readonly ServerName[]): Promise<CheckResult>;
     /** The servers that `ingressCheck` would verify, and that accept no connection. */
     closedIngress(): Promise<readonly ServerName[]>;
-    /** Why `ingressCheck` would be inconclusive; empty if it would not. */
-    whyIngressInconclusive(): Promise<string>;
+    /** Why `ingressCheck` would be inconclusive; undefined if it would not. */
+    whyIngressInconclusive(): Promise<string | undefined>;
 }
 
 /** How an API server is stopped. */

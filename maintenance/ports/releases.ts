@@ -113,12 +113,12 @@ export interface AddonControl {
     /** Writes kubeadm's configuration and RBAC rules. */
     configureCluster(controlPlane: string, report: Report, kubernetes: string): Promise<void>;
     setImage(controlPlane: string, addon: Addon, image: string): Promise<void>;
-    /** Runs an image in a DaemonSet's pod on this control plane only. Returns what is lacking; empty once it works. Idempotent. */
-    canary(controlPlane: string, addon: Addon, image: string): Promise<string>;
+    /** Runs an image in a DaemonSet's pod on this control plane only. Returns what is lacking; undefined once it works. Idempotent. */
+    canary(controlPlane: string, addon: Addon, image: string): Promise<string | undefined>;
     /** Restores the pods that {@link canary} has changed. */
     endCanary(controlPlane: string): Promise<void>;
-    /** The progress of an add-on's rollout; empty when it is complete. Replaces outdated pods if a node that is down stalls it. */
-    rollout(controlPlane: string, addon: Addon): Promise<string>;
+    /** The progress of an add-on's rollout; undefined when it is complete. Replaces outdated pods if a node that is down stalls it. */
+    rollout(controlPlane: string, addon: Addon): Promise<string | undefined>;
 }
 
 /** What a node's repository offers of a Kubernetes version. */

@@ -61,8 +61,8 @@ export interface SnapshotCheck {
      * By store, the time of its newest complete snapshot. Null if it has none; missing if the store did not respond.
      */
     readonly newest: Readonly<Record<string, Date | null>>;
-    /** The error; empty if there was none. */
-    readonly failure: string;
+    /** The error; undefined if there was none. */
+    readonly failure: string | undefined;
 }
 
 /** A location of snapshots: a store, or a control plane's own disk. */

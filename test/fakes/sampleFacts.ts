@@ -80,7 +80,7 @@ export function sampleServer(backend: string, name: string, change: Partial<Bala
 /** A control plane's last snapshot check. */
 export function sampleSnapshotCheck(change: Partial<SnapshotCheck> = {}): SnapshotCheck {
     const minutesAgo = (count: number) => new Date(NOW.getTime() - count * 60_000);
-    return { lookedAt: minutesAgo(4), newest: { offsite: minutesAgo(59) }, failure: "", ...change };
+    return { lookedAt: minutesAgo(4), newest: { offsite: minutesAgo(59) }, failure: undefined, ...change };
 }
 
 /** Nightly backups of the sample cluster. */
@@ -153,7 +153,7 @@ export function healthyFacts(inventory: ClusterInventory): ClusterFacts {
         ),
         packages: Object.fromEntries(inventory.hosts.map(({ name }) => [name, querySucceeded(CLEAN_PACKAGES)])),
         dnsFailures: Object.fromEntries(
-            nodes.filter((name) => name.startsWith("cp")).map((name) => [name, querySucceeded("")]),
+            nodes.filter((name) => name.startsWith("cp")).map((name) => [name, querySucceeded(undefined)]),
         ),
         podBridges: Object.fromEntries(nodes.map((name, index) => [name, querySucceeded([`${podSubnet(index)}.1`])])),
         drains: querySucceeded({}),

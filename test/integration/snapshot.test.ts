@@ -41,7 +41,7 @@ describe("snapshots on a control plane's own disk", function () {
         assert.deepEqual(files(), [manifest, bundle]);
         const check = parseSnapshotCheck(member().stateText());
         assert.deepEqual(check?.newest, { "own disk": new Date(String(manifestFields["takenAt"])) });
-        assert.equal(check.failure, "");
+        assert.equal(check.failure, undefined);
     });
 
     it("wait for a restore, which is about to stop etcd", () => {

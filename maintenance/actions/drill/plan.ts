@@ -105,7 +105,7 @@ async function whyNot(host: string, { fault }: Drill, facts: DrillFacts, ports: 
     // quorate has not set this host up, so its services may not start after a reset.
     const isBootUnknown = fault.kind === "reset" && !distributionOf(facts.inventory).hasStack;
     const atBoot = isBootUnknown ? (await ports.hosts.rebootObstacles(host, true)).problems : [];
-    return [why, ...atBoot].filter((reason) => reason !== "").map((reason) => `${host}: ${reason}`);
+    return [why, ...atBoot].filter((reason) => reason !== undefined).map((reason) => `${host}: ${reason}`);
 }
 
 /** How long the faults last at least. A killed process or a reset host returns by itself. */

@@ -107,7 +107,7 @@ function awaitCanary(scope: HostScope<UpgradeContext>, addon: Addon, image: stri
         `${image} to work on ${host.name}, before any other node gets it`,
         async () => {
             const lacking = await ports.addons.canary(host.name, addon, image);
-            return lacking === ""
+            return lacking === undefined
                 ? networkCheck(scope)
                 : { passed: false, seen: lacking, failures: { canary: lacking } };
         },
@@ -119,19 +119,19 @@ async function setImage(scope: HostScope<UpgradeContext>, addon: Addon, image: s
     const { host, ports, settings, progress } = scope;
     await ports.addons.setImage(host.name, addon, image);
     // A DaemonSet's rollout takes as long as the cluster is large, so the deadline is for each new state.
-    const seen = new Set<string>();
-    while (!seen.has("")) {
+    const seen = new Set<unknown>();
+    while (!seen.has(undefined)) {
         const status = await until({
             what: `the rollout of ${addon} to make progress`,
             deadline: settings.deadlines.ready,
             clock: ports.clock,
             observe: () =>
                 ports.addons.rollout(host.name, addon).catch((error: unknown) => new Error(unlessLockLost(error))),
-            satisfied: (found) => typeof found === "string" && !seen.has(found),
+            satisfied: (found) => !(found instanceof Error) && !seen.has(found),
             describe: String,
             report: (line) => progress.report(line),
         });
-        seen.add(String(status));
+        seen.add(status);
     }
     await verifyNetwork.run(scope);
 }

@@ -75,7 +75,7 @@ export function openHostControl(remote: Remote, { inventory, route, api, timeout
         hasEtcdData: (host) => hasEtcdData(remote, inventory, at(host)),
         snapshotStatus: (host) => readSnapshotStatus(remote, at(host)),
         releaseState: async (host) => parseReleases(await run(host, SHOW_ACTIVE, "reading its active release"), host),
-        dnsFailure: async (host) => (await run(host, dnsScript(inventory), "querying DNS")).trim(),
+        dnsFailure: async (host) => (await run(host, dnsScript(inventory), "querying DNS")).trim() || undefined,
         async volumeUsage(host, places) {
             const script = volumeUsageScript(places, TEMPORARY_DIRECTORIES);
             const lines = (await run(host, script, "checking pods' volumes", PACKAGES)).split("\n");

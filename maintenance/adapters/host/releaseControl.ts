@@ -124,12 +124,12 @@ export function openAddonControl(remote: Remote, inventory: ClusterInventory): A
             perform(host, scripts.setImageCommand(addon, image), `setting the image of ${addon}`),
         async canary(host, addon, image) {
             const script = scripts.addonCanaryScript(addon, image, host, layoutOf(at(host)).apiPort);
-            return (await run(host, script, `verifying the new ${addon}`)).trim();
+            return (await run(host, script, `verifying the new ${addon}`)).trim() || undefined;
         },
         endCanary: async (host) => perform(host, scripts.END_ADDON_CANARY, "restoring the canary pod"),
         async rollout(host, addon) {
             const script = scripts.rolloutScript(addon, inventory.outOfService);
-            return (await run(host, script, `checking the rollout of ${addon}`)).trim();
+            return (await run(host, script, `checking the rollout of ${addon}`)).trim() || undefined;
         },
     };
 }

@@ -28,6 +28,6 @@ export function parseSnapshotCheck(text: string): SnapshotCheck | undefined {
     return {
         lookedAt: new Date(Number(looked) * 1000),
         newest: Object.fromEntries(newest),
-        failure: /^failure (.*)$/m.exec(text)?.[1] ?? "",
+        failure: /^failure (.+)$/m.exec(text)?.[1],
     };
 }

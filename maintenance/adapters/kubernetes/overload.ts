@@ -13,7 +13,7 @@ const DENIED = [401, 403];
 
 /** Lists pods within the bounds of {@link OVERLOAD}, until `lifetime` has passed or the returned function is called. */
 export function startOverload(api: ApiCaller, lifetime: Duration): () => Promise<Overload> {
-    const result = { sent: 0, served: 0, lastError: "" };
+    const result = { sent: 0, served: 0, lastError: undefined as string | undefined };
     let end = performance.now() + lifetime.milliseconds;
     const send = async (): Promise<void> => {
         result.sent++;

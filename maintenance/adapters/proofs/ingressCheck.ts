@@ -85,20 +85,20 @@ async function optionalCheck(
     return ingressCheck(remote, { ...options, route: { ...options.route, isOptional: false } }, host);
 }
 
-/** Why {@link ingressCheck} would be inconclusive in the cluster's current state; empty if it would not. */
-export async function whyIngressInconclusive(remote: Remote, options: IngressCheckOptions): Promise<string> {
-    if (options.route !== undefined && !options.route.isOptional) return "";
+/** Why {@link ingressCheck} would be inconclusive in the cluster's current state; undefined if it would not. */
+export async function whyIngressInconclusive(remote: Remote, options: IngressCheckOptions): Promise<string | undefined> {
+    if (options.route !== undefined && !options.route.isOptional) return undefined;
     const movable = await readMovable(options);
     const servers = ingressBackends(options.inventory, movable).flatMap((backend) => backend.servers);
     const host = servers.at(-1)?.name;
-    if (host === undefined) return "";
+    if (host === undefined) return undefined;
     const { targets: all, hasRoutes } = await targetsOf(options, host, movable);
     const targets = all.filter(({ reference }) => reference !== undefined);
-    if (targets.length === 0) return "";
+    if (targets.length === 0) return undefined;
     const script = ingressChoiceScript(targets);
     const output = await runOnFirstHost(remote, options.inventory, host, script, "the ingress for a route");
     return output.trim() === "told" || (await optionalCheck(remote, options, host))?.passed
-        ? ""
+        ? undefined
         : inconclusiveReason(targets, hasRoutes);
 }
 

@@ -24,7 +24,7 @@ export const ingressCheck: Check<DisruptionFacts> = {
     title: "there is a route that proves ingress through a host",
 
     findings: (view) =>
-        ingressGoingDown(view).length > 0 && view.whyIngressInconclusive !== ""
+        ingressGoingDown(view).length > 0 && view.whyIngressInconclusive !== undefined
             ? [blocker("the ingress verification will check no route", view.whyIngressInconclusive)]
             : [],
 };

@@ -247,7 +247,7 @@ describe("what the released version stored", () => {
         it("is read: the result of the last snapshot check", async () => {
             const status = await readSnapshotStatus(remote(), cp1);
             const { takenAt } = releasedJson(`snapshot/${releasedJson("host/restore").snapshot}.json`);
-            assert.deepEqual([status?.newest, status?.failure], [{ "own disk": new Date(takenAt) }, ""]);
+            assert.deepEqual([status?.newest, status?.failure], [{ "own disk": new Date(takenAt) }, undefined]);
             assert.ok(status!.lookedAt >= new Date(takenAt));
         });
     });

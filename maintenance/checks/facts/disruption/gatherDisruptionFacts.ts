@@ -69,7 +69,7 @@ export async function gatherDisruptionFacts(
         drainFacts({ inventory, nodes: cluster.nodes, faults }, ports, wanted),
         beforePlan && trafficFacts(inventory, ports, cluster.balancers, wanted),
     ]);
-    const { downServers, ...routes } = traffic ?? { whyIngressInconclusive: "" };
+    const { downServers, ...routes } = traffic ?? {};
     const baseline =
         beforePlan && !beforePlan.strict
             ? { ...baselineOf(faults, cordonedWorkers(inventory, cluster.nodes)), ...(downServers && { downServers }) }
@@ -158,7 +158,7 @@ async function trafficFacts(
     const { hasAvailabilityGaps } = distributionOf(inventory);
     const drainsIngress = inventory.hosts.some(({ name, ingress }) => ingress && drained.includes(name));
     const [whyIngressInconclusive, vipObstacles, downServers, gaps] = await Promise.all([
-        drainsIngress ? ports.hosts.whyIngressInconclusive().catch(errorLine) : "",
+        drainsIngress ? ports.hosts.whyIngressInconclusive().catch(errorLine) : undefined,
         ports.virtualAddress.obstacles?.(),
         hasAvailabilityGaps && !beforePlan?.strict ? readDownServers(balancers, ports) : undefined,
         hasAvailabilityGaps ? ports.balancers.gaps() : undefined,

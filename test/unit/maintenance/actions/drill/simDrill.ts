@@ -28,7 +28,7 @@ export function simDrill(inventory = { ...sampleInventory(), allowDrills: true }
         etcdTerm: async () => 2,
     };
     const faults = {
-        obstacle: async () => "",
+        obstacle: async () => undefined,
         isActive: async (_host) => false,
         async inject(host, fault, lifetime) {
             calls.push(`${fault.kind} ${host}`);

@@ -32,7 +32,7 @@ describe("an overload of an API server on loopback @slow", function () {
 
     it("sends no further request once it is stopped", async () => {
         const stop = await overload({ body: { items: [] } }, "2s");
-        assert.deepEqual(await stop(), { sent: 100, served: 100, lastError: "" });
+        assert.deepEqual(await stop(), { sent: 100, served: 100, lastError: undefined });
     });
 });
 

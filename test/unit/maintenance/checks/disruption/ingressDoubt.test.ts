@@ -39,11 +39,11 @@ describe("an ingress check that would be inconclusive", () => {
         const beforePlan = { report: () => undefined };
         ports.hosts.whyIngressInconclusive = () => Promise.resolve(REASON);
         const drained = ["cp1"];
-        assert.equal((await gather({ drained })).whyIngressInconclusive, "");
+        assert.equal((await gather({ drained })).whyIngressInconclusive, undefined);
         assert.equal((await gather({ drained, beforePlan })).whyIngressInconclusive, REASON);
         assert.equal(
             (await gather({ drained: ["w1"], beforePlan })).whyIngressInconclusive,
-            "",
+            undefined,
             "no ingress host goes",
         );
         ports.hosts.whyIngressInconclusive = () => Promise.reject(new Error("no load balancer can probe"));

@@ -87,7 +87,7 @@ export function sampleDisruptionFacts(
         forbidden: "",
         obstacles: [],
         faults: [],
-        whyIngressInconclusive: "",
+        whyIngressInconclusive: undefined,
         ...change,
     };
 }

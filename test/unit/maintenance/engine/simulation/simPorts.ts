@@ -383,7 +383,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
         reachable: request(() => ({ pods: [], dns: true })),
         ingressCheck: request((name: string) => ({ passed: isIngressReady(world, host(name)), seen: "asked" })),
         closedIngress: () => Promise.resolve([]),
-        whyIngressInconclusive: request(() => ""),
+        whyIngressInconclusive: request(() => undefined),
     };
 }
 

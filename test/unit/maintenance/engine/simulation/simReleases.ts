@@ -368,7 +368,7 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
         },
         addons: {
             cluster: script(() => ({ recorded: releases.recorded, images: { ...releases.images } })),
-            rollout: script(() => ""),
+            rollout: script(() => undefined),
             configureCluster: script(({ files }) => {
                 for (const [name, { running }] of Object.entries(releases.hosts))
                     if ((running["control-plane"] ?? files).kubernetes !== files.kubernetes)
@@ -384,7 +384,7 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
             }),
             canary: script((_own, _name, addon: Addon, image: string) => {
                 releases.canaries[addon] = image;
-                return releases.brokenImage?.image === image && releases.brokenImage.isStale ? "no new rules" : "";
+                return releases.brokenImage?.image === image && releases.brokenImage.isStale ? "no new rules" : undefined;
             }),
             endCanary: script(() => {
                 for (const addon of Object.keys(ADDONS)) delete releases.canaries[addon as Addon];
