@@ -33,9 +33,8 @@ export function podVerdicts({ pods, obstacles, singles }: VerdictFacts): PodVerd
         const bound = own.find(({ isBound }) => isBound);
         if (bound !== undefined) return { pod, losses, leaves: "waits-for-node", why: bound.why };
         const why = surgeObstacles.get(pod.uid);
-        return why === ""
-            ? { pod, losses, leaves: "replaced-first", why: undefined }
-            : { pod, losses, leaves: "evicted", why };
+        const canSurge = surgeObstacles.has(pod.uid) && why === undefined;
+        return { pod, losses, leaves: canSurge ? "replaced-first" : "evicted", why };
     });
 }
 

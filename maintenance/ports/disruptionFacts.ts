@@ -50,12 +50,12 @@ export interface DisruptionFacts {
     readonly budgets: readonly BudgetView[];
     /** The failure domains of storage operators. Read only if hosts of a zone could share a batch. */
     readonly storageLayout?: StorageLayout | undefined;
-    /** The pods whose eviction failed a dry run. Like `singles` and `forbidden`, it is empty if it was not queried. */
+    /** The pods whose eviction failed a dry run. Like `singles`, it is empty if it was not queried. */
     readonly blocked: readonly BlockedPod[];
     /** The pods to evict that are their owner's only replica. */
     readonly singles: readonly SinglePod[];
-    /** The API server's message if these credentials may not evict pods; otherwise empty. */
-    readonly forbidden: string;
+    /** The API server's message if these credentials may not evict pods; undefined if they may, or if it was not queried. */
+    readonly forbidden?: string | undefined;
     /** The problems with evicting the pods that are evident from the API objects. */
     readonly obstacles: readonly PodObstacle[];
     /** By pod UID; only before a plan. */

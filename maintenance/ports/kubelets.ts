@@ -25,9 +25,9 @@ export interface KubeletControl {
      * Keeps kubelet from reporting the status of its pods, which keep running. Idempotent. A worker's kubelet still stops them
      * gracefully at a shutdown, and reconnects by itself a minute after the last call. A control plane's is stopped, as for
      * `stopApiServer`.
-     * @returns why that is not possible without costing pods their graceful shutdown; empty on success
+     * @returns why that is not possible without costing pods their graceful shutdown; undefined on success
      */
-    disconnect(host: string): Promise<string>;
+    disconnect(host: string): Promise<string | undefined>;
     /** Reconnects a worker's kubelet before the host does. A control plane's returns with `startApiServer`. */
     reconnect(host: string): Promise<void>;
 }

@@ -46,8 +46,8 @@ export interface EvictablePod extends LocalState {
 
 /** A workload's only pod. Evicting it causes downtime, unless its replacement starts first. */
 export interface SinglePod extends PodIdentity, Pick<EvictablePod, "owner" | "node"> {
-    /** Why its owner cannot start the replacement first, as a clause; empty if it can. */
-    readonly obstacle: string;
+    /** Why its owner cannot start the replacement first, as a clause; undefined if it can. */
+    readonly obstacle: string | undefined;
 }
 
 /** Which Deployments start a new pod before the old one terminates. */
@@ -217,9 +217,9 @@ export interface PodControl extends PodRelease {
     delete(pod: EvictablePod): Promise<void>;
     /**
      * Sets the pod's Ready condition to false, as the node controller does. A kubelet that reaches the API sets it back within 10 s.
-     * @returns why RBAC or admission control refuses; empty on success, and for a pod that is gone
+     * @returns why RBAC or admission control refuses; undefined on success, and for a pod that is gone
      */
-    markUnready(pod: PodIdentity, options: { readonly dryRun: boolean }): Promise<string>;
+    markUnready(pod: PodIdentity, options: { readonly dryRun: boolean }): Promise<string | undefined>;
     /**
      * Creates the pod in a server-side dry run.
      * @returns the API server's refusal; undefined if it admits the pod

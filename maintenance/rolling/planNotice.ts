@@ -93,7 +93,7 @@ async function servingPodLines(run: PlannedRun): Promise<string[]> {
         );
         const pods = found.filter(({ nodeWorkload }) => nodeWorkload !== undefined);
         const first = pods.find(({ isReplaceable }) => isReplaceable);
-        const refusal = first === undefined ? "" : await ports.pods.markUnready(first, { dryRun: true });
+        const refusal = first && (await ports.pods.markUnready(first, { dryRun: true }));
         const lines = [...Map.groupBy(pods, (pod) => outcomeOf(run, pod, refusal))].map(([outcome, same]) => {
             const workloads = new Set(same.map(({ nodeWorkload }) => nodeWorkload ?? ""));
             return `  ${shortList([...workloads])}: ${outcome}`;
@@ -109,7 +109,7 @@ function isDrainOnly({ action }: PlannedRun): boolean {
     return action.name === "drain";
 }
 
-function outcomeOf(run: PlannedRun, pod: ServingPod, refusal: string): string {
+function outcomeOf(run: PlannedRun, pod: ServingPod, refusal: string | undefined): string {
     const { inventory, settings } = run;
     const host = inventory.hosts.find(({ name }) => name === pod.node);
     const fails = "requests fail when the host shuts down";
@@ -118,6 +118,6 @@ function outcomeOf(run: PlannedRun, pod: ServingPod, refusal: string): string {
         return "stays ready for its load balancer (a NodePort with externalTrafficPolicy: Local), so requests from inside the cluster can fail";
     if (isDrainOnly(run) && host.role === "worker") return `${fails}, unless you stop its kubelet a minute earlier`;
     if (!settings.sigtermDelay?.milliseconds) return `${fails} (--sigterm-delay)`;
-    if (refusal !== "") return `${fails}; allow this kubeconfig to patch pods/status (${refusal})`;
+    if (refusal !== undefined) return `${fails}; allow this kubeconfig to patch pods/status (${refusal})`;
     return `marked unready ${settings.sigtermDelay} before the host shuts down`;
 }

@@ -51,7 +51,7 @@ export function openKubeletControl(remote: Remote, inventory: ClusterInventory, 
         async disconnect(host) {
             const script = at(host).role === "control-plane" ? STOP_KUBELET : DISCONNECT_KUBELET;
             const output = await run(host, script, "disconnecting kubelet", UNIT_CHANGE);
-            return /^unsafe (.+)/m.exec(output)?.[1] ?? "";
+            return /^unsafe (.+)/m.exec(output)?.[1];
         },
         async reconnect(host) {
             if (at(host).role !== "control-plane")

@@ -63,7 +63,7 @@ function refusalIn(error: unknown): ApiError | undefined {
 }
 
 /** Sets the Ready condition to false; the other conditions stay. If another pod has the name by now, its kubelet corrects that. */
-async function markUnready(api: ApiCaller, { namespace, name }: PodIdentity, dryRun: boolean): Promise<string> {
+async function markUnready(api: ApiCaller, pod: PodIdentity, dryRun: boolean): Promise<string | undefined> {
     const ready = {
         type: "Ready",
         status: "False",
@@ -72,13 +72,13 @@ async function markUnready(api: ApiCaller, { namespace, name }: PodIdentity, dry
     };
     try {
         await patchBody(api, "strategic", {
-            path: `${podPath(namespace, name)}/status`,
+            path: `${podPath(pod.namespace, pod.name)}/status`,
             query: dryRun ? { dryRun: "All" } : {},
             object: { status: { conditions: [ready] } },
         });
-        return "";
+        return undefined;
     } catch (error) {
-        if (isGone(error)) return "";
+        if (isGone(error)) return undefined;
         if (error instanceof ApiError && (error.code === FORBIDDEN || error.isDenial)) return error.reason;
         throw error;
     }

@@ -15,7 +15,7 @@ export const evictionsPermitted: Check<DisruptionFacts> = {
     title: "the kubeconfig may evict pods",
 
     findings: ({ forbidden }) =>
-        forbidden === ""
+        forbidden === undefined
             ? []
             : [
                   blocker(

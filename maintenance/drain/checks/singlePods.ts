@@ -26,5 +26,5 @@ export function withoutSurging<Facts extends Pick<DisruptionFacts, "blocked" | "
 }
 
 function canSurge({ obstacle }: SinglePod): boolean {
-    return obstacle === "";
+    return obstacle === undefined;
 }

@@ -43,7 +43,7 @@ export async function tryEvictions(
         blocked: results.flatMap(({ pod, result }) =>
             result.kind === "blocked" ? [{ pod, budget: result.budget, reason: result.reason }] : [],
         ),
-        forbidden: results.flatMap(({ result }) => (result.kind === "forbidden" ? [result.reason] : []))[0] ?? "",
+        forbidden: results.flatMap(({ result }) => (result.kind === "forbidden" ? [result.reason] : []))[0],
     };
 }
 

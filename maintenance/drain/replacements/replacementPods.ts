@@ -10,7 +10,7 @@ import type { Clock } from "../../base/clock";
 /** A pod for which the scheduler has found no node, while it had to skip a cordoned one. */
 export interface UnschedulablePod extends PodIdentity, Pick<Workload, "owner"> {
     /** The scheduler's message. */
-    readonly verdict: string;
+    readonly verdict: string | undefined;
 }
 
 /** What may explain why a workload lacks pods. */
@@ -28,10 +28,10 @@ export interface WorkloadEvidence {
  */
 const CORDONED = /node\(s\) were unschedulable/;
 
-/** Why the scheduler has found no node for a pod; empty if it has, or has not tried yet. */
-export function verdictOf({ status }: V1Pod): string {
+/** Why the scheduler has found no node for a pod; undefined if it has, or has not tried yet. */
+export function verdictOf({ status }: V1Pod): string | undefined {
     const condition = status?.conditions?.find(({ type }) => type === "PodScheduled");
-    return condition?.reason === "Unschedulable" ? (condition.message?.split(" preemption:")[0] ?? "") : "";
+    return condition?.reason === "Unschedulable" ? condition.message?.split(" preemption:")[0] : undefined;
 }
 
 /** UIDs of all pods that have no node. */
@@ -42,7 +42,7 @@ export async function unscheduledPods(reads: ClusterReads): Promise<string[]> {
 /** Leaves out pods that may soon fit: those that preempt others, and those with a terminating sibling. */
 export async function unschedulablePods({ reads, clock }: TimedReads): Promise<UnschedulablePod[]> {
     const pending = await reads.list("v1/pods", { node: "" });
-    const rejected = pending.filter((pod) => CORDONED.test(verdictOf(pod)) && !pod.status?.nominatedNodeName);
+    const rejected = pending.filter((pod) => CORDONED.test(verdictOf(pod) ?? "") && !pod.status?.nominatedNodeName);
     const namespaces = [...new Set(rejected.map(({ metadata }) => metadata?.namespace))];
     const neighbors = (await readEach(namespaces, (namespace) => reads.list("v1/pods", { namespace }))).flat();
     const terminating = neighbors.filter((pod) => isTerminating(pod, clock) && !isFinished(pod));

@@ -32,15 +32,15 @@ export async function singlePods(
         const obstacle = await surgeObstacle(ports.reads, pod, settings);
         if (obstacle === GONE) return [];
         // Any failure but a denial says nothing about the real request, which is retried.
-        const tried = obstacle === "" && settings?.surge ? ports.pods.release(pod, { dryRun: true }) : undefined;
+        const tried = !obstacle && settings?.surge ? ports.pods.release(pod, { dryRun: true }) : undefined;
         const denial = await tried?.catch(() => undefined);
         return { namespace, name, uid, owner, node, obstacle: denial ? `denies a patch (${denial})` : obstacle };
     });
     return found.flat();
 }
 
-/** Why the pod's owner cannot start a replacement on another node while the pod runs, as a clause; empty if it can. */
-export async function surgeObstacle(reads: ClusterReads, pod: EvictablePod, settings?: SurgeSettings): Promise<string> {
+/** Why the pod's owner cannot start a replacement on another node while the pod runs, as a clause; undefined if it can. */
+export async function surgeObstacle(reads: ClusterReads, pod: EvictablePod, settings?: SurgeSettings): Promise<string | undefined> {
     const { namespace, name, uid, owner } = pod;
     if (kindToAwait(owner) !== "Deployment") return "is not a Deployment";
     const [{ spec } = {}, object] = await Promise.all([readOwner(reads, pod), reads.read("v1/pods", name, namespace)]);

@@ -55,7 +55,7 @@ export async function surgeState(
     const available = Math.min(controlled.filter(serves).length, status?.availableReplicas ?? 0);
     const serving = released.filter(serves).map(({ metadata }) => metadata?.uid ?? "");
     const starting = controlled.filter((pod) => !serves(pod)).sort(newestFirst)[0];
-    const verdict = starting && !starting.status?.nominatedNodeName ? verdictOf(starting) : "";
+    const verdict = starting && !starting.status?.nominatedNodeName ? verdictOf(starting) : undefined;
     const overQuota = status?.conditions?.find(
         ({ type, message }) => type === "ReplicaFailure" && message?.includes("exceeded quota"),
     );
@@ -66,7 +66,7 @@ export async function surgeState(
         required: requiredPods(wanted, workload),
         availableWithout: (uid) => available + serving.filter((each) => each !== uid && !leaving().has(each)).length,
         starting,
-        noRoom: verdict === "" ? quota : `finds no node for a further pod (${verdict})`,
+        noRoom: verdict ? `finds no node for a further pod (${verdict})` : quota,
     };
 }
 

@@ -33,17 +33,17 @@ export function exceededBy(
 }
 
 /**
- * Why the namespace's quotas would reject a second pod like this one; empty if they would not.
+ * Why the namespace's quotas would reject a second pod like this one; undefined if they would not.
  * @param template the template of the second pod
  */
-export async function quotaObstacle(reads: ClusterReads, pod: EvictablePod, template: V1PodSpec): Promise<string> {
+export async function quotaObstacle(reads: ClusterReads, pod: EvictablePod, template: V1PodSpec): Promise<string | undefined> {
     const amounts = amountsOf(pod, template);
     for (const quota of await reads.list("v1/resourcequotas", { namespace: pod.namespace })) {
         const lacks = exceededBy(quota, amounts);
         if (lacks.length === 0) continue;
         return `cannot fit a second pod in ResourceQuota ${quota.metadata?.name} (${lacks.join(", ")} used)`;
     }
-    return "";
+    return undefined;
 }
 
 /** Whether the namespace's quotas would reject a second copy of all its pods. */

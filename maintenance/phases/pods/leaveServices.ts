@@ -24,6 +24,7 @@ interface Options {
     readonly hasRebooted?: () => Promise<boolean>;
 }
 
+const REBOOTED = "the host has rebooted";
 const POLL = Duration.milliseconds(250);
 /**
  * Allows for a leader election of the EndpointSlice controller. Even with the longest SIGTERM delay, it expires before
@@ -49,8 +50,8 @@ export async function leaveServices(scope: HostScope, options: Options = {}): Pr
     if (!isNode(host) || !settings.sigtermDelay?.milliseconds) return "done";
     const hasFailed = progressOf(scope) === "failed";
     const failure = await leave(scope, settings.sigtermDelay, options).catch(ifTimedOut(({ message }) => message));
-    if (failure === undefined) return "rebooted";
-    if (failure === "") return "done";
+    if (failure === REBOOTED) return "rebooted";
+    if (failure === undefined) return "done";
     if (!hasFailed) progress.warn(`its pods may stop while Services still route requests to them: ${failure}`);
     await notes.write(NOTE, "failed" satisfies Progress);
     return "failed";
@@ -82,7 +83,7 @@ async function reconnect(scope: HostScope): Promise<void> {
 }
 
 /**
- * @returns why the API or the host refuses; empty on success, and undefined if the host has rebooted
+ * @returns why the API or the host refuses; undefined on success, and {@link REBOOTED} if the host has rebooted
  * @throws DeadlineError
  */
 async function leave(
@@ -95,17 +96,17 @@ async function leave(
         gainingPods(scope, isForStaticPods),
     );
     // Pods that an earlier call has marked stay unready only while kubelet stays disconnected.
-    if (first === undefined && [undefined, "failed"].includes(progressOf(scope))) return "";
+    if (first === undefined && [undefined, "failed"].includes(progressOf(scope))) return undefined;
     if (first !== undefined) {
         const refusal = await retried(scope, "a dry run", () => ports.pods.markUnready(first, { dryRun: true }));
-        if (refusal !== "") return refusal;
+        if (refusal !== undefined) return refusal;
         await notes.write(NOTE, "leaving" satisfies Progress);
     }
     if (!isKubeletStopped) {
         const refusal = await retried(scope, "kubelet to be disconnected", async () =>
-            (await hasRebooted?.()) ? undefined : ports.kubelets.disconnect(host.name),
+            (await hasRebooted?.()) ? REBOOTED : ports.kubelets.disconnect(host.name),
         );
-        if (refusal !== "") return refusal;
+        if (refusal !== undefined) return refusal;
     }
     const refusal = await withdraw(scope, isForStaticPods);
     if (progressOf(scope) === "left") return refusal;
@@ -116,7 +117,7 @@ async function leave(
 }
 
 /** Marks a pod at each poll that finds it: a status update of kubelet may have been in flight. @returns the first refusal */
-async function withdraw(scope: HostScope, onlyStatic: boolean): Promise<string> {
+async function withdraw(scope: HostScope, onlyStatic: boolean): Promise<string | undefined> {
     const { ports, notes } = scope;
     const refusals = new Map<string, string>();
     await awaitNonePending(scope, {
@@ -129,13 +130,13 @@ async function withdraw(scope: HostScope, onlyStatic: boolean): Promise<string> 
             if (progressOf(scope) === "left") await notes.write(NOTE, "leaving" satisfies Progress);
             const mark = async (pod: ServingPod): Promise<void> => {
                 const refusal = await ports.pods.markUnready(pod, { dryRun: false });
-                if (refusal !== "") refusals.set(pod.uid, refusal);
+                if (refusal !== undefined) refusals.set(pod.uid, refusal);
             };
             await Promise.all(pods.map(mark));
             return [`Services still route to ${podNames(pods)}`];
         },
     });
-    return [...refusals.values()][0] ?? "";
+    return [...refusals.values()][0];
 }
 
 async function gainingPods(scope: HostScope, onlyStatic: boolean): Promise<ServingPod[]> {

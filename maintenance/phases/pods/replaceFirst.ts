@@ -22,7 +22,7 @@ const LEASE_MILLISECONDS = 30_000;
 export async function canReplaceFirst(scope: HostScope, pod: EvictablePod): Promise<boolean> {
     const { ports, settings } = scope;
     const { bound, readyBefore } = workloadOf(scope, pod);
-    if (bound.length > 0 || readyBefore === 0 || (await surgeObstacle(ports.reads, pod, settings)) !== "") return false;
+    if (bound.length > 0 || readyBefore === 0 || (await surgeObstacle(ports.reads, pod, settings))) return false;
     // A PDB that forbids the eviction of one of several replicas is meant to stop the drain.
     return (
         (await wantedPods(ports.reads, pod)) === 1 || (await ports.pods.evict(pod, { dryRun: true })).kind === "evicted"

@@ -218,7 +218,7 @@ export class SigtermDelay {
         const move = async (pod: EvictablePod): Promise<void> => {
             if (!(await this.servesUdp(pod))) return;
             const why = await ports.pods.markUnready(pod, { dryRun: false }).catch(unlessLockLost);
-            if (why !== "") progress.warn(`UDP requests may fail when ${podNames([pod])} exits: ${why}`);
+            if (why !== undefined) progress.warn(`UDP requests may fail when ${podNames([pod])} exits: ${why}`);
         };
         await Promise.all(pods.map(move));
     }

@@ -68,7 +68,7 @@ describe("the pods that serve on a node", () => {
 
     it("are marked unready by a patch that keeps their other conditions", async () => {
         server = await startRebootApi(() => ({ body: {} }));
-        assert.equal(await openPodControl(server.api).markUnready(POD, { dryRun: true }), "");
+        assert.equal(await openPodControl(server.api).markUnready(POD, { dryRun: true }), undefined);
         const [{ method, path, query, contentType, body }] = server.requests;
         assert.deepEqual(
             [method, path, query.get("dryRun"), contentType],
@@ -82,7 +82,7 @@ describe("the pods that serve on a node", () => {
 
     for (const [code, expected] of [
         [403, "the reason"],
-        [404, ""],
+        [404, undefined],
     ])
         it(`are not marked after a ${code}, which is no error`, async () => {
             server = await startRebootApi(() => refusal(code, "the reason"));

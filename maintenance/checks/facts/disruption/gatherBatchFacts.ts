@@ -45,7 +45,7 @@ async function replacedFirst(reads: ClusterReads, facts: DisruptionFacts, settin
     const ready = facts.pods.filter(({ uid, serves }) => serves && covered.has(uid));
     const found = await readEach([...Map.groupBy(ready, ownerKey).values()], async (own) => {
         const [pod] = own;
-        if (pod === undefined || own.some(isBound) || (await surgeObstacle(reads, pod, settings)) !== "") return [];
+        if (pod === undefined || own.some(isBound) || (await surgeObstacle(reads, pod, settings))) return [];
         const object = await reads.read("v1/pods", pod.name, pod.namespace);
         return object === undefined || mayFindNoNode(object) || (await hasTightQuota(reads, pod.namespace)) ? [] : own;
     });

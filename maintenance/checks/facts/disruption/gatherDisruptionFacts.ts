@@ -219,7 +219,7 @@ export async function queryPods(
     ports: ClusterPorts,
     isBeforePlan: boolean,
 ) {
-    const notQueried = { blocked: [], forbidden: "", obstacles: [] };
+    const notQueried = { blocked: [], obstacles: [] };
     if (drained.length === 0) return { pods, budgets: [], ...notQueried };
     const budgets = await readBudgets(ports.reads);
     if (!isBeforePlan) return { pods, budgets, ...notQueried };

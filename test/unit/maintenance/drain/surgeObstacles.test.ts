@@ -98,7 +98,7 @@ describe("a Deployment that would start a replacement first", () => {
     ])
         it(`${obstacle === "" ? "can" : "cannot"} with ${title}`, async () => {
             const found = await surgeObstacle(cluster(change), pod);
-            assert.ok(obstacle === "" ? found === "" : found.startsWith(obstacle), found);
+            assert.ok(obstacle === "" ? found === undefined : found.startsWith(obstacle), found);
         });
 
     it("can with --surge if it shares a volume or has no Service, but not with a volume for one node", async () => {
@@ -110,7 +110,7 @@ describe("a Deployment that would start a replacement first", () => {
 
     it("cannot if a run's dry run of the patch is denied", async () => {
         const ports = { reads: cluster(), pods: { release: async (_, { dryRun }) => dryRun && "no team" } };
-        assert.equal((await singlePods(ports, [pod]))[0].obstacle, "");
+        assert.equal((await singlePods(ports, [pod]))[0].obstacle, undefined);
         assert.equal((await singlePods(ports, [pod], { surge: true }))[0].obstacle, "denies a patch (no team)");
     });
 

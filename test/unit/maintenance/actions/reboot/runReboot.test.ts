@@ -251,7 +251,7 @@ describe("a reboot from start to finish", () => {
         assert.doesNotMatch(await plan("lb1", "5s"), /preStop/);
     });
 
-    for (const [title, { service, refusal = "", delay = "5s" }, expected] of [
+    for (const [title, { service, refusal, delay = "5s" }, expected] of [
         ["leave their Services", {}, /^ {2}default\/DaemonSet\/daemon: marked unready 5s before the host shuts down$/m],
         [
             "are node-local",

@@ -84,7 +84,7 @@ export function sampleDisruptionFacts(
         budgets: [],
         blocked: [],
         singles: [],
-        forbidden: "",
+        forbidden: undefined,
         obstacles: [],
         faults: [],
         whyIngressInconclusive: undefined,

@@ -8,7 +8,7 @@ import { planSchema } from "../../../../../maintenance/engine/plan";
 import { planText } from "../../../../../maintenance/rolling/planText";
 import { samplePod, sampleDisruptionFacts } from "../../checks/disruption/sampleDisruptionFacts";
 
-const single = (name: string, node: string, owner: string, obstacle = ""): SinglePod => ({
+const single = (name: string, node: string, owner: string, obstacle?: string): SinglePod => ({
     namespace: "shop",
     name,
     uid: name,

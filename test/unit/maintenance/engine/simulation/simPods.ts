@@ -60,7 +60,7 @@ export function podChanges(world: World, store: SimStore, random: Random, reques
         markUnready: request(({ uid, node }, { dryRun }) => {
             const host = world.hosts.get(node)!;
             if (uid === `${DAEMON}-${node}` && !dryRun && isKubeletOffline(world, host)) host.markedAt ??= world.now;
-            return "";
+            return undefined;
         }),
     };
 }

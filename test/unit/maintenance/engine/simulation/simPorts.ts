@@ -165,7 +165,7 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
                 if (!isKubeletOffline(world, node)) delete node.markedAt;
                 const lasts = node.host.role === "worker" ? 60_000 : KUBELET_RETURN_MILLISECONDS;
                 if (!isApiStopped(world, node)) node.disconnectedUntil = world.now + lasts;
-                return "";
+                return undefined;
             }),
             reconnect: request((name: string) => void delete host(name).disconnectedUntil),
         },

@@ -190,7 +190,7 @@ describe("the SIGTERM of an evicted pod without a preStop sleep", () => {
                 sendChange: async () => undefined,
                 lastSyncs: async () => new Map(),
             };
-            ports.pods.markUnready = async () => (marked.push(now() - pauses[0].start), "");
+            ports.pods.markUnready = async () => (marked.push(now() - pauses[0].start), undefined);
             assert.deepEqual([await drain(), marked], [[5000], expected]);
         });
 

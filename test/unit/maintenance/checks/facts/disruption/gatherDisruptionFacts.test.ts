@@ -43,7 +43,7 @@ describe("the facts before a reboot", () => {
         const { singles } = await gather({ drained, beforePlan });
         assert.deepEqual(
             singles.map(({ name, obstacle }) => [name, obstacle]),
-            [["a-1", ""]],
+            [["a-1", undefined]],
         );
     });
 
