@@ -155,7 +155,7 @@ function placement({ name, spread, pod }: Replicated, revisionLabels: readonly s
     const own = spreadRules(spread, selectorOf(name), revisionLabels);
     const given = pod?.topologySpreadConstraints ?? [];
     const [overNodes] = own.topologySpreadConstraints;
-    const [ofAnyRevision] = spreadRules(spread, selectorOf(name), []).topologySpreadConstraints;
+    const ofAnyRevision = defined({ ...overNodes, matchLabelKeys: undefined });
     const apart: Record<string, unknown[]> = defined(pod?.affinity?.podAntiAffinity);
     for (const [kind, terms] of Object.entries(own.affinity.podAntiAffinity))
         apart[kind] = [...terms, ...(apart[kind] ?? [])];
