@@ -80,7 +80,7 @@ export async function runInit(
     // A replaced cluster keeps its key, which decrypts the snapshots that it may already have.
     const keptKey = (await storedSnapshotKeys(io)).find(({ recipient }) => file.recipients.includes(recipient));
     const key = keptKey ?? (await newSnapshotKey(answers.name, io.environment));
-    const store = storeOf(answers.snapshotStore, hosts.find(({ role }) => role === "store")?.hostKey);
+    const { store } = storeOf(answers.snapshotStore, hosts.find(({ role }) => role === "store")?.hostKey);
     const cluster = {
         ...clusterOf(answers, ({ name }) => hosts.find((host) => host.name === name)?.hostKey ?? ""),
         snapshots: {

@@ -14,19 +14,19 @@ export const STORE_FORMS =
 /** Stricter than a URL, so that no part of a password can end up in the stack file. */
 const STORE_URL = /^(https?|sftp):\/\/([\w.-]+)@(([\w.-]+)(?::(\d+))?)\/([\w./-]+?)\/?(?:\?region=([\w.-]+))?$/;
 
-/** The store that a URL names; undefined for any other answer. @param hostKey that of an SFTP server */
-export function storeOf(url: string, hostKey = ""): z.input<typeof storeSchema> | undefined {
+/** The store that a URL names, and its host; neither for any other answer. @param hostKey that of an SFTP server */
+export function storeOf(url: string, hostKey = ""): { host?: string; store?: z.input<typeof storeSchema> } {
     const [, scheme, user = "", authority, host = "", port = "22", path = "", region] = STORE_URL.exec(url) ?? [];
-    if (scheme === undefined) return undefined;
+    if (scheme === undefined) return {};
+    const [name, endpoint] = [STORE_NAME, `${scheme}://${authority}`];
     if (scheme === "sftp")
-        return { kind: "sftp", name: STORE_NAME, host, port: Number(port), user, hostKey, directory: `/${path}` };
-    const endpoint = `${scheme}://${authority}`;
-    return { kind: "s3", name: STORE_NAME, endpoint, bucket: path, accessKeyId: user, ...(region && { region }) };
+        return { host, store: { kind: "sftp", name, host, port: Number(port), user, hostKey, directory: `/${path}` } };
+    return { host, store: { kind: "s3", name, endpoint, bucket: path, accessKeyId: user, ...(region && { region }) } };
 }
 
 /** The SFTP server whose key must be pinned, if there is one. */
 export function storeServers({ snapshotStore }: Answers): SshServer[] {
-    const store = storeOf(snapshotStore);
+    const { store } = storeOf(snapshotStore);
     return store?.kind === "sftp" ? [{ name: store.name, role: "store", address: store.host, port: store.port }] : [];
 }
 
@@ -34,9 +34,8 @@ export function storeServers({ snapshotStore }: Answers): SshServer[] {
 export function storeProblems(answers: Answers, hostKey: string): string[] {
     const url = answers.snapshotStore;
     if (url === "" || url === NONE) return [];
-    const store = storeOf(url, hostKey);
+    const { host, store } = storeOf(url, hostKey);
     if (store === undefined) return [`is not a store's URL without a password; write ${STORE_FORMS}`];
-    const host = STORE_URL.exec(url)?.[4];
     const own = hostsOf(answers).flatMap(({ name, address, sshAddress }) => [name, address, sshAddress]);
     if ([...own, answers.endpoint].includes(host))
         return [`${host} belongs to the cluster, and would be lost with it; use another machine`];
