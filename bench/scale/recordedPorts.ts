@@ -42,7 +42,13 @@ export function recordedCaller(kubeconfig: string): ApiCaller {
 
 /** The real Kubernetes ports. The ports for hosts and etcd only report health, immediately. */
 export function recordedPorts(api: ApiCaller): ClusterPorts {
-    const members = CONTROL_PLANES.map((host) => ({ host, id: host, started: true, learner: false, unhealthy: undefined }));
+    const members = CONTROL_PLANES.map((host) => ({
+        host,
+        id: host,
+        started: true,
+        learner: false,
+        unhealthy: undefined,
+    }));
     const ports = {
         reads: freshReads(api),
         nodes: openNodeControl(api),

@@ -52,7 +52,7 @@ function obstacles({
 function successor(view: SharedFacts & PlannedDisruption): Finding[] {
     if (view.allowsDowntime && view.inventory.loadBalancers.length === 1) return [];
     const out = view.inventory.loadBalancers.filter(({ host }) => !staysUp(view, host)).map(({ host }) => host);
-    const isServing = view.balancers.some(({ balancer, unreachable }) => staysUp(view, balancer) && unreachable === undefined);
+    const isServing = view.balancers.some(({ balancer, unreachable }) => staysUp(view, balancer) && !unreachable);
     // A load balancer without backends cannot be queried here. It is checked when the VIP moves.
     const hasOther = view.inventory.loadBalancers.some(
         ({ host, backends }) => backends.length === 0 && staysUp(view, host) && !(host in view.unreachable),

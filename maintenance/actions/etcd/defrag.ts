@@ -9,6 +9,7 @@ import { until, untilOrLast } from "../../base/until";
 import { MEMBERSHIP } from "../../checks/checks";
 import { reasons } from "../../checks/evaluate";
 import { settableBalancers } from "../../ports/balancers";
+import type { EtcdView } from "../../ports/etcd";
 import type { MemberDatabase } from "../../ports/etcdMaintenance";
 import { needsEveryMember } from "../../ports/outages";
 import { type Action, RESUME, singlePhase } from "../../engine/action";
@@ -252,7 +253,7 @@ export function compactJob(cluster: SshCluster, { keep }: { readonly keep: Durat
     const { inventory, recovery: ports } = cluster;
     return hostJob(cluster, { command: `${COMPACT.command} --keep ${keep}`, isRoutine: true }, async () => {
         const { members } = await requireQuorum(COMPACT.noun, { inventory, ports });
-        const host = members.find((member) => member.host !== "" && member.started && member.unhealthy === undefined)?.host;
+        const host = members.find((member) => member.host !== "" && member.started && !member.unhealthy)?.host;
         const why = members.map((member) => `${member.host}: ${member.unhealthy ?? ""}`);
         if (host === undefined) throw new RefusedError(COMPACT.noun, why, "nothing was changed; see `quorate status`");
         const revision = (await ports.etcdMaintenance.revisionBefore(host, keep.milliseconds)) ?? null;

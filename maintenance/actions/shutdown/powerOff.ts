@@ -88,7 +88,7 @@ async function powerOff(scope: ShutdownScope, group: "workers" | "servers"): Pro
         const why = `it has stopped responding, but its fence agent fails: ${status}`;
         const since = failingSince.getOrInsert(host, clock.monotonic());
         doubts.set(host, why);
-        return clock.monotonic() - since < AGENT_TIMEOUT.milliseconds ? why : "";
+        return clock.monotonic() - since < AGENT_TIMEOUT.milliseconds ? why : undefined;
     });
     state.problems.push(
         ...[...new Map([...doubts, ...lacking])].map(([host, why]) => `${host} may still be on: ${why}`),

@@ -27,7 +27,7 @@ function booting({
     const warned = new Set<string>();
     return async (host) => {
         const why = await machines.resume(host).then(() => undefined, unlessLockLost);
-        if (why === undefined || !hasAgent(inventory, host, settings.record) || clock.monotonic() < (dueAt.get(host) ?? 0))
+        if (!why || !hasAgent(inventory, host, settings.record) || clock.monotonic() < (dueAt.get(host) ?? 0))
             return why;
         await agents(() => machines.on(host)).catch((error: unknown) => {
             const failure = unlessLockLost(error);

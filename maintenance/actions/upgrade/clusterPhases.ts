@@ -107,9 +107,8 @@ function awaitCanary(scope: HostScope<UpgradeContext>, addon: Addon, image: stri
         `${image} to work on ${host.name}, before any other node gets it`,
         async () => {
             const lacking = await ports.addons.canary(host.name, addon, image);
-            return lacking === undefined
-                ? networkCheck(scope)
-                : { passed: false, seen: lacking, failures: { canary: lacking } };
+            if (lacking === undefined) return networkCheck(scope);
+            return { passed: false, seen: lacking, failures: { canary: lacking } };
         },
     );
 }

@@ -32,7 +32,8 @@ export function openFaultControl(
     const api = openApiCaller(access, apiServers(access, inventory), timeout);
     return {
         obstacle: async (host, fault) =>
-            (await run(host, faultScript(fault, addressOf(host)), "checking a fault's requirements")).trim() || undefined,
+            (await run(host, faultScript(fault, addressOf(host)), "checking a fault's requirements")).trim() ||
+            undefined,
         isActive: async (host) => (await run(host, ACTIVE_FAULT, "checking for an active fault")).trim() !== "",
         inject: async (host, fault, lifetime) =>
             void (await run(host, injectScript(fault, addressOf(host), lifetime), "injecting a fault")),

@@ -86,7 +86,10 @@ async function optionalCheck(
 }
 
 /** Why {@link ingressCheck} would be inconclusive in the cluster's current state; undefined if it would not. */
-export async function whyIngressInconclusive(remote: Remote, options: IngressCheckOptions): Promise<string | undefined> {
+export async function whyIngressInconclusive(
+    remote: Remote,
+    options: IngressCheckOptions,
+): Promise<string | undefined> {
     if (options.route !== undefined && !options.route.isOptional) return undefined;
     const movable = await readMovable(options);
     const servers = ingressBackends(options.inventory, movable).flatMap((backend) => backend.servers);

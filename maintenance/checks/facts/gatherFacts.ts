@@ -228,7 +228,7 @@ async function queryApi<T>(
     const first = await tryQuery(() => read(`https://${address}:${port}`), timeout);
     if (first.answered) return first;
     const { direct } = await apiServers;
-    const ready = inventoryHosts(inventory, "control-plane").filter(({ name }) => whyUnready(direct[name]) === undefined);
+    const ready = inventoryHosts(inventory, "control-plane").filter(({ name }) => !whyUnready(direct[name]));
     const second = await tryQuery(() => Promise.any(ready.map((host) => read(directServer(inventory, host)))), timeout);
     return second.answered ? second : first;
 }

@@ -14,15 +14,11 @@ export const evictionsPermitted: Check<DisruptionFacts> = {
     name: "evictions-permitted",
     title: "the kubeconfig may evict pods",
 
-    findings: ({ forbidden }) =>
-        forbidden === undefined
-            ? []
-            : [
-                  blocker(
-                      `this kubeconfig may not evict pods (${forbidden})`,
-                      "use one with the RBAC permission to create pods/eviction",
-                  ),
-              ],
+    findings({ forbidden }) {
+        if (forbidden === undefined) return [];
+        const next = "use one with the RBAC permission to create pods/eviction";
+        return [blocker(`this kubeconfig may not evict pods (${forbidden})`, next)];
+    },
 };
 
 /** Nothing blocks a drain that neither the cordon nor the node's return can resolve (TRAPS 31). */

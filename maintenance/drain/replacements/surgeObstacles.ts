@@ -40,7 +40,11 @@ export async function singlePods(
 }
 
 /** Why the pod's owner cannot start a replacement on another node while the pod runs, as a clause; undefined if it can. */
-export async function surgeObstacle(reads: ClusterReads, pod: EvictablePod, settings?: SurgeSettings): Promise<string | undefined> {
+export async function surgeObstacle(
+    reads: ClusterReads,
+    pod: EvictablePod,
+    settings?: SurgeSettings,
+): Promise<string | undefined> {
     const { namespace, name, uid, owner } = pod;
     if (kindToAwait(owner) !== "Deployment") return "is not a Deployment";
     const [{ spec } = {}, object] = await Promise.all([readOwner(reads, pod), reads.read("v1/pods", name, namespace)]);

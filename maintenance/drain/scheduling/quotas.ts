@@ -36,7 +36,11 @@ export function exceededBy(
  * Why the namespace's quotas would reject a second pod like this one; undefined if they would not.
  * @param template the template of the second pod
  */
-export async function quotaObstacle(reads: ClusterReads, pod: EvictablePod, template: V1PodSpec): Promise<string | undefined> {
+export async function quotaObstacle(
+    reads: ClusterReads,
+    pod: EvictablePod,
+    template: V1PodSpec,
+): Promise<string | undefined> {
     const amounts = amountsOf(pod, template);
     for (const quota of await reads.list("v1/resourcequotas", { namespace: pod.namespace })) {
         const lacks = exceededBy(quota, amounts);

@@ -68,7 +68,8 @@ const stopMember: Phase<ReplaceScope> = {
         if ((await progressOf(scope)).aside) return;
         // An API server that is not ready has no clients to wait for.
         const isImmediate =
-            hasApiServer(inventory, host.name) && (await ports.unreadyApiServer(host.name).catch(errorLine)) !== undefined;
+            hasApiServer(inventory, host.name) &&
+            (await ports.unreadyApiServer(host.name).catch(errorLine)) !== undefined;
         await ports.etcd.moveLeaderAway(host.name);
         await ports.restore.stop(host.name, (line) => progress.report(line), { isImmediate });
     },

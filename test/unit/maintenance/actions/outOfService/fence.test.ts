@@ -314,7 +314,9 @@ describe("a dead host @slow", function () {
 
         it("keeps its power while it has the only API server that is ready", async () => {
             host("cp1").readyAt = Infinity;
-            operator.inject(({ hosts }) => (hosts.unreadyApiServer = async (name) => (name === "cp1" ? undefined : "down")));
+            operator.inject(
+                ({ hosts }) => (hosts.unreadyApiServer = async (name) => (name === "cp1" ? undefined : "down")),
+            );
             await changesNothing(4, "fence cp1 --yes", /no API server but that of cp1 is ready/);
         });
 

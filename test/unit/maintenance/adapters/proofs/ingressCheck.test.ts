@@ -252,7 +252,10 @@ describe("the ingress check of a host, without a given route @slow", () => {
         const none = [ingress("web.test", "/")];
         assert.match(await startProxies(same).whyInconclusive(none), /has loaded its routes.*set --ingress-path/);
         assert.equal(await startProxies(same).whyInconclusive(WEB), undefined);
-        assert.equal(await startProxies(same).whyInconclusive(none, { hostHeader: undefined, path: "/api" }), undefined);
+        assert.equal(
+            await startProxies(same).whyInconclusive(none, { hostHeader: undefined, path: "/api" }),
+            undefined,
+        );
         assert.equal(await startProxies(same).whyInconclusive(none, undefined, ["cp1"]), undefined);
     });
 
@@ -351,6 +354,9 @@ describe("the ingress check of a host, without a given route @slow", () => {
 
     it("is skipped if no ingress is behind the load balancers", async () => {
         const inventory = { ...sampleInventory(), loadBalancers: [] };
-        assert.equal(await whyIngressInconclusive(LOCAL_SHELL, { inventory, route: undefined, api: apiWith([]) }), undefined);
+        assert.equal(
+            await whyIngressInconclusive(LOCAL_SHELL, { inventory, route: undefined, api: apiWith([]) }),
+            undefined,
+        );
     });
 });

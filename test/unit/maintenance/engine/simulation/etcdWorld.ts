@@ -350,7 +350,9 @@ export class EtcdWorld {
                     failures: new Map(down.map(({ name }) => [name, new UnreachableError(name, "no SSH")])),
                 };
             },
-            unreadyApiServer: read((host) => (host.apiRuns && this.isApiUp && !host.hasExpired ? undefined : "not ready")),
+            unreadyApiServer: read((host) =>
+                host.apiRuns && this.isApiUp && !host.hasExpired ? undefined : "not ready",
+            ),
             drift: {
                 compare: (name) =>
                     read(() => ({ drift: this.drift.filter(({ host }) => host === name), unknown: [] }))(name),

@@ -302,7 +302,8 @@ export class PoweredWorld {
             bootId: ssh("", (name) => this.bootIds[name] ?? String(this.host(name).boots)),
             unreadyApiServer: ssh(
                 "",
-                async (name) => (await sim.hosts.unreadyApiServer(name)) || (this.stalls("readyz") ? "timed out" : undefined),
+                async (name) =>
+                    (await sim.hosts.unreadyApiServer(name)) || (this.stalls("readyz") ? "timed out" : undefined),
             ),
             stopApiServer: ssh("stop", (name) => void (this.host(name).apiStoppedAt = world.now)),
             powerOff: ssh("poweroff", (name, isForced, stopsKubelet) => {

@@ -384,7 +384,9 @@ export function withReleases(world: World, ports: Omit<ClusterPorts, "releases">
             }),
             canary: script((_own, _name, addon: Addon, image: string) => {
                 releases.canaries[addon] = image;
-                return releases.brokenImage?.image === image && releases.brokenImage.isStale ? "no new rules" : undefined;
+                return releases.brokenImage?.image === image && releases.brokenImage.isStale
+                    ? "no new rules"
+                    : undefined;
             }),
             endCanary: script(() => {
                 for (const addon of Object.keys(ADDONS)) delete releases.canaries[addon as Addon];

@@ -28,7 +28,8 @@ function node({ name = "w1", service = {}, ingress = false, delay = "5s" } = {})
         "v1/services": [{ metadata: { namespace: "shop", name: "web" }, spec: service }],
         "discovery.k8s.io/v1/endpointslices": () => [sliceObject("web", state.isReady ? [daemon, ...others] : others)],
     });
-    ports.pods.markUnready = async (_, { dryRun }) => (dryRun ? undefined : ((state.isReady = false), act("mark", undefined)()));
+    ports.pods.markUnready = async (_, { dryRun }) =>
+        dryRun ? undefined : ((state.isReady = false), act("mark", undefined)());
     ports.kubelets = { disconnect: act("disconnect", undefined), reconnect: act("reconnect") };
     Object.assign(ports.hosts, {
         reboot: act("reboot", true),
