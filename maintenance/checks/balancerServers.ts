@@ -82,12 +82,8 @@ function unreachableBalancers(view: SharedFacts & PlannedDisruption): Finding[] 
         .filter(({ balancer, unreachable }) => unreachable !== undefined && staysUp(view, balancer))
         .map(({ balancer, unreachable }) => {
             const { whose, expected, advice } = unreachablePhrases(view.inventory, balancer);
-            return problem({
-                subject: balancer,
-                found: `${whose} servers are unknown (${unreachable})`,
-                expected,
-                next: advice,
-            });
+            const found = `${whose} servers are unknown (${unreachable})`;
+            return problem({ subject: balancer, found, expected, next: advice });
         });
 }
 

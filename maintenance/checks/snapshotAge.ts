@@ -72,14 +72,8 @@ function timerFindings({ facts }: Observation, host: string, { alarmAgeMs }: Pol
     const age = facts.observedAt.getTime() - lastCheck.lookedAt.getTime();
     if (age > alarmAgeMs) return stalled(`last ran ${formatAge(age)} ago`);
     if (lastCheck.failure === undefined) return [];
-    return [
-        problem({
-            subject: host,
-            found: `its last snapshot failed: ${lastCheck.failure}`,
-            expected: "none",
-            next: NEXT,
-        }),
-    ];
+    const found = `its last snapshot failed: ${lastCheck.failure}`;
+    return [problem({ subject: host, found, expected: "none", next: NEXT })];
 }
 
 function overdue(observation: Observation, { alarmAgeMs }: Policy): Finding[] {

@@ -54,7 +54,7 @@ export interface DisruptionFacts {
     readonly blocked: readonly BlockedPod[];
     /** The pods to evict that are their owner's only replica. */
     readonly singles: readonly SinglePod[];
-    /** The API server's message if these credentials may not evict pods; undefined if they may, or if it was not queried. */
+    /** The API server's message if these credentials may not evict pods; undefined if they may, or if not queried. */
     readonly forbidden?: string | undefined;
     /** The problems with evicting the pods that are evident from the API objects. */
     readonly obstacles: readonly PodObstacle[];

@@ -71,7 +71,7 @@ export interface ClusterFacts {
     readonly etcdData: ByHost<boolean>;
     /** Addresses of each node's bridge cni0. Empty if quorate does not manage the pod network. */
     readonly podBridges: ByHost<readonly string[]>;
-    /** Why the cluster's DNS resolves no name for each control plane; undefined if it does. Only with quorate's pod network. */
+    /** By control plane, why the cluster's DNS resolves no name; undefined if it does. Only with quorate's pod network. */
     readonly dnsFailures: ByHost<string | undefined>;
     /** The active release of each node and etcd host; undefined if none is recorded. */
     readonly activeReleases: ByHost<Release | undefined>;

@@ -39,7 +39,7 @@ export async function singlePods(
     return found.flat();
 }
 
-/** Why the pod's owner cannot start a replacement on another node while the pod runs, as a clause; undefined if it can. */
+/** Why its owner cannot start a replacement on another node while the pod runs, as a clause; undefined if it can. */
 export async function surgeObstacle(
     reads: ClusterReads,
     pod: EvictablePod,
