@@ -5,6 +5,7 @@ import { errorLine } from "../base/errors";
 import { shortList } from "../base/shortList";
 import { markDrained } from "../ports/drains";
 import { knownDrains } from "../rolling/drained";
+import { selects } from "../rolling/draining";
 import type { Tolerance } from "../rolling/outOfService";
 import { refuseUnknownHosts } from "../rolling/rolling";
 import type { MaintenanceCluster } from "../engine/session";
@@ -36,7 +37,7 @@ export async function resolveHosts<T extends HostSelection>(options: T, cluster:
     if (matching.length === 0)
         throw selectorError(selector, `matches no host in service, only ${shortList(nodes)}; see \`quorate status\``);
     const host = matching
-        .filter(({ name, role }) => allows(wanted, name) && allows(roles, role))
+        .filter(({ name, role }) => selects(wanted, name) && selects(roles, role))
         .map(({ name }) => name);
     if (host.length > 0) return { ...options, host };
     const names = shortList(matching.map(({ name }) => name));
@@ -70,7 +71,7 @@ function poolWorkers(pools: readonly string[], named: readonly string[], serving
         .filter((pool) => !known.includes(pool))
         .map((pool) => ({ path: `--pool ${pool}`, message: `is not a pool with a worker in service; ${remedy}` }));
     if (problems.length > 0) throw new ConfigError("command line", problems);
-    const hosts = workers.filter(({ name, pool }) => pools.includes(pool) && allows(named, name));
+    const hosts = workers.filter(({ name, pool }) => pools.includes(pool) && selects(named, name));
     if (hosts.length > 0) return hosts.map(({ name }) => name);
     const message = `selects no host, because none of ${named.join(", ")} is in ${pools.join(" or ")}; omit the hosts or --pool`;
     throw usageError("--pool", message);
@@ -87,10 +88,6 @@ async function matchingNodes(selector: string, cluster: MaintenanceCluster): Pro
     });
     if (names.length > 0) return names;
     throw selectorError(selector, "matches no node; see `kubectl get nodes --show-labels`");
-}
-
-function allows(selection: readonly string[], value: string): boolean {
-    return selection.length === 0 || selection.includes(value);
 }
 
 function selectorError(selector: string, message: string): ConfigError {

@@ -96,6 +96,11 @@ export function podNames(pods: readonly PodIdentity[]): string {
     return shortList(pods.map(({ namespace, name }) => `${namespace}/${name}`));
 }
 
+/** The nodes of these pods, each once. */
+export function nodesOf(pods: readonly { readonly node: string }[]): string[] {
+    return [...new Set(pods.map(({ node }) => node))];
+}
+
 /** A workload with a pod on a node, or a DaemonSet or static pod of the node, that is not healthy. */
 export interface PodFault {
     readonly node: string;

@@ -69,7 +69,8 @@ export function selectedHosts(
     return inventory.hosts.filter(({ name, role }) => selects(names, name) && selects(roles, role));
 }
 
-function selects<T>(selection: readonly T[], value: T): boolean {
+/** An empty selection selects everything. */
+export function selects<T>(selection: readonly T[], value: T): boolean {
     return selection.length === 0 || selection.includes(value);
 }
 

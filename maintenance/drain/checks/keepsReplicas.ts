@@ -1,5 +1,5 @@
 import { isServingOwner, ownerLabel, ownerKey } from "../objects/podOwners";
-import type { BudgetView, EvictablePod, ServingPod } from "../../ports/pods";
+import { type BudgetView, type EvictablePod, nodesOf, type ServingPod } from "../../ports/pods";
 import type { DisruptionFacts } from "../../ports/disruptionFacts";
 import { blocker, type Check, joinWithAnd, type PlannedDisruption } from "../../base/check";
 import { groupedOnce } from "../../base/groupedOnce";
@@ -32,7 +32,7 @@ function workloadConflicts(view: View): string[] {
     const hasBudget = ({ namespace, uid }: EvictablePod): boolean =>
         (budgetsByNamespace(budgets).get(namespace) ?? []).some((budget) => budget.pods.includes(uid));
     return [...Map.groupBy(leaving, ownerKey).values()].flatMap((own) => {
-        const hosts = hostsOf(own);
+        const hosts = nodesOf(own);
         const [pod] = own;
         if (pod === undefined || hosts.length < 2) return [];
         if (own.length >= (risks?.[pod.uid]?.readyReplicas ?? Infinity))
@@ -52,7 +52,7 @@ function claimConflicts(view: View): string[] {
         ({ serves, owner, claims }) => serves && isServingOwner(owner) && claims.length > 0,
     );
     return [...Map.groupBy(leaving, ({ namespace }) => namespace)].flatMap(([namespace, own]) => {
-        const hosts = hostsOf(own);
+        const hosts = nodesOf(own);
         // The replicas of a Deployment share their claims.
         const isOneCopy = own.every((pod) => isStateless(pod) && pod.owner === own[0]?.owner);
         if (hosts.length < 2 || isOneCopy) return [];
@@ -71,20 +71,16 @@ function claimConflicts(view: View): string[] {
 function quotaConflicts(view: View): string[] {
     const surging = leavingPods(view).filter(({ uid }) => view.risks?.[uid]?.sharesQuota);
     return [...Map.groupBy(surging, ({ namespace }) => namespace)].flatMap(([namespace, own]) => {
-        const hosts = hostsOf(own);
+        const hosts = nodesOf(own);
         if (hosts.length < 2) return [];
         return `${joinWithAnd(hosts)} have single replicas, whose second pods may exceed a ResourceQuota in ${namespace}`;
     });
 }
 
-function hostsOf(pods: readonly { readonly node: string }[]): string[] {
-    return [...new Set(pods.map(({ node }) => node))];
-}
-
 function daemonSetConflicts({ goingDown, serving = [] }: View): string[] {
     const leaving = goingDown.flatMap((host) => servingByNode(serving).get(host) ?? []);
     return [...Map.groupBy(leaving, ({ nodeWorkload }) => nodeWorkload)].flatMap(([workload, own]) => {
-        const hosts = hostsOf(own);
+        const hosts = nodesOf(own);
         if (workload === undefined || hosts.length < 2) return [];
         const isAll = own.length === servingByWorkload(serving).get(workload)?.length;
         return isAll ? `${joinWithAnd(hosts)} have all serving pods of ${workload}` : [];

@@ -1,5 +1,5 @@
 import { kindToAwait, ownerKey } from "../objects/podOwners";
-import type { BudgetView, EvictablePod, PodObstacle } from "../../ports/pods";
+import { type BudgetView, type EvictablePod, nodesOf, type PodObstacle } from "../../ports/pods";
 import { type BlockedPod, type DisruptionFacts, hostZones } from "../../ports/disruptionFacts";
 import { blocker, type Check, type PlannedDisruption, joinWithAnd, staysUp } from "../../base/check";
 import { groupedOnce } from "../../base/groupedOnce";
@@ -109,8 +109,4 @@ function dataPods(host: string, { pods, obstacles, blocked, budgets, storageLayo
             ?.find((each) => each.pods.includes(pod.uid));
         return [{ ...pod, isBound, isBlocked, budget, domain }];
     });
-}
-
-function nodesOf(pods: readonly DataPod[]): string[] {
-    return [...new Set(pods.map(({ node }) => node))];
 }
