@@ -97,7 +97,7 @@ describe("the ingress check of a host, without a given route @slow", () => {
             const pair = startProxies({ cp1: () => 200, cp2: () => 200 });
             assert.deepEqual(
                 [await pair.whyInconclusive([], route), (await pair.verify([], route)).whyInconclusive],
-                ["", undefined],
+                [undefined, undefined],
             );
         });
 
