@@ -50,6 +50,13 @@ describe("the direct check of API servers", () => {
         ]);
     });
 
+    it("does not count a server that was not queried as ready", () => {
+        const facts = sampleDisruptionFacts({ apiServers: { cp1: undefined, cp2: undefined } });
+        assert.deepEqual(reasons(HEALTH, { ...facts, runId: "r", goingDown: [] }), [
+            findingFor("cp3", "it was not queried"),
+        ]);
+    });
+
     it("reports only the SSH failure for a host that is down", () => {
         const facts = external({ cp3: "no SSH" }, { unreachable: { cp3: "no SSH" } });
         const found = reasons(DISRUPTION, { ...facts, runId: "r", goingDown: ["cp1"] });
