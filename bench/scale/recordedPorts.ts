@@ -42,7 +42,13 @@ export function recordedCaller(kubeconfig: string): ApiCaller {
 
 /** The real Kubernetes ports. The ports for hosts and etcd only report health, immediately. */
 export function recordedPorts(api: ApiCaller): ClusterPorts {
-    const members = CONTROL_PLANES.map((host) => ({ host, id: host, started: true, learner: false, unhealthy: "" }));
+    const members = CONTROL_PLANES.map((host) => ({
+        host,
+        id: host,
+        started: true,
+        learner: false,
+        unhealthy: undefined,
+    }));
     const ports = {
         reads: freshReads(api),
         nodes: openNodeControl(api),
@@ -61,7 +67,7 @@ export function recordedPorts(api: ApiCaller): ClusterPorts {
             automaticReboots: () => Promise.resolve([]),
             hostLock: () => Promise.resolve(undefined),
             runningStep: () => Promise.resolve(""),
-            unreadyApiServer: () => Promise.resolve(""),
+            unreadyApiServer: () => Promise.resolve(undefined),
         },
     };
     return ports as unknown as ClusterPorts;

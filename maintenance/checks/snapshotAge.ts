@@ -71,15 +71,9 @@ function timerFindings({ facts }: Observation, host: string, { alarmAgeMs }: Pol
     if (lastCheck === undefined) return stalled("has not run yet");
     const age = facts.observedAt.getTime() - lastCheck.lookedAt.getTime();
     if (age > alarmAgeMs) return stalled(`last ran ${formatAge(age)} ago`);
-    if (lastCheck.failure === "") return [];
-    return [
-        problem({
-            subject: host,
-            found: `its last snapshot failed: ${lastCheck.failure}`,
-            expected: "none",
-            next: NEXT,
-        }),
-    ];
+    if (lastCheck.failure === undefined) return [];
+    const found = `its last snapshot failed: ${lastCheck.failure}`;
+    return [problem({ subject: host, found, expected: "none", next: NEXT })];
 }
 
 function overdue(observation: Observation, { alarmAgeMs }: Policy): Finding[] {

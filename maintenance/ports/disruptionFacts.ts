@@ -34,8 +34,8 @@ export interface DisruptionFacts {
     readonly nodes: readonly NodeView[];
     /** A string is the error if etcd did not respond. */
     readonly etcd: EtcdView | string;
-    /** By control plane, why its API server's `/readyz` fails; empty if it is ready. */
-    readonly apiServers: Readonly<Record<string, string>>;
+    /** By control plane, why its API server's `/readyz` fails; undefined if it is ready. No key: it was not queried. */
+    readonly apiServers: Readonly<Record<string, string | undefined>>;
     readonly balancers: readonly BalancerView[];
     /** Queried only if a server is down. Without it, every server has to be up. */
     readonly movableIngress?: readonly MovableIngress[] | undefined;
@@ -50,12 +50,12 @@ export interface DisruptionFacts {
     readonly budgets: readonly BudgetView[];
     /** The failure domains of storage operators. Read only if hosts of a zone could share a batch. */
     readonly storageLayout?: StorageLayout | undefined;
-    /** The pods whose eviction failed a dry run. Like `singles` and `forbidden`, it is empty if it was not queried. */
+    /** The pods whose eviction failed a dry run. Like `singles`, it is empty if it was not queried. */
     readonly blocked: readonly BlockedPod[];
     /** The pods to evict that are their owner's only replica. */
     readonly singles: readonly SinglePod[];
-    /** The API server's message if these credentials may not evict pods; otherwise empty. */
-    readonly forbidden: string;
+    /** The API server's message if these credentials may not evict pods; undefined if they may, or if not queried. */
+    readonly forbidden?: string | undefined;
     /** The problems with evicting the pods that are evident from the API objects. */
     readonly obstacles: readonly PodObstacle[];
     /** By pod UID; only before a plan. */
@@ -71,8 +71,8 @@ export interface DisruptionFacts {
     readonly baseline?: RunBaseline | undefined;
     /** The results of the health checks. Read only before a plan that drains a node. */
     readonly health?: readonly HealthResult[] | undefined;
-    /** Why the ingress verification would be inconclusive; empty if it would not, or if it was not queried. */
-    readonly whyIngressInconclusive: string;
+    /** Why the ingress verification would be inconclusive; undefined if it would not, or if it was not queried. */
+    readonly whyIngressInconclusive?: string | undefined;
     /** The availability gaps. Read only before a plan for another installer's cluster. */
     readonly gaps?: readonly AvailabilityGap[];
     /** The pods of all nodes that get requests from a Service. Read only for the choice of batches. */

@@ -46,8 +46,8 @@ export interface EvictablePod extends LocalState {
 
 /** A workload's only pod. Evicting it causes downtime, unless its replacement starts first. */
 export interface SinglePod extends PodIdentity, Pick<EvictablePod, "owner" | "node"> {
-    /** Why its owner cannot start the replacement first, as a clause; empty if it can. */
-    readonly obstacle: string;
+    /** Why its owner cannot start the replacement first, as a clause; undefined if it can. */
+    readonly obstacle: string | undefined;
 }
 
 /** Which Deployments start a new pod before the old one terminates. */
@@ -94,6 +94,11 @@ export type PodIdentity = Pick<EvictablePod, "namespace" | "name" | "uid">;
 /** The first few of these pods, each as `namespace/name`. */
 export function podNames(pods: readonly PodIdentity[]): string {
     return shortList(pods.map(({ namespace, name }) => `${namespace}/${name}`));
+}
+
+/** The nodes of these pods, each once. */
+export function nodesOf(pods: readonly { readonly node: string }[]): string[] {
+    return [...new Set(pods.map(({ node }) => node))];
 }
 
 /** A workload with a pod on a node, or a DaemonSet or static pod of the node, that is not healthy. */
@@ -217,9 +222,9 @@ export interface PodControl extends PodRelease {
     delete(pod: EvictablePod): Promise<void>;
     /**
      * Sets the pod's Ready condition to false, as the node controller does. A kubelet that reaches the API sets it back within 10 s.
-     * @returns why RBAC or admission control refuses; empty on success, and for a pod that is gone
+     * @returns why RBAC or admission control refuses; undefined on success, and for a pod that is gone
      */
-    markUnready(pod: PodIdentity, options: { readonly dryRun: boolean }): Promise<string>;
+    markUnready(pod: PodIdentity, options: { readonly dryRun: boolean }): Promise<string | undefined>;
     /**
      * Creates the pod in a server-side dry run.
      * @returns the API server's refusal; undefined if it admits the pod

@@ -71,8 +71,8 @@ export interface ClusterFacts {
     readonly etcdData: ByHost<boolean>;
     /** Addresses of each node's bridge cni0. Empty if quorate does not manage the pod network. */
     readonly podBridges: ByHost<readonly string[]>;
-    /** Why the cluster's DNS resolves no name for each control plane; empty if it does. Only with quorate's pod network. */
-    readonly dnsFailures: ByHost<string>;
+    /** By control plane, why the cluster's DNS resolves no name; undefined if it does. Only with quorate's pod network. */
+    readonly dnsFailures: ByHost<string | undefined>;
     /** The active release of each node and etcd host; undefined if none is recorded. */
     readonly activeReleases: ByHost<Release | undefined>;
     /** By host, the kubelet fields that wait for a drain. */
@@ -169,12 +169,12 @@ export function memberHosts({ inventory, facts }: Observation): MemberHosts {
 
 /** Whether an API server is ready, directly or at the endpoint. */
 export function isApiUp({ apiServers: { direct, endpoint } }: ClusterFacts): boolean {
-    return [endpoint, ...Object.values(direct)].some((answer) => whyUnready(answer) === "");
+    return [endpoint, ...Object.values(direct)].some((answer) => whyUnready(answer) === undefined);
 }
 
-/** Why a route to the API is not ready; empty if it is ready, or was not queried. */
-export function whyUnready(answer: QueryResult<Readiness> | undefined): string {
-    if (answer === undefined) return "";
+/** Why a route to the API is not ready; undefined if it is ready, or was not queried. */
+export function whyUnready(answer: QueryResult<Readiness> | undefined): string | undefined {
+    if (answer === undefined) return undefined;
     if (!answer.answered) return answer.why;
     const { status, answer: text, certificateProblem } = answer.value;
     if (status !== 200) return `/readyz says ${status} ${text}`;

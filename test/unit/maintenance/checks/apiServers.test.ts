@@ -44,9 +44,16 @@ describe("the direct check of API servers", () => {
     });
 
     it("also applies with managed load balancers", () => {
-        const facts = sampleDisruptionFacts({ apiServers: { cp1: "", cp2: "", cp3: "no answer" } });
+        const facts = sampleDisruptionFacts({ apiServers: { cp1: undefined, cp2: undefined, cp3: "no answer" } });
         assert.deepEqual(reasons(DISRUPTION, { ...facts, runId: "r", goingDown: ["cp1"] }), [
             findingFor("cp3", "no answer"),
+        ]);
+    });
+
+    it("does not count a server that was not queried as ready", () => {
+        const facts = sampleDisruptionFacts({ apiServers: { cp1: undefined, cp2: undefined } });
+        assert.deepEqual(reasons(HEALTH, { ...facts, runId: "r", goingDown: [] }), [
+            findingFor("cp3", "it was not queried"),
         ]);
     });
 

@@ -350,7 +350,9 @@ export class EtcdWorld {
                     failures: new Map(down.map(({ name }) => [name, new UnreachableError(name, "no SSH")])),
                 };
             },
-            unreadyApiServer: read((host) => (host.apiRuns && this.isApiUp && !host.hasExpired ? "" : "not ready")),
+            unreadyApiServer: read((host) =>
+                host.apiRuns && this.isApiUp && !host.hasExpired ? undefined : "not ready",
+            ),
             drift: {
                 compare: (name) =>
                     read(() => ({ drift: this.drift.filter(({ host }) => host === name), unknown: [] }))(name),
@@ -399,7 +401,7 @@ export class EtcdWorld {
                                 administrative: this.apiDrained.has(host) ? "drain" : "ready",
                             },
                         }));
-                    return [{ balancer: "lb1", unreachable: "", servers }];
+                    return [{ balancer: "lb1", unreachable: undefined, servers }];
                 }),
                 setApi: change(
                     "setApi",
@@ -418,7 +420,7 @@ export class EtcdWorld {
                     const cluster = this.quorate();
                     if (!this.runs(this.leader, cluster)) this.leader = followers()[0]!;
                     const members = [...cluster.members].map(([host, member]) => ({
-                        ...{ host, ...member, unhealthy: this.runs(host, cluster) ? "" : "no response" },
+                        ...{ host, ...member, unhealthy: this.runs(host, cluster) ? undefined : "no response" },
                     }));
                     return { members, leader: this.leader, alarms: cluster.alarms };
                 }),

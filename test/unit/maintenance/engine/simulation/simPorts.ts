@@ -120,7 +120,7 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
                     id: name,
                     started: true,
                     learner: false,
-                    unhealthy: isMemberUp(world, host(name)) ? "" : "no answer",
+                    unhealthy: isMemberUp(world, host(name)) ? undefined : "no answer",
                 })),
                 leader: world.leader,
                 alarms: [],
@@ -165,7 +165,7 @@ export function simPorts(world: World, random: Random, alive: Alive): ClusterPor
                 if (!isKubeletOffline(world, node)) delete node.markedAt;
                 const lasts = node.host.role === "worker" ? 60_000 : KUBELET_RETURN_MILLISECONDS;
                 if (!isApiStopped(world, node)) node.disconnectedUntil = world.now + lasts;
-                return "";
+                return undefined;
             }),
             reconnect: request((name: string) => void delete host(name).disconnectedUntil),
         },
@@ -245,7 +245,7 @@ function balancers(world: World, request: Request): ClusterPorts["balancers"] {
         observe: request(() =>
             balancerHosts().map((balancer) => {
                 const up = isBalancing(world, world.hosts.get(balancer)!);
-                return { balancer, unreachable: up ? "" : "no answer", servers: up ? servers(balancer) : [] };
+                return { balancer, unreachable: up ? undefined : "no answer", servers: up ? servers(balancer) : [] };
             }),
         ),
         ingressServers: request((name: string) =>
@@ -345,7 +345,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
         rebootObstacles: () => Promise.resolve({ problems: [], warnings: [] }),
         runningStep: request(() => ""),
         hostLock: () => Promise.resolve(undefined),
-        unreadyApiServer: request((name: string) => (ready(name) ? "" : "connection refused")),
+        unreadyApiServer: request((name: string) => (ready(name) ? undefined : "connection refused")),
         stopApiServer: request((name: string, { withIngress }: StopOptions) => {
             if (!isKubeletOffline(world, host(name))) delete host(name).markedAt;
             if (withIngress) world.violations.push(...brokenByPodStop(world, host(name), "stopped its ingress pods"));
@@ -383,7 +383,7 @@ function hosts(world: World, request: Request): ClusterPorts["hosts"] {
         reachable: request(() => ({ pods: [], dns: true })),
         ingressCheck: request((name: string) => ({ passed: isIngressReady(world, host(name)), seen: "asked" })),
         closedIngress: () => Promise.resolve([]),
-        whyIngressInconclusive: request(() => ""),
+        whyIngressInconclusive: request(() => undefined),
     };
 }
 

@@ -32,7 +32,7 @@ describe("the facts before a reboot", () => {
         ports.hosts.unreadyApiServer = (name) =>
             name === "cp3" ? Promise.reject(new Error("cp3: timed out")) : unreadyApiServer(name);
         const { apiServers } = await gather();
-        assert.deepEqual(apiServers, { cp1: "", cp2: "connection refused", cp3: "cp3: timed out" });
+        assert.deepEqual(apiServers, { cp1: undefined, cp2: "connection refused", cp3: "cp3: timed out" });
     });
 
     it("name the single-replica pods before a plan", async () => {
@@ -43,7 +43,7 @@ describe("the facts before a reboot", () => {
         const { singles } = await gather({ drained, beforePlan });
         assert.deepEqual(
             singles.map(({ name, obstacle }) => [name, obstacle]),
-            [["a-1", ""]],
+            [["a-1", undefined]],
         );
     });
 
