@@ -9,7 +9,7 @@ import { clusterArtifacts } from "../../lab/artifacts/catalogue";
 import { projectDirectory } from "../../lab/cluster/pulumi";
 import { LabError } from "../../lab/errors";
 import { Progress } from "../../lab/progress";
-import { createBody } from "../../maintenance/adapters/kubernetes/client/apiRead";
+import { createBody } from "../../maintenance/adapters/kubernetes/client/apiRequests";
 import { readEach } from "../../maintenance/base/concurrently";
 import type { ApiObject } from "../../maintenance/export/apiObject";
 import { inStages } from "../../maintenance/export/importObjects";

@@ -2,7 +2,7 @@ import type { V1Deployment } from "@kubernetes/client-node";
 import { isHealthy } from "../../lab/cluster/health";
 import type { Application } from "../../lab/cluster/ordinaryApplication";
 import { LabError } from "../../lab/errors";
-import { readJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
+import { readJson } from "../../maintenance/adapters/kubernetes/client/apiRequests";
 import type { NodeView } from "../../maintenance/ports/nodes";
 import { exchange } from "../../maintenance/probe/httpExchange";
 import { errorLine } from "../../maintenance/base/errors";

@@ -27,7 +27,7 @@ const valueSchema = z.union(
 export const environmentSchema = z.record(z.string(), valueSchema).default({}).superRefine(eachEntry(nameProblem));
 
 function nameProblem(name: string): string | undefined {
-    if (/^[-._a-zA-Z][-._a-zA-Z0-9]*$/.test(name)) return undefined;
+    if (/^[\w.-]+$/.test(name)) return undefined;
     return "is not a valid environment variable name; use letters, digits, dots, dashes and underscores";
 }
 export type Environment = z.output<typeof environmentSchema>;

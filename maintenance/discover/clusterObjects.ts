@@ -5,7 +5,7 @@ import { z } from "zod";
 import { INVENTORY_RECORD } from "../../model/inventory";
 import { orUndefined } from "../ports/apiErrors";
 import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
-import { readJson } from "../adapters/kubernetes/client/apiRead";
+import { readJson } from "../adapters/kubernetes/client/apiRequests";
 import { listPages } from "../adapters/kubernetes/client/freshReads";
 import { nodeManagerOf, NOT_KUBEADM } from "../adapters/kubernetes/nodeManagers";
 import { RefusedError } from "../base/errors";

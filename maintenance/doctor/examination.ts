@@ -14,7 +14,7 @@ import { type ClusterInventory, inService, type InventoryHost } from "../../mode
 import { connectScript, examineScript, runtimeQueryScript, SHOW_CLOCK } from "../../steps/doctor/doctorScripts";
 import { unitsOf } from "../../steps/host/hostUnits";
 import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
-import { readBody } from "../adapters/kubernetes/client/apiRead";
+import { readBody } from "../adapters/kubernetes/client/apiRequests";
 import { freshReads, listPages } from "../adapters/kubernetes/client/freshReads";
 import { inventoryHost } from "../adapters/ssh/inventoryHost";
 import { warningEvents } from "../drain/objects/warningEvents";

@@ -1,5 +1,5 @@
 import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
-import { listedIn, readBody, readJson } from "../adapters/kubernetes/client/apiRead";
+import { listedIn, readBody, readJson } from "../adapters/kubernetes/client/apiRequests";
 import { freshReads, METADATA_ONLY } from "../adapters/kubernetes/client/freshReads";
 import { partialReads } from "../adapters/kubernetes/client/partialReads";
 import { sharedReads } from "../adapters/kubernetes/client/sharedReads";

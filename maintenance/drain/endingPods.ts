@@ -1,9 +1,6 @@
 import type { V1Namespace, V1Pod } from "@kubernetes/client-node";
-import { tolerates } from "../../model/tolerates";
-import { OUT_OF_SERVICE_TAINT, type StrandedPods } from "../ports/nodes";
 import type { PodObstacle } from "../ports/pods";
-import { localPodKey } from "./nodeWork";
-import { belongsToNode, claimsOf, isFinished, qualifiedName } from "./objects/podView";
+import { isFinished } from "./objects/podView";
 
 /** A pod that is this far past its grace period is stuck. The margin allows for kubelet's delay and for clock skew. */
 const OVERDUE_MILLISECONDS = 60_000;
@@ -49,24 +46,4 @@ export function mayBeHeld(pod: V1Pod): PartialObstacle[] {
 
 function foreignFinalizers({ metadata }: V1Pod): string {
     return (metadata?.finalizers ?? []).filter((name) => name !== JOB_FINALIZER).join(" and ");
-}
-
-/** Sorts the pods of a dead node by what the out-of-service taint does to them. Pure. */
-export function strandedPods(pods: readonly V1Pod[]): StrandedPods {
-    const running = pods.filter((pod) => !isFinished(pod));
-    const movable = running.filter((pod) => !belongsToNode(pod));
-    // Garbage collection deletes a terminating pod whatever it tolerates.
-    const stays = ({ metadata, spec }: V1Pod): boolean =>
-        metadata?.deletionTimestamp === undefined &&
-        (spec?.tolerations ?? []).some((toleration) => tolerates(toleration, OUT_OF_SERVICE_TAINT));
-    const leaving = movable.filter((pod) => !stays(pod));
-    // The node controller changes only the condition Ready, so this one is as kubelet last reported it.
-    const wasReady = ({ status }: V1Pod): boolean =>
-        status?.conditions?.some((each) => each.type === "ContainersReady" && each.status === "True") === true;
-    return {
-        leaving: leaving.map(qualifiedName),
-        tolerating: movable.filter(stays).map(qualifiedName),
-        claims: leaving.flatMap(claimsOf),
-        unready: running.filter((pod) => belongsToNode(pod) && !wasReady(pod)).map(localPodKey),
-    };
 }

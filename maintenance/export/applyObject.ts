@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { amountOf } from "../../model/quantity";
 import { isRecord } from "../../model/records";
 import type { ApiCaller } from "../adapters/kubernetes/client/apiCaller";
-import { createBody, objectIn, patchBody, readBody } from "../adapters/kubernetes/client/apiRead";
+import { createBody, objectIn, patchBody, readBody } from "../adapters/kubernetes/client/apiRequests";
 import { collectionPath, type ApiResource } from "../adapters/kubernetes/client/apiResources";
 import { parseExact } from "../adapters/kubernetes/client/exactJson";
 import { ApiError, CONFLICT, orUndefined, type ApiCause } from "../ports/apiErrors";

@@ -27,11 +27,11 @@ export const OUT_OF_SERVICE_TAINT = {
 
 /** The unfinished pods of a node whose host has died. Names are `namespace/name`. */
 export interface StrandedPods {
-    /** The pods that the out-of-service taint deletes, except DaemonSet pods. */
+    /** The pods that the out-of-service taint deletes at once, except DaemonSet pods. */
     readonly leaving: readonly string[];
-    /** The pods that tolerate the taint, except DaemonSet and static pods. */
+    /** The pods that tolerate the taint, each with any time limit, except DaemonSet and static pods. No fence waits for them. */
     readonly tolerating: readonly string[];
-    /** The PVCs of the pods that the taint deletes. */
+    /** The PVCs of the pods that are `leaving`. */
     readonly claims: readonly string[];
     /** The DaemonSet and static pods that were not ready before, by their keys in a run's baseline. */
     readonly unready: readonly string[];

@@ -16,13 +16,9 @@ export function excusedSpans(
     const spanOf = (name: string, { start, milliseconds, state }: ServiceOutage): Span => {
         if (state !== "over") return { start: start - LAG, end: Infinity };
         const over = start + milliseconds;
-        const success = tally
-            .of(name)
-            .samples.reduce(
-                (first, { ok, planned }) => (ok && planned >= over ? Math.min(first, planned) : first),
-                Infinity,
-            );
-        return { start: start - LAG, end: Math.min(success + RECOVERY.afterSuccess, over + RECOVERY.atMost) };
+        const successes = tally.of(name).samples.filter(({ ok, planned }) => ok && planned >= over);
+        const firstSuccess = successes.reduce((first, { planned }) => Math.min(first, planned), Infinity);
+        return { start: start - LAG, end: Math.min(firstSuccess + RECOVERY.afterSuccess, over + RECOVERY.atMost) };
     };
     return new Map(
         targets.map((target) => [
@@ -32,6 +28,10 @@ export function excusedSpans(
     );
 }
 
+/**
+ * An outage of the route's own Service or ingress controller excuses it if the plan has announced that, or someone else
+ * has removed the pod. That of any other Service does only if it {@link covers} the route's Service.
+ */
 function excuses(outage: ServiceOutage, { behind }: Target): boolean {
     if (behind === undefined) return false;
     const isOwn = [behind.service, behind.controller].includes(outage.service);

@@ -15,7 +15,7 @@ const REFERENCES = ["scaleTargetRef", "targetRef", "workloadRef"];
 
 /** A workload with the range of its replicas. */
 export interface Counted extends PodSource {
-    /** Undefined while unknown. */
+    /** The fewest replicas that it may have; undefined while unknown. */
     readonly least: number | undefined;
     readonly most: number | undefined;
     /** The resource that overrides, or may override, the workload's own `replicas`. */

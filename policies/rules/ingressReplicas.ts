@@ -22,11 +22,12 @@ export const ingressReplicas = stackRule({
     concerns: (resource) => replacesPods(resource) || mayScale(resource) || leadsToPods(resource),
     check: (resources, { minimum }) => {
         if (!resources.some((resource) => leadsToPods(resource) && !isService(resource))) return [];
-        return shortOfReplicas(resources, minimum).flatMap(({ workload, route, hasClients, unknown }) => {
-            const { resource, least } = workload;
-            if (least === undefined) return skipIf(resource, uncounted(workload));
-            if (route === undefined) return skipIf(resource, unknown);
-            const detail = `${nameOf(route)} routes to it, and it may have ${replicasText(least)}`;
+        return shortOfReplicas(resources, minimum).flatMap(({ workload, route, hasClients, routeDoubt }) => {
+            const { resource, least: fewestReplicas } = workload;
+            if (fewestReplicas === undefined) return { resource, why: uncounted(workload) };
+            // Without a route it passes, but it is skipped if a value that is not known yet may hide one.
+            if (route === undefined) return skipIf(resource, routeDoubt);
+            const detail = `${nameOf(route)} routes to it, and it may have ${replicasText(fewestReplicas)}`;
             return tooFew(workload, detail, minimum, hasClients);
         });
     },

@@ -30,13 +30,14 @@ export const replicas = stackRule({
     concerns: (resource) => replacesPods(resource) || mayScale(resource) || leadsToPods(resource),
     check: (resources, { minimum }) => [
         ...shortOfReplicas(resources, minimum).flatMap(
-            ({ workload, route, isShared, isSelected, hasClients, unknown }) => {
+            ({ workload, route, isShared, isSelected, hasClients, routeDoubt }) => {
                 const { resource, least, scaler } = workload;
                 if (least === undefined) return skipIf(resource, uncounted(workload));
                 if (scaler !== undefined || route !== undefined || isShared) return [];
                 const spec = at(resource.properties, "spec");
                 const isRecreated = usesRecreate(spec);
-                if (!isSelected && (isRecreated || hasUnknown(at(spec, "strategy")))) return skipIf(resource, unknown);
+                const mayBeRecreated = isRecreated || hasUnknown(at(spec, "strategy"));
+                if (!isSelected && mayBeRecreated) return skipIf(resource, routeDoubt);
                 const also = isRecreated ? ", and the strategy Recreate stops it for every rollout" : "";
                 const found = tooFew(workload, `has ${replicasText(least)}${also}`, minimum, hasClients);
                 return { ...found, isAdvice: !hasClients };

@@ -28,8 +28,8 @@ export interface Short {
     readonly isSelected: boolean;
     /** Whether anything but a scraper can reach it. */
     readonly hasClients: boolean;
-    /** Why it may have such a route. */
-    readonly unknown: string | undefined;
+    /** Why it may have such a route after all, as the reason for a skip. */
+    readonly routeDoubt: string | undefined;
 }
 
 /** The workloads with fewer replicas than this. */
@@ -58,7 +58,7 @@ export function shortOfReplicas(resources: readonly GraphResource[], minimum: nu
                 isSelected: services.length > 0,
                 hasClients: [...sure].some((service) => isForClients(service, workload)) || hasHostPort(workload),
                 isShared: thin.length === 0 && services.some(({ total }) => total !== undefined),
-                unknown: isOpen ? UNKNOWN_VALUES : vague && unknownIn(vague),
+                routeDoubt: isOpen ? UNKNOWN_VALUES : vague && unknownIn(vague),
             };
         });
 }

@@ -23,6 +23,8 @@ interface SharedScript {
 
 const DIRECTORY = "/var/lib/quorate/scripts";
 const STEP = "#: step";
+const INCLUDE = "#: include ";
+const TEXT = "#: text ";
 const RUNNER = loadScript(__dirname, "run.sh").trimEnd();
 
 let loaded: readonly SharedScript[] | undefined;
@@ -89,27 +91,28 @@ export function inlineSteps(steps: readonly string[]): string {
 export function expandSteps(script: string): readonly string[] {
     const [, ...steps] = script.split(new RegExp(`(?<=\\n)${STEP}\\n`));
     if (steps.length === 0) return [script];
-    return steps.map((step) =>
-        step.replace(/(?<=^|\n)#: (?:include \S+ (\w+)|text )/g, (line, hash?: string) =>
-            hash === undefined ? "" : (sharedScripts().find((shared) => shared.hash === hash)?.text ?? line),
-        ),
-    );
+    return steps.map((step) => step.replace(/(?<=^|\n)#: [^\n]*/g, expandLine));
+}
+
+function expandLine(line: string): string {
+    if (line.startsWith(TEXT)) return line.slice(TEXT.length);
+    return sharedScripts().find(({ hash }) => line.startsWith(INCLUDE) && line.endsWith(` ${hash}`))?.text ?? line;
 }
 
 function escaped(step: string): string {
-    return step.replace(/(?<=^|\n)#:/g, "#: text #:");
+    return step.replace(/(?<=^|\n)#:/g, `${TEXT}#:`);
 }
 
+/** Replaces each run of whole lines that is a shared script with a reference to it; of several, the longest. */
 function withIncludes(step: string): string {
     const longestFirst = (): SharedScript[] => [...sharedScripts()].sort((a, b) => b.text.length - a.text.length);
     byFirstLine ??= Map.groupBy(longestFirst(), ({ text }) => text.replace(/\n.*/s, ""));
     let compact = "";
-    for (let at = 0; at < step.length;) {
-        const end = step.indexOf("\n", at);
-        const line = step.slice(at, end === -1 ? undefined : end);
-        const shared = byFirstLine.get(line)?.find(({ text }) => step.startsWith(`${text}\n`, at));
-        compact += shared === undefined ? `${line}\n` : `#: include ${shared.name} ${shared.hash}\n`;
-        at += (shared?.text ?? line).length + 1;
+    for (let rest = step; rest !== "";) {
+        const [line = ""] = rest.split("\n", 1);
+        const shared = byFirstLine.get(line)?.find(({ text }) => rest.startsWith(`${text}\n`));
+        compact += shared === undefined ? `${line}\n` : `${INCLUDE}${shared.name} ${shared.hash}\n`;
+        rest = rest.slice(`${shared?.text ?? line}\n`.length);
     }
     return compact;
 }

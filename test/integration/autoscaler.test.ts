@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { writeJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
+import { writeJson } from "../../maintenance/adapters/kubernetes/client/apiRequests";
 import { objects } from "../unit/components/workload/renderedWorkload";
 import { BEHAVIOR, METRICS } from "../unit/components/workload/sampleAutoscaling";
 import { startApiServer } from "./startApiServer";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { gateBlockers } from "../../maintenance/adapters/gates/gateBlockers";
-import { patchBody, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
+import { patchBody, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRequests";
 import { systemClock } from "../../maintenance/base/clock";
 import { Duration } from "../../model/duration";
 import { startApiServer } from "./startApiServer";

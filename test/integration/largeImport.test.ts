@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { ApiError } from "../../maintenance/ports/apiErrors";
-import { createBody, patchBody, readJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
+import { createBody, patchBody, readJson } from "../../maintenance/adapters/kubernetes/client/apiRequests";
 import { systemClock } from "../../maintenance/base/clock";
 import { importObjects } from "../../maintenance/export/importObjects";
 import { startApiServer } from "./startApiServer";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { writeJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
+import { writeJson } from "../../maintenance/adapters/kubernetes/client/apiRequests";
 import { openNodeControl } from "../../maintenance/adapters/kubernetes/nodeControl";
 import { resolveHosts } from "../../maintenance/cli/hostSelection";
 import { sampleInventory } from "../fakes/sampleCluster";

@@ -1,4 +1,4 @@
-import { patchBody, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
+import { patchBody, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRequests";
 
 const HOSTNAME = "kubernetes.io/hostname";
 const READY = { conditions: [{ type: "Ready", status: "True" }] };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { openApiCaller } from "../../maintenance/adapters/kubernetes/client/apiCaller";
-import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
+import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRequests";
 import { readKubeconfig } from "../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { openNodeControl } from "../../maintenance/adapters/kubernetes/nodeControl";
 import { systemClock } from "../../maintenance/base/clock";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { ensureArtifact } from "../../lab/artifacts/artifact";
 import { clusterArtifacts } from "../../lab/artifacts/catalogue";
 import { Progress } from "../../lab/progress";
-import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
+import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRequests";
 import { openPodControl } from "../../maintenance/adapters/kubernetes/podControl";
 import { preemptions } from "../../maintenance/drain/replacements/preemptions";
 import { openFaultStore } from "../../maintenance/adapters/kubernetes/runRecords";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readPodOrder } from "../../maintenance/actions/shutdown/podOrder";
-import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
+import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRequests";
 import { stopWaitingForNodes, waitForNodes } from "../../maintenance/adapters/kubernetes/bootTolerations";
 import { workloadFaults } from "../../maintenance/drain/podFaults";
 import { infrastructurePods } from "../../maintenance/adapters/kubernetes/clusterWorkloads";

@@ -5,7 +5,7 @@ import { ensureArtifact } from "../../lab/artifacts/artifact";
 import { clusterArtifacts } from "../../lab/artifacts/catalogue";
 import { Progress } from "../../lab/progress";
 import { orUndefined } from "../../maintenance/ports/apiErrors";
-import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
+import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRequests";
 import { openPodControl } from "../../maintenance/adapters/kubernetes/podControl";
 import { systemClock } from "../../maintenance/base/clock";
 import { LockLostError } from "../../maintenance/base/errors";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as kubernetes from "@pulumi/kubernetes";
 import { HaStatefulWorkload } from "../../components/workload/haStatefulWorkload";
 import { HaWorkload } from "../../components/workload/haWorkload";
-import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
+import { patchBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRequests";
 import { freshReads } from "../../maintenance/adapters/kubernetes/client/freshReads";
 import { systemClock } from "../../maintenance/base/clock";
 import { until } from "../../maintenance/base/until";

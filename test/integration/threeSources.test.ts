@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import fc from "fast-check";
 import { untilSucceeds } from "../../lab/wait";
-import { readJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
+import { readJson } from "../../maintenance/adapters/kubernetes/client/apiRequests";
 import { run } from "../../maintenance/cli/main";
 import { stringifyYaml } from "../../maintenance/export/kubernetesYaml";
 import { LIVE_RULES, WORKLOAD_RULES } from "../../policies/rules/workloadRules";

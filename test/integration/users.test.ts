@@ -13,7 +13,7 @@ import { Progress } from "../../lab/progress";
 import { until } from "../../lab/wait";
 import { keyHashes } from "../../maintenance/adapters/host/keyHashes";
 import { openApiCaller } from "../../maintenance/adapters/kubernetes/client/apiCaller";
-import { patchBody, readBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRead";
+import { patchBody, readBody, readJson, writeJson } from "../../maintenance/adapters/kubernetes/client/apiRequests";
 import { readKubeconfig } from "../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { addUser } from "../../maintenance/adapters/users/addUser";
 import { listBindings, roleOf } from "../../maintenance/adapters/users/listUsers";

@@ -9,7 +9,7 @@ import { trusting } from "../../base/trust";
 import { slicesOf } from "../../drain/objects/endpoints";
 import { isForbidden, NoAnswerError, orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
-import { readBody, readJson } from "../kubernetes/client/apiRead";
+import { readBody, readJson } from "../kubernetes/client/apiRequests";
 import { freshReads } from "../kubernetes/client/freshReads";
 
 const REPLICA_PERMISSIONS = "allow the kubeconfig to get services and pods/proxy, and to list endpointslices";

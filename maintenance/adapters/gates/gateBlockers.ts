@@ -7,7 +7,7 @@ import type { Blocker, HealthReadings, Labels } from "../../ports/health";
 import { selectorText } from "../../drain/objects/labelSelector";
 import { parseJson } from "../../../model/attempt";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
-import { readBody } from "../kubernetes/client/apiRead";
+import { readBody } from "../kubernetes/client/apiRequests";
 import { listPages } from "../kubernetes/client/freshReads";
 import { type Read, serverReaders } from "./alertServer";
 

@@ -9,7 +9,7 @@ import { parseJson } from "../../../model/attempt";
 import type { LastSync, ProxyControl } from "../../ports/proxies";
 import { ApiError, CONFLICT, orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
-import { writeJson } from "../kubernetes/client/apiRead";
+import { writeJson } from "../kubernetes/client/apiRequests";
 import { listPages } from "../kubernetes/client/freshReads";
 import { serves } from "../../drain/objects/podView";
 import type { Remote } from "../ssh/remote";

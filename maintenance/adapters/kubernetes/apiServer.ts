@@ -7,7 +7,7 @@ import { API_SERVER_NAME, checkApiServerIdentity, trusting } from "../../base/tr
 import type { ApiServerPath, Readiness } from "../../ports/components";
 import { ApiError } from "../../ports/apiErrors";
 import { openApiCaller } from "./client/apiCaller";
-import { readBody } from "./client/apiRead";
+import { readBody } from "./client/apiRequests";
 import { useDial } from "./client/dial";
 import type { ClusterAccess } from "./client/kubeconfig";
 

@@ -3,7 +3,7 @@ import { queryEach } from "../../base/concurrently";
 import { controllerOf, isActive, qualifiedName } from "../../drain/objects/podView";
 import { orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
-import { patchBody } from "./client/apiRead";
+import { patchBody } from "./client/apiRequests";
 import { freshReads } from "./client/freshReads";
 import { podPath } from "./podDeletion";
 

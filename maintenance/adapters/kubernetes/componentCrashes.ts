@@ -2,7 +2,7 @@ import type { CoreV1Event, V1ContainerStateTerminated, V1Pod } from "@kubernetes
 import { redact } from "../../base/redact";
 import type { ComponentCrash, SandboxFailure } from "../../ports/components";
 import type { ApiCaller } from "./client/apiCaller";
-import { listedIn, readBody } from "./client/apiRead";
+import { listedIn, readBody } from "./client/apiRequests";
 
 const PODS = "/api/v1/namespaces/kube-system/pods";
 const ELECTED = ["kube-controller-manager", "kube-scheduler"];

@@ -4,7 +4,7 @@ import { readEach } from "../../base/concurrently";
 import { isReady } from "../../drain/objects/podView";
 import type { LeaderReadings, LeaseFacts } from "../../ports/leaders";
 import type { ApiCaller } from "./client/apiCaller";
-import { readJson } from "./client/apiRead";
+import { readJson } from "./client/apiRequests";
 import { readBackupSchedules } from "./backupSchedules";
 import { freshReads } from "./client/freshReads";
 import { componentCrashes, sandboxFailures } from "./componentCrashes";

@@ -2,7 +2,7 @@ import type { V1ConfigMap } from "@kubernetes/client-node";
 import { type ClusterInventory, INVENTORY_RECORD, parseInventory } from "../../../model/inventory";
 import { orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
-import { readJson } from "./client/apiRead";
+import { readJson } from "./client/apiRequests";
 
 /**
  * The inventory that the last `pulumi up` stored in the cluster; undefined if that version stored none. The load

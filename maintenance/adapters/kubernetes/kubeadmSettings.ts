@@ -4,7 +4,7 @@ import { z } from "zod";
 import type { KubeadmSettings } from "../../../steps/certificates/certificateScripts";
 import { orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
-import { readJson } from "./client/apiRead";
+import { readJson } from "./client/apiRequests";
 
 /** Drops every other field: the extra arguments of components may contain secrets. */
 const schema = z.object({

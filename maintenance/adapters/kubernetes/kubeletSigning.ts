@@ -6,7 +6,7 @@ import { errorLine } from "../../base/errors";
 import { until } from "../../base/until";
 import { ApiError, CONFLICT, NoAnswerError } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
-import { readJson, retryOnConflict, writeJson } from "./client/apiRead";
+import { readJson, retryOnConflict, writeJson } from "./client/apiRequests";
 
 /** The controller manager signs the request, and may first have to elect a new leader. */
 const DEADLINE = Duration.seconds(90);

@@ -1,6 +1,7 @@
 import type { V1Node, V1Taint, V1Pod } from "@kubernetes/client-node";
 import pLimit from "p-limit";
 import { ZONE_LABEL } from "../../../model/spread";
+import { tolerates } from "../../../model/tolerates";
 import { CONTROL_PLANE_ROLE } from "../../../model/labels";
 import {
     EXCLUSION,
@@ -9,18 +10,20 @@ import {
     OUT_OF_SERVICE_TAINT,
     REMEDIATION_EXCLUSION,
     type Resources,
+    type StrandedPods,
     CORDONED_BY,
 } from "../../ports/nodes";
 import { orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
 import { attachedVolumes } from "../../drain/volumes/attachedVolumes";
-import { patchBody, readJson, retryOnConflict, writeJson } from "./client/apiRead";
+import { patchBody, readJson, retryOnConflict, writeJson } from "./client/apiRequests";
 import type { ClusterReads, MetadataOnly } from "../../ports/clusterReads";
 import { freshReads, listPages, METADATA_ONLY } from "./client/freshReads";
 import { missingLocalPods, nodeLocalPods, unreadyLocalPods, localPodKey } from "../../drain/nodeWork";
 import { nodeFacts, lacksFlannel } from "./node";
 import {
     belongsToNode,
+    claimsOf,
     CORDON_TAINT,
     identityOf,
     isEndedByShutdown,
@@ -36,7 +39,6 @@ import {
 import { deletePod } from "./podDeletion";
 import { readRebooters } from "./rebooters";
 import { readRemediators } from "./remediation";
-import { strandedPods } from "../../drain/endingPods";
 
 /** Taints nodes that are still to be rebooted, so that the scheduler prefers the others. */
 export const AVOIDED_TAINT = "quorate.dev/reboot-pending";
@@ -170,6 +172,31 @@ function nodeView(node: V1Node, { requested, pods }: Load = UNKNOWN): NodeView {
         requested,
         freePodSlots: Math.max(0, Number(node.status?.allocatable?.["pods"] ?? DEFAULT_MAX_PODS) - pods),
     };
+}
+
+/** Sorts the pods of a dead node by what the out-of-service taint does to them. Pure. */
+export function strandedPods(pods: readonly V1Pod[]): StrandedPods {
+    const running = pods.filter((pod) => !isFinished(pod));
+    const movable = running.filter((pod) => !belongsToNode(pod));
+    const leaving = movable.filter((pod) => secondsTolerated(pod) <= 0);
+    const tolerating = movable.filter((pod) => secondsTolerated(pod) > 0);
+    const timeLimit = (seconds: number): string => (seconds === Infinity ? "" : ` (for at most ${seconds} s)`);
+    // The node controller changes only the condition Ready, so this one is as kubelet last reported it.
+    const wasReady = ({ status }: V1Pod): boolean =>
+        status?.conditions?.some((each) => each.type === "ContainersReady" && each.status === "True") === true;
+    return {
+        leaving: leaving.map(qualifiedName),
+        tolerating: tolerating.map((pod) => qualifiedName(pod) + timeLimit(secondsTolerated(pod))),
+        claims: leaving.flatMap(claimsOf),
+        unready: running.filter((pod) => belongsToNode(pod) && !wasReady(pod)).map(localPodKey),
+    };
+}
+
+/** The first matching toleration decides. Garbage collection deletes a terminating pod whatever it tolerates. */
+function secondsTolerated({ metadata, spec }: V1Pod): number {
+    const toleration = spec?.tolerations?.find((each) => tolerates(each, OUT_OF_SERVICE_TAINT));
+    if (toleration === undefined || metadata?.deletionTimestamp !== undefined) return 0;
+    return toleration.tolerationSeconds ?? Infinity;
 }
 
 function loadByNode(pods: readonly V1Pod[]): ReadonlyMap<string, Load> {

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { NodeState } from "../../ports/laneSources";
 import type { ApiCaller } from "./client/apiCaller";
-import { readBody } from "./client/apiRead";
+import { readBody } from "./client/apiRequests";
 
 /** The rows of `kubectl get nodes`: a few hundred bytes for each node, instead of about 10 kB for the object. */
 const TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";

@@ -4,7 +4,7 @@ import { errorLine } from "../../base/errors";
 import { OVERLOAD, type Overload } from "../../ports/faults";
 import { ApiError } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
-import { readBody } from "./client/apiRead";
+import { readBody } from "./client/apiRequests";
 
 /** The server scans every pod, and returns none, so the load is on its CPU, and neither on its memory nor on the network. */
 const SCAN = { path: "/api/v1/pods", query: { labelSelector: "quorate.dev/drill=overload" } };

@@ -2,7 +2,7 @@ import type { V1Eviction, V1Pod } from "@kubernetes/client-node";
 import type { EvictablePod, EvictionResult, PodControl, PodIdentity } from "../../ports/pods";
 import { ApiError, NoAnswerError, FORBIDDEN, UNAUTHORIZED } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
-import { createBody, patchBody } from "./client/apiRead";
+import { createBody, patchBody } from "./client/apiRequests";
 import { freshReads } from "./client/freshReads";
 import { deletePod, isGone, podPath } from "./podDeletion";
 import { blockingBudgets } from "../../drain/evictions/budgets";

@@ -1,6 +1,6 @@
 import { ApiError, CONFLICT, NOT_FOUND } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
-import { writeJson } from "./client/apiRead";
+import { writeJson } from "./client/apiRequests";
 import type { PodIdentity } from "../../ports/pods";
 
 /** The API path of a pod, or without a name, of a namespace's pods. */

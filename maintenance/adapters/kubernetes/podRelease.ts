@@ -7,7 +7,7 @@ import { ApiError, CONFLICT, NoAnswerError, orUndefined } from "../../ports/apiE
 import type { ClusterReads } from "../../ports/clusterReads";
 import type { PodIdentity, PodRelease } from "../../ports/pods";
 import type { ApiCaller } from "./client/apiCaller";
-import { patchBody, retryOnConflict } from "./client/apiRead";
+import { patchBody, retryOnConflict } from "./client/apiRequests";
 import { freshReads } from "./client/freshReads";
 import { deletePod, podPath } from "./podDeletion";
 

@@ -2,7 +2,7 @@ import type { V1Container, V1DaemonSet } from "@kubernetes/client-node";
 import type { Rebooter } from "../../ports/nodes";
 import { ApiError, NOT_FOUND, orUndefined, FORBIDDEN } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
-import { listedIn, readJson } from "./client/apiRead";
+import { listedIn, readJson } from "./client/apiRequests";
 import type { ClusterReads } from "../../ports/clusterReads";
 
 const UPGRADE_API = "/apis/upgrade.cattle.io/v1";

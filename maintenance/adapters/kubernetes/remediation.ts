@@ -2,7 +2,7 @@ import type { V1LabelSelector, V1Node } from "@kubernetes/client-node";
 import { type NodeHealthCheck, REMEDIATION_EXCLUSION, type Remediators } from "../../ports/nodes";
 import { orUndefined, isForbidden } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
-import { readJson } from "./client/apiRead";
+import { readJson } from "./client/apiRequests";
 import type { ClusterReads } from "../../ports/clusterReads";
 import { labelTest } from "../../drain/objects/labelSelector";
 import { listPages } from "./client/freshReads";

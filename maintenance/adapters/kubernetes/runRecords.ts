@@ -9,7 +9,7 @@ import type { LeaseRecord, RunLease, RunMirror } from "../../ports/runStore";
 import { ApiError, CONFLICT, NOT_FOUND, orUndefined } from "../../ports/apiErrors";
 import { unattendedSchema, type UnattendedState, type UnattendedStore } from "../../ports/unattended";
 import type { ApiCaller } from "./client/apiCaller";
-import { readJson, writeJson } from "./client/apiRead";
+import { readJson, retryOnConflict, writeJson } from "./client/apiRequests";
 
 // The objects in kube-system in which quorate keeps its state: the Lease that is the cluster lock, and ConfigMaps.
 
@@ -195,21 +195,15 @@ export function openUnattendedStore(api: ApiCaller): UnattendedStore {
     const get = () => orUndefined(readJson<V1ConfigMap>(api, path));
     return {
         read: async () => stateOf(await get()),
-        async update(change) {
-            for (let attempt = 1; ; attempt++) {
+        update: (change) =>
+            retryOnConflict(async () => {
                 const found = await get();
                 const state = change(stateOf(found));
                 const object = configMapOf(state, found);
                 if (isDeepStrictEqual(object.data, found?.data ?? {})) return state;
-                try {
-                    await writeJson(api, found ? "PUT" : "POST", { path: found ? path : CONFIG_MAPS, object });
-                    return state;
-                } catch (error) {
-                    if (!(error instanceof ApiError && error.code === CONFLICT) || attempt === UPDATE_ATTEMPTS)
-                        throw error;
-                }
-            }
-        },
+                await writeJson(api, found ? "PUT" : "POST", { path: found ? path : CONFIG_MAPS, object });
+                return state;
+            }, UPDATE_ATTEMPTS),
     };
 }
 

@@ -2,7 +2,7 @@ import type { V1APIGroup, V1APIResourceList, V1ObjectMeta } from "@kubernetes/cl
 import { Version } from "../../../model/version";
 import { orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
-import { readJson } from "./client/apiRead";
+import { readJson } from "./client/apiRequests";
 import { readEach } from "../../base/concurrently";
 import { listPages, METADATA_ONLY } from "./client/freshReads";
 

@@ -3,7 +3,7 @@ import type { ApiCaller } from "./client/apiCaller";
 import { readEach } from "../../base/concurrently";
 import { parseLean } from "./client/leanJson";
 import { freshReads, listPages } from "./client/freshReads";
-import { listedIn } from "./client/apiRead";
+import { listedIn } from "./client/apiRequests";
 import type { ClusterReads } from "../../ports/clusterReads";
 import { slicesOf } from "../../drain/objects/endpoints";
 

@@ -1,6 +1,6 @@
 import type { V1ValidatingWebhook, V1ValidatingWebhookConfiguration } from "@kubernetes/client-node";
 import { errorLine } from "../../base/errors";
-import { createBody, patchBody, retryOnConflict } from "./client/apiRead";
+import { createBody, patchBody, retryOnConflict } from "./client/apiRequests";
 import type { ApiCaller } from "./client/apiCaller";
 import { listPages } from "./client/freshReads";
 

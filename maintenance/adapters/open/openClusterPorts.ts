@@ -22,7 +22,7 @@ import { openKubeadmControl } from "../kubeadm/kubeadmControl";
 import { kubeadmAddons, kubeadmReleases } from "../kubeadm/kubeadmReleases";
 import { readReadiness } from "../kubernetes/apiServer";
 import { type ApiCaller, openApiCaller, openServerCaller } from "../kubernetes/client/apiCaller";
-import { readJson } from "../kubernetes/client/apiRead";
+import { readJson } from "../kubernetes/client/apiRequests";
 import { freshReads } from "../kubernetes/client/freshReads";
 import { apiServers, type ClusterAccess } from "../kubernetes/client/kubeconfig";
 import { sharedReads } from "../kubernetes/client/sharedReads";

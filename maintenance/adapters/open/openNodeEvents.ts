@@ -3,7 +3,7 @@ import { Duration } from "../../../model/duration";
 import type { ClusterInventory } from "../../../model/inventory";
 import type { NodeEvents } from "../../ports/nodes";
 import { openApiCaller } from "../kubernetes/client/apiCaller";
-import { writeJson } from "../kubernetes/client/apiRead";
+import { writeJson } from "../kubernetes/client/apiRequests";
 import { apiServers, type ClusterAccess } from "../kubernetes/client/kubeconfig";
 
 /** Short, because a run waits for its last Event before it exits. */

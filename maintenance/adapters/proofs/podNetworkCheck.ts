@@ -7,7 +7,7 @@ import { isFinished, isReady, isProbePod } from "../../drain/objects/podView";
 import { orUndefined } from "../../ports/apiErrors";
 import type { CheckResult, Reachable } from "../../ports/hosts";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
-import { readJson } from "../kubernetes/client/apiRead";
+import { readJson } from "../kubernetes/client/apiRequests";
 import { readPage } from "../kubernetes/client/freshReads";
 import { podPath } from "../kubernetes/podDeletion";
 import { inventoryHost } from "../ssh/inventoryHost";

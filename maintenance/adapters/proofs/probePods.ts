@@ -7,7 +7,7 @@ import { systemClock } from "../../base/clock";
 import { until } from "../../base/until";
 import { ApiError, CONFLICT, NoAnswerError, orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
-import { createBody, readJson, writeJson } from "../kubernetes/client/apiRead";
+import { createBody, readJson, writeJson } from "../kubernetes/client/apiRequests";
 import { listPages } from "../kubernetes/client/freshReads";
 import { podPath } from "../kubernetes/podDeletion";
 import { isFinished, PROBE_LABEL } from "../../drain/objects/podView";

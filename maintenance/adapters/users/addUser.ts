@@ -4,7 +4,7 @@ import { errorLine, RefusedError } from "../../base/errors";
 import { accountName } from "../../base/userName";
 import { ApiError, CONFLICT, NoAnswerError, orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
-import { createBody, patchBody, readJson, writeJson } from "../kubernetes/client/apiRead";
+import { createBody, patchBody, readJson, writeJson } from "../kubernetes/client/apiRequests";
 import { signingKeyOf } from "../kubernetes/client/serviceAccountToken";
 import { listBindings, ownerOf, type UserRole } from "./listUsers";
 import { deleteUser, readAccount, type UserBindings } from "./revokeUser";

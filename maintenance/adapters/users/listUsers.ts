@@ -1,6 +1,6 @@
 import { ApiError } from "../../ports/apiErrors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
-import { readBody } from "../kubernetes/client/apiRead";
+import { readBody } from "../kubernetes/client/apiRequests";
 import { listPages } from "../kubernetes/client/freshReads";
 import {
     ACCOUNTS_PATH,

@@ -2,7 +2,7 @@ import { RefusedError } from "../../base/errors";
 import { accountName } from "../../base/userName";
 import { orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "../kubernetes/client/apiCaller";
-import { readJson, writeJson } from "../kubernetes/client/apiRead";
+import { readJson, writeJson } from "../kubernetes/client/apiRequests";
 import { listBindings, ownerOf } from "./listUsers";
 import { ACCOUNTS_PATH, type Binding, bindingsPath, bindsAccount, isUserObject, type UserObject } from "./userObjects";
 

@@ -75,11 +75,11 @@ export function doctorCommand(io: Io): Command {
             command.error("error: too many arguments for 'doctor'; write KIND NAME or KIND/NAME");
         const { filename, namespace, bundle, cluster, outputs, stack } = options;
         if (filename !== undefined && subject !== undefined) command.error("error: -f takes no KIND or NAME");
-        const hasHosts = filename === undefined && (subject ?? bundle ?? cluster ?? outputs ?? stack) !== undefined;
-        if (!hasHosts && namespace !== undefined && !/^[a-z0-9-]+$/.test(namespace))
+        const isDrainCheck = filename !== undefined || (subject ?? bundle ?? cluster ?? outputs ?? stack) === undefined;
+        if (isDrainCheck && namespace !== undefined && !/^[a-z0-9-]+$/.test(namespace))
             command.error("error: option '-n, --namespace <name>' expects the name of a namespace");
         if (filename !== undefined) return io.exit(await workloads().runManifestDoctor(filename, options, io));
-        if (!hasHosts) return io.exit(await workloads().runWorkloadDoctor(options, io));
+        if (isDrainCheck) return io.exit(await workloads().runWorkloadDoctor(options, io));
         const { runDoctor } = require("./runDoctor") as typeof import("./runDoctor");
         io.exit(await runDoctor(subject?.kind, subject?.name ?? name, options, io));
     });

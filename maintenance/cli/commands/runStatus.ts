@@ -3,7 +3,7 @@ import { type ClusterAccess, logIn } from "../../adapters/kubernetes/client/kube
 import { ownCertificates } from "../../adapters/kubernetes/client/ownCertificates";
 import { openClusterPorts } from "../../adapters/open/openClusterPorts";
 import type { StackOutputs } from "../../adapters/pulumi/stackOutputs";
-import type { Remote, Tunnels } from "../../adapters/ssh/remote";
+import type { Remote } from "../../adapters/ssh/remote";
 import { systemClock } from "../../base/clock";
 import { EXIT } from "../../base/exitCodes";
 import type { Io } from "../../base/io";
@@ -17,7 +17,7 @@ import { statusMetrics } from "../../report/statusMetrics";
 import { statusReport } from "../../report/statusReport";
 import type { StatusReport } from "../../report/statusShape";
 import { statusSummary, statusTable } from "../../report/statusTable";
-import { accessTo } from "../clusterAccess";
+import { accessTo, clusterDial } from "../clusterAccess";
 import { compareClusterFile } from "../matchClusterFile";
 import { openRemote } from "../openRemote";
 import type { ClusterOptions } from "../options/commonOptions";
@@ -34,16 +34,16 @@ const DIAL_SHARE = 0.7;
 
 /** Observes the cluster, prints the report and returns the exit status. @throws ConfigError */
 export function runStatus(outputs: StackOutputs, options: StatusOptions, io: Io): Promise<number> {
-    return withStatus(outputs, options, io, async (report, _remote, _access, { hosts, power }) => {
+    return withStatus(outputs, options, io, async (report, _remote, _access, ports) => {
         const { inventory } = outputs;
         const { format, json, timeout } = options;
         if (format === "prometheus") {
-            const reached = new Set(report.hosts.filter((row) => row.reachable).map(({ name }) => name));
-            const reachable = inventory.hosts.filter(({ name }) => reached.has(name));
-            const rebootRequired = await requiredReboots({ ...inventory, hosts: reachable }, hosts, timeout);
-            const hasPower = inventory.hosts.some((host) => host.power);
-            const repairs = hasPower ? await power.read().catch(() => ({})) : {};
-            io.stdout.write(statusMetrics({ ...report, rebootRequired, power: repairs }));
+            const reachedNames = new Set(report.hosts.filter((row) => row.reachable).map(({ name }) => name));
+            const reachable = { ...inventory, hosts: inventory.hosts.filter(({ name }) => reachedNames.has(name)) };
+            const rebootRequired = await requiredReboots(reachable, ports.hosts, timeout);
+            const hasFenceAgents = inventory.hosts.some((host) => host.power);
+            const powerRecord = hasFenceAgents ? await ports.power.read().catch(() => ({})) : {};
+            io.stdout.write(statusMetrics({ ...report, rebootRequired, power: powerRecord }));
             // Exit with 0 even if the cluster is unhealthy, or a collector would discard the metrics.
             return EXIT.ok;
         }
@@ -61,12 +61,13 @@ export async function withStatus<T>(
     work: (report: StatusReport, remote: Remote, access: ClusterAccess, ports: ClusterPorts) => T | Promise<T>,
 ): Promise<T> {
     // The kubeconfig is read first, so that a mistake in it shows before any password prompt.
-    const tunnels: Tunnels = { connect: (...target) => remote.connect(...target) };
-    const access = accessTo(outputs, options, io.environment, tunnels, (line) => io.stderr.write(`quorate: ${line}\n`));
-    await logIn(() => access);
+    const direct = accessTo(outputs, options, io.environment);
+    await logIn(() => direct);
     const dialTimeout = options.timeout.times(DIAL_SHARE);
     const remote = await openRemote({ ...options, dialTimeout }, io, outputs.inventory);
     try {
+        const relays = { tunnels: remote, report: (line: string) => io.stderr.write(`quorate: ${line}\n`) };
+        const access = { ...direct, dial: clusterDial(direct.dial, outputs.inventory, relays) };
         const settings = { route: undefined, timeout: options.timeout, clock: systemClock };
         const portsFor = (inventory: ClusterInventory) => openClusterPorts(remote, access, { ...settings, inventory });
         const gather = (inventory: ClusterInventory) => gatherFacts(inventory, portsFor(inventory), settings);

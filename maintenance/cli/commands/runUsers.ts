@@ -1,5 +1,5 @@
 import { Duration } from "../../../model/duration";
-import { readBody } from "../../adapters/kubernetes/client/apiRead";
+import { readBody } from "../../adapters/kubernetes/client/apiRequests";
 import { readKubeconfig } from "../../adapters/kubernetes/client/kubeconfig";
 import { addUser } from "../../adapters/users/addUser";
 import { listUsers, roleOf, type User, type UserRole } from "../../adapters/users/listUsers";

@@ -1,6 +1,6 @@
 import { ConfigError } from "../../../model/configError";
 import { type ApiCaller, openApiCaller } from "../../adapters/kubernetes/client/apiCaller";
-import { readBody } from "../../adapters/kubernetes/client/apiRead";
+import { readBody } from "../../adapters/kubernetes/client/apiRequests";
 import { freshReads } from "../../adapters/kubernetes/client/freshReads";
 import { readStackOutputs } from "../../adapters/pulumi/stackOutputs";
 import { EXIT } from "../../base/exitCodes";

@@ -5,6 +5,7 @@ import { evaluate } from "../../checks/evaluate";
 import { degradedData } from "../../drain/checks/faults";
 import { withoutSurging } from "../../drain/checks/singlePods";
 import { kindToAwait } from "../../drain/objects/podOwners";
+import type { PodFacts } from "../../ports/disruptionFacts";
 import type { EvictablePod, PodFault } from "../../ports/pods";
 import type { Phase } from "../../base/phase";
 import { RefusedError } from "../../base/errors";
@@ -38,22 +39,18 @@ export const gatePods: Phase<HostScope> = {
         const observe = (): Promise<readonly PodFault[]> => podFaults(scope.ports, [host.name]).catch(() => []);
         const baseline = baselineOf(await settledFaults(observe, scope.ports, (line) => scope.progress.report(line)));
         let findings: PodFindings = { place: [], all: [] };
-        const poll = async (kind: "place" | "all") => (findings = await findPodProblems(scope, baseline))[kind];
+        const awaitNoFindings = (kind: "place" | "all", what: string, deadline: Duration): Promise<void> => {
+            const missing = async (): Promise<readonly string[]> => {
+                findings = await findPodProblems(scope, baseline);
+                return findings[kind];
+            };
+            return awaitNonePending(scope, { what, deadline, interval: INTERVAL, missing });
+        };
         try {
-            await awaitNonePending(scope, {
-                what: `the pods of ${host.name} to fit on other nodes`,
-                deadline: SETTLE,
-                interval: INTERVAL,
-                missing: () => poll("place"),
-            });
+            await awaitNoFindings("place", `the pods of ${host.name} to fit on other nodes`, SETTLE);
+            // A PDB may allow more disruptions later, and the drain would retry for as long.
             if (findings.all.length > 0)
-                await awaitNonePending(scope, {
-                    what: `the pods of ${host.name} to be safe to evict`,
-                    // A PDB may allow more disruptions later, and the drain would retry for as long.
-                    deadline: settings.deadlines.drain,
-                    interval: INTERVAL,
-                    missing: () => poll("all"),
-                });
+                await awaitNoFindings("all", `the pods of ${host.name} to be safe to evict`, settings.deadlines.drain);
             const wait = { what: `the workloads of ${host.name} to be listed`, deadline: SETTLE };
             // Faults that an interrupted drain has caused must not become the baseline.
             if (!findings.isResumed) await retryUntilAccepted(scope, wait, () => recordWorkloads(scope, baseline));
@@ -75,19 +72,27 @@ interface PodFindings {
     readonly isResumed?: true;
 }
 
-async function findPodProblems(
-    { inventory, host, ports, settings, runId }: HostScope,
-    baseline: RunBaseline,
-): Promise<PodFindings> {
+async function findPodProblems(scope: HostScope, baseline: RunBaseline): Promise<PodFindings> {
+    const { host, ports, settings, runId } = scope;
     const gathered = await gatherPodFacts(ports, host.name, settings);
-    // An earlier attempt passed this gate, and was killed during the drain. The drain now resumes, or rolls the node
-    // back.
-    if (gathered.nodes.some(({ name, cordonedByRun }) => name === host.name && cordonedByRun === runId))
-        return { place: [], all: [], isResumed: true };
-    const facts = withoutForced(
-        settings.surge ? withoutSurging(gathered) : gathered,
-        consentOf({ inventory, settings }),
-    );
+    const node = gathered.nodes.find(({ name }) => name === host.name);
+    // An earlier attempt passed this gate, and was killed during the drain, which now resumes or is rolled back.
+    if (node?.cordonedByRun === runId) return { place: [], all: [], isResumed: true };
+    const view = { ...factsForRemoval(scope, gathered), baseline, runId, goingDown: [host.name], forGood: true };
+    const ignoringBlockedEvictions = { ...view, blocked: [] };
+    const found = (facts: typeof view) => [...new Set(evaluate(MOVES, facts).map((finding) => finding.found))];
+    // An operator who has drained the node has accepted what that does to its storage.
+    const isDrained = gathered.pods.length === 0 && node?.cordoned === true;
+    const unhealthy = isDrained ? [] : healthFailures(await ports.health.results());
+    const faults = await podFaults(ports, [host.name]);
+    const degraded = degradedData.findings({ ...view, pods: gathered.pods, faults }).map((finding) => finding.found);
+    return { place: found(ignoringBlockedEvictions), all: [...found(view), ...degraded, ...unhealthy] };
+}
+
+/** The facts that matter to a removal: the pods that must run elsewhere, and the nodes that can take them. */
+function factsForRemoval({ inventory, host, settings }: HostScope, gathered: PodFacts): PodFacts {
+    const remaining = settings.surge ? withoutSurging(gathered) : gathered;
+    const facts = withoutForced(remaining, consentOf({ inventory, settings }));
     // Control planes count as capacity here. A separate check covers whether a pod tolerates their taint.
     const nodes = facts.nodes
         .filter(({ name }) => name === host.name || !inventory.outOfService?.includes(name))
@@ -97,31 +102,10 @@ async function findPodProblems(
     const givenUp = new Set(
         facts.pods.flatMap(({ namespace, name, claims }) => (claims.some(isGivenUp) ? `${namespace}/${name}` : [])),
     );
-    const view = {
-        ...facts,
-        nodes,
-        obstacles: facts.obstacles.map((each) =>
-            givenUp.has(each.pod) ? { ...each, isPermanent: false, hasLocalData: undefined } : each,
-        ),
-        pods: facts.pods.filter(needsReplacement),
-        baseline,
-        runId,
-        goingDown: [host.name],
-        forGood: true,
-    };
-    const found = (candidate: typeof view) => [...new Set(evaluate(MOVES, candidate).map((finding) => finding.found))];
-    // An operator who has drained the node has accepted what that does to its storage.
-    const isDrained = gathered.pods.length === 0 && nodes.some(({ name, cordoned }) => name === host.name && cordoned);
-    const unhealthy = isDrained ? [] : healthFailures(await ports.health.results());
-    const degraded = degradedData.findings({
-        ...view,
-        pods: gathered.pods,
-        faults: await podFaults(ports, [host.name]),
-    });
-    return {
-        place: found({ ...view, blocked: [] }),
-        all: [...found(view), ...degraded.map((finding) => finding.found), ...unhealthy],
-    };
+    const obstacles = facts.obstacles.map((each) =>
+        givenUp.has(each.pod) ? { ...each, isPermanent: false, hasLocalData: undefined } : each,
+    );
+    return { ...facts, nodes, obstacles, pods: facts.pods.filter(needsReplacement) };
 }
 
 /** Whether the drain waits until the pod's replacement is ready elsewhere. */

@@ -4,7 +4,12 @@ import { createServer, type Server } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 import { NoAnswerError } from "../../../maintenance/ports/apiErrors";
 import { openApiCaller, type ApiCaller } from "../../../maintenance/adapters/kubernetes/client/apiCaller";
-import { createBody, patchBody, readBody, writeJson } from "../../../maintenance/adapters/kubernetes/client/apiRead";
+import {
+    createBody,
+    patchBody,
+    readBody,
+    writeJson,
+} from "../../../maintenance/adapters/kubernetes/client/apiRequests";
 import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { withLockCheck } from "../../../maintenance/base/lockGuard";
 import { Duration } from "../../../model/duration";

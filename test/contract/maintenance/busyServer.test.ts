@@ -5,7 +5,7 @@ import { createServer } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { openApiCaller, openServerCaller } from "../../../maintenance/adapters/kubernetes/client/apiCaller";
-import { readBody, writeJson } from "../../../maintenance/adapters/kubernetes/client/apiRead";
+import { readBody, writeJson } from "../../../maintenance/adapters/kubernetes/client/apiRequests";
 import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { exportCluster } from "../../../maintenance/cli/commands/runExport";
 import { Duration } from "../../../model/duration";

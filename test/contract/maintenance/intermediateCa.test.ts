@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { serverReaders } from "../../../maintenance/adapters/gates/alertServer";
 import { openApiCaller } from "../../../maintenance/adapters/kubernetes/client/apiCaller";
-import { readJson, writeJson } from "../../../maintenance/adapters/kubernetes/client/apiRead";
+import { readJson, writeJson } from "../../../maintenance/adapters/kubernetes/client/apiRequests";
 import { readReadiness } from "../../../maintenance/adapters/kubernetes/apiServer";
 import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { apiSession } from "../../../maintenance/probe/apiSession";

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { openApiCaller, type ApiCaller } from "../../../maintenance/adapters/kubernetes/client/apiCaller";
-import { readBody } from "../../../maintenance/adapters/kubernetes/client/apiRead";
+import { readBody } from "../../../maintenance/adapters/kubernetes/client/apiRequests";
 import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { systemClock } from "../../../maintenance/base/clock";
 import { errorLine } from "../../../maintenance/base/errors";

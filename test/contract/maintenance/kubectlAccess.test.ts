@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { execFileSync } from "node:child_process";
 import { openApiCaller } from "../../../maintenance/adapters/kubernetes/client/apiCaller";
-import { readJson } from "../../../maintenance/adapters/kubernetes/client/apiRead";
+import { readJson } from "../../../maintenance/adapters/kubernetes/client/apiRequests";
 import { readReadiness } from "../../../maintenance/adapters/kubernetes/apiServer";
 import { readKubeconfig } from "../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { Duration } from "../../../model/duration";

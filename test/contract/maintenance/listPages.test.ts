@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readJson } from "../../../maintenance/adapters/kubernetes/client/apiRead";
+import { readJson, writeJson } from "../../../maintenance/adapters/kubernetes/client/apiRequests";
 import { readApis } from "../../../maintenance/adapters/kubernetes/client/apiResources";
 import { freshReads } from "../../../maintenance/adapters/kubernetes/client/freshReads";
 import { componentCrashes, sandboxFailures } from "../../../maintenance/adapters/kubernetes/componentCrashes";
@@ -67,6 +67,18 @@ describe("long lists over the Kubernetes API", () => {
             await assert.rejects(freshReads(server.api).read("v1/nodes", "w1"), error);
         });
     }
+
+    it("and writes are an error if the response is 200 and a login page", async () => {
+        server = await startRebootApi(() => ({ body: Buffer.from("<html>Log in</html>") }));
+        const error = /response for \/api\/v1\/nodes\/w1 is not a Kubernetes object; .* log in to any proxy/;
+        await assert.rejects(writeJson(server.api, "DELETE", { path: "/api/v1/nodes/w1" }), error);
+    });
+
+    it("and deletions may be confirmed by a Status", async () => {
+        const body = { kind: "Status", metadata: {}, status: "Success" };
+        server = await startRebootApi(() => ({ body }));
+        assert.deepEqual(await writeJson(server.api, "DELETE", { path: "/api/v1/nodes/w1" }), body);
+    });
 
     it("are refused with the server's own message", async () => {
         const reason = 'nodes is forbidden: User "eve" cannot list resource "nodes"';

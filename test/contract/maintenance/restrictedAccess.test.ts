@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readReadiness } from "../../../maintenance/adapters/kubernetes/apiServer";
 import { openApiCaller } from "../../../maintenance/adapters/kubernetes/client/apiCaller";
-import { readJson, writeJson } from "../../../maintenance/adapters/kubernetes/client/apiRead";
+import { readJson, writeJson } from "../../../maintenance/adapters/kubernetes/client/apiRequests";
 import { accessTo } from "../../../maintenance/cli/clusterAccess";
 import { openRemote } from "../../../maintenance/cli/openRemote";
 import { Duration } from "../../../model/duration";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { restoreNotes } from "../../../maintenance/rolling/drainRecord";
-import { readJson } from "../../../maintenance/adapters/kubernetes/client/apiRead";
+import { readJson } from "../../../maintenance/adapters/kubernetes/client/apiRequests";
 import {
     openDrainStore,
     openFaultStore,

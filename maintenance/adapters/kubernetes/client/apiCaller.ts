@@ -60,7 +60,7 @@ export interface CallOptions {
  */
 export interface ApiCaller {
     /**
-     * Returns the response's body. apiRead.ts builds the requests.
+     * Returns the response's body. apiRequests.ts builds the requests.
      * @throws ApiError for an error response; NoAnswerError if no server responds
      */
     call(request: ApiRequest, options?: CallOptions): Promise<Buffer>;

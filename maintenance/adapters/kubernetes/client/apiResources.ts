@@ -1,6 +1,6 @@
 import { ApiError, NoAnswerError } from "../../../ports/apiErrors";
 import type { ApiCaller } from "./apiCaller";
-import { listedIn, readJson } from "./apiRead";
+import { listedIn, readJson } from "./apiRequests";
 import { readEach } from "../../../base/concurrently";
 
 /** A resource that the API serves, in one of its versions. */

@@ -2,7 +2,7 @@ import { selectorText } from "../../../drain/objects/labelSelector";
 import { ApiError, orUndefined } from "../../../ports/apiErrors";
 import type { ClusterReads, Resources, ListFilter, MetadataOnly } from "../../../ports/clusterReads";
 import type { ApiCaller } from "./apiCaller";
-import { type GetRequest, listedIn, objectIn, readBody } from "./apiRead";
+import { type GetRequest, listedIn, objectIn, readBody } from "./apiRequests";
 import { parseLean } from "./leanJson";
 
 /** As in https://kubernetes.io/docs/reference/using-api/api-concepts/ ("Metadata-only fetches"). */

@@ -25,7 +25,7 @@ export interface Section {
     readonly name: string;
     readonly header: ConfigLine;
     readonly own: readonly Directive[];
-    /** The directives of its `defaults` section, then its own. */
+    /** The directives of its `defaults` section, then the very objects of `own`. */
     readonly effective: readonly Directive[];
     /** What the running HAProxy reports. Undefined without a socket to query. */
     readonly servers?: readonly RunningServer[] | undefined;
@@ -51,8 +51,9 @@ export interface HaproxySetup {
     readonly sections: readonly Section[];
 }
 
+/** The keywords that start a section. showHaproxy.sh must pass each of them. */
 const SECTION =
-    /^(global|defaults|frontend|backend|listen|userlist|peers|resolvers|mailers|program|ring|cache|http-errors|log-forward)$/;
+    /^(global|defaults|frontend|backend|listen|userlist|peers|resolvers|mailers|program|ring|cache|http-errors|log-forward|fcgi-app|crt-store|log-profile|traces|acme)$/;
 
 /** The HAProxy that listens on a port of the host; undefined if none does. */
 export async function readHaproxy(remote: Remote, host: RemoteHost, port: number): Promise<HaproxySetup | undefined> {
@@ -78,11 +79,13 @@ export function parseHaproxy(described: ScriptDescription): HaproxySetup | undef
     const [pid] = described.values("pid");
     if (pid === undefined) return undefined;
     const state = described.values("state");
+    // `show servers state` starts with the version of its format. Without a socket, or after an error, that is missing.
     const servers = state[0] === "1" ? parseRunningServers(state.join("\n")) : undefined;
     const frontends = described.values("frontend");
     const listeners = described.values("listens").map((line) => {
         const [descriptor, address = ""] = line.split(" ");
-        return { descriptor, ...parseSocket(address.replace(/%[^:]*/, "")) };
+        const withoutInterface = address.replace(/%[^:]*/, ""); // `ss` prints 0.0.0.0%eth0:80
+        return { descriptor, ...parseSocket(withoutInterface) };
     });
     const listenersOf = (name: string) =>
         listeners.filter(({ descriptor }) => frontends.includes(`${descriptor} ${name}`));
@@ -113,13 +116,16 @@ function sectionsOf(lines: readonly ConfigLine[]): Section[] {
         const words = line.text.replace(/#.*/, "").replace(/["']/g, "").trim().split(/\s+/);
         const [kind = "", name = ""] = words;
         if (SECTION.test(kind)) {
+            // A section inherits from the `defaults` that `from` names, or else from the last; a `defaults` only by name.
             const from = valueAfter(words, "from");
-            const defaults = sections.filter((each) => each.kind === "defaults" && (from ?? each.name) === each.name);
-            const inherited = kind === "defaults" && from === undefined ? [] : (defaults.at(-1)?.effective ?? []);
-            sections.push({ kind, name, header: line, own: [], effective: [...inherited] });
+            const defaults = sections.filter((each) => each.kind === "defaults");
+            const implicit = kind === "defaults" ? undefined : defaults.at(-1);
+            const parent = from === undefined ? implicit : defaults.findLast((each) => each.name === from);
+            sections.push({ kind, name, header: line, own: [], effective: [...(parent?.effective ?? [])] });
         } else {
-            sections.at(-1)?.own.push({ ...line, words });
-            sections.at(-1)?.effective.push({ ...line, words });
+            const directive = { ...line, words };
+            sections.at(-1)?.own.push(directive);
+            sections.at(-1)?.effective.push(directive);
         }
     }
     return sections;
@@ -152,15 +158,20 @@ export function leadsTo(frontend: Section, backend: Section): boolean {
     return frontend === backend || uses.length > 0;
 }
 
+/** Matches `if { hdr(host) -i shop.test shop.test:80 }`, and captures the first name. */
+const HOST_CONDITION = /^if \{ (?:req\.)?hdr\(host\)(?: -i)? (\w[\w.-]*)[\w .:-]* }$/i;
+
 /**
  * The host name for which a frontend chooses a backend, or `*` if that is its default backend. Undefined if the
  * frontend has only one backend, or also chooses by anything but a host name.
  */
 export function hostHeaderOf({ effective }: Section, backend: Section): string | undefined {
     const rules = find(effective, "use_backend").map(({ words: [, name, ...condition] }) => {
-        const [acl] = condition.length === 2 ? find(effective, "acl", condition[1] ?? "") : [];
-        const text = acl ? `${condition[0]} { ${acl.words.slice(2).join(" ")} }` : condition.join(" ");
-        return { name, host: /^if \{ (?:req\.)?hdr\(host\)(?: -i)? (\w[\w.-]*)[\w .:-]* }$/i.exec(text)?.[1] };
+        // `if NAME` is read as `if { the definition of that ACL }`.
+        const [operator, aclName = ""] = condition;
+        const [acl] = condition.length === 2 ? find(effective, "acl", aclName) : [];
+        const inlined = acl ? `${operator} { ${acl.words.slice(2).join(" ")} }` : condition.join(" ");
+        return { name, host: HOST_CONDITION.exec(inlined)?.[1] };
     });
     if (rules.length === 0 || rules.some(({ host }) => host === undefined)) return undefined;
     const isDefault = find(effective, "default_backend").at(-1)?.words[1] === backend.name;
@@ -217,10 +228,8 @@ export function configuredServers({ own, effective }: Section): ConfiguredServer
         const [keyword, name = "", ...rest] = server.words;
         const isTemplate = keyword !== "server";
         const [socket = "", ...ownOptions] = rest.slice(isTemplate ? 1 : 0);
-        const defaults = find(
-            effective.slice(0, effective.length - own.length + own.indexOf(server)),
-            "default-server",
-        );
+        const linesAbove = effective.slice(0, effective.indexOf(server));
+        const defaults = find(linesAbove, "default-server");
         const options = [...defaults.flatMap(({ words }) => words.slice(1)), ...ownOptions];
         return { ...parseSocket(socket), name, isTemplate, options };
     });

@@ -70,7 +70,7 @@ export function readyzLines(backend: Section): string[] {
  */
 function trialSections(backend: Section, resolve: Resolver): string[] {
     const added = readyzLines(backend).map((text) => ({ file: "", text, words: text.split(" ") }));
-    const inherited = backend.effective.slice(0, backend.effective.length - backend.own.length);
+    const inherited = backend.effective.filter((line) => !backend.own.includes(line));
     const own = [...added, ...backend.own.filter((line) => checkDirectives([line]).length === 0)];
     const relevant = (lines: readonly Directive[]): string[] =>
         [

@@ -111,6 +111,10 @@ describe("a workload's container", () => {
         assert.deepEqual([given.command, given.args], [["/serve"], ["--fast"]]);
     });
 
+    it("has a variable whose name starts with a digit", () => {
+        assert.deepEqual(container((args) => (args.env = { "2FA_KEY": "a" })).env, [{ name: "2FA_KEY", value: "a" }]);
+    });
+
     it("has variables from values, Secrets, ConfigMaps and pod fields", () => {
         const env = {
             MODE: "fast",

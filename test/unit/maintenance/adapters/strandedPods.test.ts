@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { strandedPods } from "../../../../maintenance/drain/endingPods";
+import { strandedPods } from "../../../../maintenance/adapters/kubernetes/nodeControl";
 
 const pod = (name, kind, { spec = {}, status = {}, metadata = {} } = {}) => ({
     metadata: { namespace: "shop", name, ownerReferences: [{ kind, name, controller: true }], ...metadata },
@@ -31,6 +31,23 @@ describe("the pods of a dead node", () => {
             tolerating: ["shop/stubborn"],
             claims: ["shop/data-db-0"],
             unready: ["shop/DaemonSet/broken"],
+        });
+    });
+
+    it("leave at once only if their first matching toleration has no time", () => {
+        const lasting = (tolerationSeconds) => ({ operator: "Exists", effect: "NoExecute", tolerationSeconds });
+        const volumes = (claimName) => [{ name: "data", persistentVolumeClaim: { claimName } }];
+        const pods = Object.entries({
+            zero: [lasting(0), lasting(undefined)],
+            negative: [lasting(-1)],
+            later: [lasting(3600)],
+            never: [lasting(undefined), lasting(0)],
+        }).map(([name, tolerations]) => pod(name, "StatefulSet", { spec: { tolerations, volumes: volumes(name) } }));
+        assert.deepEqual(strandedPods(pods), {
+            leaving: ["shop/zero", "shop/negative"],
+            tolerating: ["shop/later (for at most 3600 s)", "shop/never"],
+            claims: ["shop/zero", "shop/negative"],
+            unready: [],
         });
     });
 });

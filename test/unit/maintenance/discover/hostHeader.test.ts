@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { parseDescribed } from "../../../../maintenance/adapters/host/described";
 import { hostHeaderOf, parseHaproxy } from "../../../../maintenance/adapters/loadBalancers/haproxy/haproxySetup";
+import { showHaproxyScript } from "../../../../steps/handWritten/handWrittenScripts";
 
 /** The host names that lead to the backends `shop` and `web`. */
 function hostHeaders(...rules) {
@@ -9,6 +10,20 @@ function hostHeaders(...rules) {
     const [frontend, ...backends] = parseHaproxy(described).sections;
     return backends.map((backend) => hostHeaderOf(frontend, backend));
 }
+
+describe("the sections of HAProxy's configuration", () => {
+    /** The script sends only the lines that start with a word of this pattern. */
+    const sent = new RegExp(`^(${/^wanted='(.*)'$/m.exec(showHaproxyScript(6443))[1]})$`);
+
+    for (const kind of ["fcgi-app", "crt-store", "log-profile", "traces", "acme"]) {
+        it(`end at ${kind}`, () => {
+            const lines = ["pid\t1", "line\tbackend web", `line\t${kind} other`, "line\toption keep-conn"];
+            const [backend] = parseHaproxy(parseDescribed(lines.join("\n"))).sections;
+            assert.deepEqual(backend.own, []);
+            assert.match(kind, sent);
+        });
+    }
+});
 
 describe("the host name that leads to a backend of HAProxy", () => {
     it("is read from a condition or a named ACL", () => {

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { openApiCaller } from "../../../../../maintenance/adapters/kubernetes/client/apiCaller";
-import { readBody } from "../../../../../maintenance/adapters/kubernetes/client/apiRead";
+import { readBody } from "../../../../../maintenance/adapters/kubernetes/client/apiRequests";
 import { readReadiness } from "../../../../../maintenance/adapters/kubernetes/apiServer";
 import { dialDirectly } from "../../../../../maintenance/adapters/kubernetes/client/dial";
 import { readKubeconfig } from "../../../../../maintenance/adapters/kubernetes/client/kubeconfig";

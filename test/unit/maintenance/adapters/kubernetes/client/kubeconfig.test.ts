@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TLSSocket } from "node:tls";
 import { openApiCaller } from "../../../../../../maintenance/adapters/kubernetes/client/apiCaller";
-import { readBody } from "../../../../../../maintenance/adapters/kubernetes/client/apiRead";
+import { readBody } from "../../../../../../maintenance/adapters/kubernetes/client/apiRequests";
 import { readKubeconfig } from "../../../../../../maintenance/adapters/kubernetes/client/kubeconfig";
 import { Duration } from "../../../../../../model/duration";
 import { kubeconfigOf } from "../../../../../fakes/apiServer";

@@ -1,3 +1,4 @@
+import { attempt } from "../../../../model/attempt";
 import { ApiError, CONFLICT } from "../../../ports/apiErrors";
 import type { ApiCaller, CallOptions } from "./apiCaller";
 import type { ApiRequest } from "./apiConnections";
@@ -24,6 +25,9 @@ export async function readJson<T>(api: ApiCaller, path: string): Promise<T> {
     return objectIn<T>(await readBody(api, { path }), path);
 }
 
+/** Patches and creations pass through admission, where a slow webhook must not look like a server that is down. */
+const AWAIT_WEBHOOKS: CallOptions = { isAdmitted: true };
+
 const PATCH_TYPES = {
     // https://kubernetes.io/docs/reference/using-api/server-side-apply/
     apply: "application/apply-patch+yaml",
@@ -34,22 +38,25 @@ const PATCH_TYPES = {
 
 /** Patches an object and returns the result. @throws ApiError for a refusal; Error when no server responds */
 export function patchBody(api: ApiCaller, type: keyof typeof PATCH_TYPES, change: WriteRequest): Promise<Buffer> {
-    return api.call({ ...requestOf("PATCH", change), contentType: PATCH_TYPES[type] }, { isAdmitted: true });
+    return api.call({ ...requestOf("PATCH", change), contentType: PATCH_TYPES[type] }, AWAIT_WEBHOOKS);
 }
 
 /** Creates an object and returns the result. @throws ApiError for an error response; Error if no server responds */
 export function createBody(api: ApiCaller, change: WriteRequest): Promise<Buffer> {
-    return api.call(requestOf("POST", change), { isAdmitted: true });
+    return api.call(requestOf("POST", change), AWAIT_WEBHOOKS);
 }
 
-/** Creates, replaces or deletes an object, and returns the parsed response. @throws ApiError, NoAnswerError */
+/** Creates, replaces or deletes an object, and returns the parsed response. @throws ApiError, NoAnswerError; Error if it is not JSON */
 export async function writeJson<T>(
     api: ApiCaller,
     method: "POST" | "PUT" | "DELETE",
     write: WriteRequest,
     options: CallOptions = {},
 ): Promise<T> {
-    return JSON.parse((await api.call(requestOf(method, write), options)).toString()) as T;
+    const body = await api.call(requestOf(method, write), options);
+    const response = attempt(() => JSON.parse(body.toString()) as T);
+    if (response === undefined) throw notAnObject(write.path);
+    return response;
 }
 
 function requestOf(method: ApiRequest["method"], { path, query, object }: WriteRequest): ApiRequest {
@@ -57,6 +64,7 @@ function requestOf(method: ApiRequest["method"], { path, query, object }: WriteR
 }
 
 const NEXT = "check that the kubeconfig's server is the Kubernetes API, and log in to any proxy before it";
+const notAnObject = (what: string) => new Error(`the response for ${what} is not a Kubernetes object; ${NEXT}`);
 
 /** The structured fields of objects, lists and discovery documents. An error page may have a plain `status` or `data`. */
 const STRUCTURED = ["metadata", "spec", "status", "data", "items", "groups", "versions", "resources"];
@@ -76,7 +84,7 @@ export function objectIn<T>(
     const isOfApi =
         "kind" in object || "gitVersion" in object || STRUCTURED.some((key) => object[key] instanceof Object);
     if (isOfApi && object["kind"] !== "Status") return object as T;
-    throw new Error(`the response for ${what} is not a Kubernetes object; ${NEXT}`);
+    throw notAnObject(what);
 }
 
 /**
@@ -100,14 +108,11 @@ const ATTEMPTS = 10;
  * @param change one attempt, which must send the `resourceVersion` that it has read
  * @throws ApiError, also for a conflict in the last attempt
  */
-export async function retryOnConflict(change: () => Promise<unknown>): Promise<void> {
-    for (let attempt = 1; ; attempt++) {
-        try {
-            await change();
-            return;
-        } catch (error) {
-            const isConflict = error instanceof ApiError && error.code === CONFLICT;
-            if (!isConflict || attempt === ATTEMPTS) throw error;
-        }
+export async function retryOnConflict<T>(change: () => Promise<T>, attempts = ATTEMPTS): Promise<T> {
+    try {
+        return await change();
+    } catch (error) {
+        if (!(error instanceof ApiError && error.code === CONFLICT) || attempts === 1) throw error;
+        return retryOnConflict(change, attempts - 1);
     }
 }
