@@ -15,13 +15,14 @@ let environment: Environment | undefined;
 function cel(): Environment {
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const library = require("@marcbachmann/cel-js") as typeof import("@marcbachmann/cel-js");
-    return (environment ??= VARIABLES.reduce(
+    environment ??= VARIABLES.reduce(
         (known, name) => known.registerVariable(name, "map"),
         new library.Environment({ enableOptionalTypes: true, homogeneousAggregateLiterals: false }).registerFunction(
             `string.${MATCHES}(string): bool`,
             matches,
         ),
-    ));
+    );
+    return environment;
 }
 
 /** CEL's patterns are RE2. An invalid pattern throws, which fails the condition. */

@@ -37,7 +37,8 @@ export function keyElsewhere(schema: z.core.$ZodType): KeyAdvice {
     let keys: ReturnType<typeof keysOf> | undefined;
     return (section, key) => {
         const here = section.replace(/\[\d+\]/g, "[]");
-        const found = (keys ??= keysOf(schema)).filter(([other, name]) => other !== here && isSimilarKey(name, key));
+        keys ??= keysOf(schema);
+        const found = keys.filter(([other, name]) => other !== here && isSimilarKey(name, key));
         const paths = [...new Set(found.map(([other, name]) => joined(other, name)))];
         return paths.length === 0 || paths.length > MAX_SUGGESTIONS ? undefined : `did you mean ${paths.join(" or ")}?`;
     };

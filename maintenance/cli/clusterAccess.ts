@@ -67,7 +67,8 @@ export function clusterDial(direct: Dial, inventory: ClusterInventory, ssh: Omit
     const { name, address } = inventory.endpoint;
     let hasRoute: Promise<boolean> | undefined;
     return async (host, port, signal) => {
-        const isDirect = host === name && (await (hasRoute ??= connects(direct, address, port, ROUTE_TIMEOUT)));
+        if (host === name) hasRoute ??= connects(direct, address, port, ROUTE_TIMEOUT);
+        const isDirect = host === name && (await hasRoute);
         return (isDirect ? direct : tunneled)(host, port, signal);
     };
 }

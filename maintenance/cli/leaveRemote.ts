@@ -43,7 +43,8 @@ export async function openLeaveRemote(
         const host = withCurrentLogin(before, request, current);
         const settings = ({ privateKey, proxy }: LeaveRequest, { ssh }: RemoteHost) => [privateKey, proxy, ssh];
         if (isDeepStrictEqual(settings(request, before), settings(current, host))) return undefined;
-        return { remote: (remote ??= open(current)), host };
+        remote ??= open(current);
+        return { remote, host };
     });
     return { ...both, close: () => [stored, remote].forEach((each) => each?.close()) };
 }

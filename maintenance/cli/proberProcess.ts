@@ -80,7 +80,8 @@ export function startProber(
     // Until its first request, the prober does not watch its standard input.
     const terminate = () => child.kill("SIGTERM");
     process.once("exit", terminate);
-    void ended.then(() => (process.off("exit", terminate), services?.stop.abort()));
+    void ended.then(() => process.off("exit", terminate));
+    void ended.then(() => services?.stop.abort());
     const responses = new EventEmitter();
     return new Promise((resolve, reject) => {
         createInterface(child.stderr).on("line", (line) => {

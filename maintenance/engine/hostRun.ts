@@ -63,7 +63,7 @@ export class HostRun<C extends Context> {
     ) {
         const { inventory, ports, journal, reporter, stop, sequences } = context;
         const host = inventory.hosts.find(({ name }) => name === key);
-        const subject = (this.subject = subjectOf(key));
+        this.subject = subjectOf(key);
         this.sequence = sequenceFor(sequences, { ...step, ...(host && { role: host.role }) });
         const runScope: HostRunScope = {
             runId: context.runId,
@@ -77,7 +77,7 @@ export class HostRun<C extends Context> {
                 write: (name, value) => journal.append({ kind: "note", host: key, key: name, value }),
             },
             progress: {
-                report: (line) => reporter.observed(subject, line),
+                report: (line) => reporter.observed(this.subject, line),
                 warn: (line) => reporter.warn(host ? `${key}: ${line}` : line),
             },
             hasFinished: (phase) => this.record()?.finished.includes(phase) ?? false,

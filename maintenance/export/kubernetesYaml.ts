@@ -101,7 +101,8 @@ class Reader {
         const error = (cause: string) => new SyntaxError(`line ${node.line}: ${cause}`);
         const isAlias = state.kind === null && !node.hasChildren && value !== null;
         if (isAlias && typeof value === "object" && !this.complete.has(value)) throw error(NO_ANCHOR);
-        if (isAlias && (this.aliasBytes += sizeOf(value)) > MAX_ALIAS_BYTES)
+        if (isAlias) this.aliasBytes += sizeOf(value);
+        if (isAlias && this.aliasBytes > MAX_ALIAS_BYTES)
             throw error(`aliases expand to more than the limit of ${MAX_ALIAS_BYTES / 2 ** 20} MiB`);
         if (state.anchor && typeof value === "object" && value !== null) this.complete.add(value);
         if (typeof value === "number" && !Number.isFinite(value))

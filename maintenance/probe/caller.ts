@@ -46,8 +46,8 @@ function naiveCaller(newClient: () => NaiveClient): Caller {
     const clients: NaiveClient[] = [];
     return {
         async call(request, channel, timeout) {
-            const client = (clients[channel] ??= newClient());
-            return { ...(await client.send(request, timeout)), retriedOnFreshConnection: false };
+            clients[channel] ??= newClient();
+            return { ...(await clients[channel].send(request, timeout)), retriedOnFreshConnection: false };
         },
         close: () => clients.forEach((client) => client.close()),
     };

@@ -90,12 +90,13 @@ export class Http2Connection {
         if (this.socket.alpnProtocol !== "h2")
             return { error: "protocol", detail: "the server does not offer HTTP/2", unprocessed: "no HTTP/2" };
         const options = { createConnection: () => this.socket, settings: { enablePush: false } };
-        return (this.session = connect(`https://${hostHeader(endpoint)}`, options)
+        this.session = connect(`https://${hostHeader(endpoint)}`, options)
             .on("error", (error: Error) => (this.error ??= error))
             .on("goaway", (_code: number, lastStreamId: number) => {
                 this.lastStreamId = lastStreamId;
                 this.retire();
-            }));
+            });
+        return this.session;
     }
 
     private request(

@@ -63,7 +63,8 @@ function longestWait(samples: readonly Sample[], counts: (sample: Sample) => boo
     for (const [index, sample] of [...sent.entries()].reverse()) {
         let next = index + 1;
         while (!sample.ok && (sent[next]?.start ?? Infinity) < sample.end) next++;
-        const served = (servedAt[index] = sample.ok ? sample.end : (servedAt[next] ?? runEnd));
+        const served = sample.ok ? sample.end : (servedAt[next] ?? runEnd);
+        servedAt[index] = served;
         if (counts(sample)) longest = Math.max(longest, served - Math.max(sample.start, from));
     }
     return longest;

@@ -82,6 +82,7 @@ export function followEvents(readText: () => string): () => DowntimeEvents {
         const end = text.lastIndexOf("\n") + 1;
         const { phases, outages = [] } = parseEvents(text.slice(parsed, end));
         parsed = end;
-        return (known = { phases: [...known.phases, ...phases], outages: [...known.outages, ...outages] });
+        known = { phases: [...known.phases, ...phases], outages: [...known.outages, ...outages] };
+        return known;
     };
 }

@@ -28,9 +28,10 @@ class Timeline {
     add(sample: Sample): void {
         this.cover(sample.planned);
         const buckets = this.groups[sample.kind === "ingress" ? "ingress" : "api"];
-        const bucket = (buckets[Math.max(0, Math.floor((sample.planned - this.start) / this.width))] ??= emptyBucket());
-        bucket.latencies.add(latencyOf(sample));
-        if (isFailure(sample)) bucket.failed += 1;
+        const index = Math.max(0, Math.floor((sample.planned - this.start) / this.width));
+        buckets[index] ??= emptyBucket();
+        buckets[index].latencies.add(latencyOf(sample));
+        if (isFailure(sample)) buckets[index].failed += 1;
     }
 
     /** Samples after the end count in the last bucket. */
@@ -100,7 +101,8 @@ function regrouped(buckets: readonly (Bucket | undefined)[], newIndex: (index: n
     const result: Bucket[] = [];
     for (const [index, bucket] of buckets.entries()) {
         if (bucket === undefined) continue;
-        const sum = (result[newIndex(index)] ??= emptyBucket());
+        const sum = result[newIndex(index)] ?? emptyBucket();
+        result[newIndex(index)] = sum;
         sum.latencies.merge(bucket.latencies);
         sum.failed += bucket.failed;
     }

@@ -42,7 +42,8 @@ export class AlertWatch {
 
     /** Never throws. Joins a reading that is in progress. */
     read(): Promise<void> {
-        return (this.reading ??= this.query().finally(() => (this.reading = undefined)));
+        this.reading ??= this.query().finally(() => (this.reading = undefined));
+        return this.reading;
     }
 
     private async query(): Promise<void> {

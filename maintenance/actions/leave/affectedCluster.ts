@@ -44,7 +44,8 @@ export class LeavingCluster implements DepartureReadings {
     async reach(serving: Serving, isOurs: boolean): Promise<ReachedCluster> {
         const { host } = this.request;
         this.access?.close();
-        const access = (this.access = await openAccessOverSsh(this.remote, serving));
+        const access = await openAccessOverSsh(this.remote, serving);
+        this.access = access;
         const recorded = await readInventoryRecord(openApiCaller(access, access.forwards, API_TIMEOUT));
         if (recorded === undefined) {
             const next = "run `pulumi up` without --target, which records it before any host leaves";
@@ -121,7 +122,8 @@ export class ChangingCluster implements ChangeReadings {
         );
 
     async reach(serving: Serving): Promise<ChangedCluster> {
-        const access = (this.access = await openAccessOverSsh(this.remote, serving));
+        const access = await openAccessOverSsh(this.remote, serving);
+        this.access = access;
         const api = openApiCaller(access, access.forwards, API_TIMEOUT);
         return {
             lease: openRunLease(api),

@@ -73,7 +73,7 @@ const cordon = preparation(
 const keepOtherPods = preparation(
     "storage",
     { name: "keep-pods", purpose: "pods", title: () => "let the other pods wait for their nodes" },
-    async (scope, api) => (await keepPods(scope, api, scope.batch), []),
+    (scope, api) => keepPods(scope, api, scope.batch).then(() => []),
 );
 
 /**

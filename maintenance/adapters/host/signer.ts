@@ -22,8 +22,8 @@ export function openSigner(remote: Remote, inventory: ClusterInventory, timeout:
         ).catch(({ errors }: AggregateError) => {
             throw new Error(`${errors.map(errorLine).join("; ")}; expected a control plane to respond over SSH`);
         });
-    return async (text) =>
-        createHmac("sha256", (key ??= await readKey()))
-            .update(text)
-            .digest("hex");
+    return async (text) => {
+        key ??= await readKey();
+        return createHmac("sha256", key).update(text).digest("hex");
+    };
 }

@@ -31,9 +31,8 @@ export function nodeFinder(
     return async (addresses) => {
         const found = new Map(nodes.map(({ address, name }) => [address, name]));
         for (const address of addresses.filter((each) => isIP(each) !== 0 && !found.has(each))) {
-            const lists = await (queried ??= Promise.all(
-                nodes.map((node) => limit(addressesOf, node).catch(onFailure)),
-            ));
+            queried ??= Promise.all(nodes.map((node) => limit(addressesOf, node).catch(onFailure)));
+            const lists = await queried;
             const [owner, ...others] = nodes.filter((_, index) => lists[index]?.includes(address));
             if (owner !== undefined && others.length === 0) found.set(address, owner.name);
         }

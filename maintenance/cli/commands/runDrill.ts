@@ -66,7 +66,8 @@ export async function runDrill(names: readonly string[], options: DrillOptions, 
                 return {
                     async stop(run) {
                         const { report, unsaved } = await prober.stop(run);
-                        return (result = { code: 0, summary: "", report, unsaved });
+                        result = { code: 0, summary: "", report, unsaved };
+                        return result;
                     },
                 };
             },

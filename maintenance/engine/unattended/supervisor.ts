@@ -72,7 +72,8 @@ export class Supervisor {
     /** Records a fault, which stops every later invocation. Only the first reason is kept. */
     fail(runId: string, reason: string): void {
         if (this.fault !== undefined) return;
-        const fault = (this.fault = this.unpublished = { runId, reason: reason.slice(0, MAX_REASON) });
+        const fault = { runId, reason: reason.slice(0, MAX_REASON) };
+        this.fault = this.unpublished = fault;
         this.orWarn("the fault was not saved on this machine", () => this.ownRuns.saveFault(fault));
     }
 

@@ -40,7 +40,8 @@ export async function awaitProxies(scope: HostScope, isIdle?: () => Promise<bool
     const seen = observations.getOrInsert(proxies, { checkedAt: new Map(), stalled: new Set(), unchecked: new Set() });
     if (clock.monotonic() - (seen.checkedAt.get(scope.host.name) ?? -Infinity) < GATE_VALIDITY.milliseconds) return;
     if (seen.checkedAt.has(scope.host.name) && (await isIdle?.())) return;
-    await (seen.check ??= check(scope, seen).finally(() => (seen.check = undefined)));
+    seen.check ??= check(scope, seen).finally(() => (seen.check = undefined));
+    await seen.check;
     seen.checkedAt.set(scope.host.name, clock.monotonic());
 }
 
@@ -98,13 +99,13 @@ class SyncRounds {
         const { pending } = this;
         if (pending === undefined) return;
         if (pending.length > 0) {
-            const start = (this.start ??= clock.monotonic());
+            this.start ??= clock.monotonic();
             if (!(await this.attempt(() => proxies.sendChange(pending).then(() => true)))) return;
             await clock.pause(SYNC_MILLISECONDS);
             const syncs = await this.attempt(() => proxies.lastSyncs(host.name, pending));
             if (syncs === undefined) return;
             this.unreachable.push(...pending.filter(({ node }) => !syncs.has(node)));
-            const behind = this.stillBehind(syncs, clock.monotonic() - start);
+            const behind = this.stillBehind(syncs, clock.monotonic() - this.start);
             this.pending = pending.filter(({ node }) => behind.has(node));
         }
         this.failures = [];

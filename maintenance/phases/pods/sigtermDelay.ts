@@ -169,7 +169,8 @@ export class SigtermDelay {
         let timed: readonly EvictablePod[] = [];
         const observe = async (): Promise<readonly EvictablePod[]> => {
             const pods = await evictable(ports.reads, [host.name]).catch(() => timed);
-            return (timed = pods.filter((pod) => pod.ending && pod.isTimedByKubelet && !this.overdue.has(pod.uid)));
+            timed = pods.filter((pod) => pod.ending && pod.isTimedByKubelet && !this.overdue.has(pod.uid));
+            return timed;
         };
         if ((await observe()).length === 0) return;
         const grace = Duration.seconds(Math.max(...timed.map(({ graceSeconds }) => graceSeconds)));

@@ -64,9 +64,10 @@ export class CredentialPlugin {
     current(): Promise<Secrets> {
         if (this.#result !== undefined && (this.isRunning || Date.now() < this.expiresAt)) return this.#result;
         this.isRunning = true;
-        return (this.#result = this.run()
+        this.#result = this.run()
             .catch((error: unknown) => this.fail(error))
-            .finally(() => (this.isRunning = false)));
+            .finally(() => (this.isRunning = false));
+        return this.#result;
     }
 
     private async run(): Promise<Secrets> {
