@@ -44,7 +44,7 @@ bound_path() {
 # Only these lines leave the host: others may hold passwords.
 wanted='global|defaults|frontend|backend|listen|userlist|peers|resolvers|mailers|program|ring|cache|http-errors|log-forward|fcgi-app|crt-store|log-profile|traces|acme'
 wanted+='|master-worker|mode|bind|default_backend|use_backend|server(-template)?|default-server|(no +)?option|http-check|tcp-check'
-wanted+='|source|timeout|ca-base|crt-base|ssl-[a-z-]+'
+wanted+='|source|timeout|ca-base|crt-base|ssl-[a-z-]+|acl +[^ ]+ +(req\.)?hdr\([Hh]ost\)'
 admin_socket=
 for file in "${files[@]}"; do
     [ -f "$file" ] || continue
