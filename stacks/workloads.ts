@@ -1,3 +1,4 @@
+import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { HaIngress } from "../components/workload/haIngress";
 import { HaWorkload } from "../components/workload/haWorkload";
@@ -8,7 +9,6 @@ import { type ClusterInventory, parseInventory } from "../model/inventory";
 import { parseWorkloadsConfig } from "../model/workloadsConfig";
 import { applicationArgs } from "./application";
 import { backupsArgs } from "./backups";
-import { clusterProvider } from "./clusterProvider";
 import { proxyWarnings, referenceTo } from "./onCluster";
 import type { S3Access } from "./s3Access";
 import { skipperArgs } from "./skipper";
@@ -61,4 +61,15 @@ function balancerNotices({ loadBalancers }: ClusterInventory): Duration | undefi
         backends.filter(({ purpose }) => purpose === "ingress").map(({ noticesWithinMs }) => noticesWithinMs),
     );
     return times.length === 0 ? undefined : Duration.seconds(Math.ceil(Math.max(...times) / 1000));
+}
+
+/**
+ * The Kubernetes provider for a cluster. Without an identifier, a changed address in the kubeconfig would count as
+ * another cluster, and all objects would be recreated.
+ */
+export function clusterProvider(
+    kubeconfig: pulumi.Input<string>,
+    { foundingId }: Pick<ClusterInventory, "foundingId">,
+): kubernetes.Provider {
+    return new kubernetes.Provider("cluster", { kubeconfig, ...(foundingId && { clusterIdentifier: foundingId }) });
 }

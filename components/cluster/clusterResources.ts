@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
+import { local } from "@pulumi/command";
 import { type HostConfig, balancerHosts, hostsWithRole } from "../../model/clusterConfig";
 import { isInService, isNode, nodesInService, outOfServiceNames } from "../../model/hosts";
 import type { StackInventory } from "../../model/inventory";
@@ -13,17 +14,16 @@ import { renderNodes } from "../../steps/cluster/nodesScript";
 import { renderVerify, renderVerifyNode, verifiedConfig } from "../../steps/cluster/verifyScript";
 import { formedCluster, isRecordedMachine, mustTrustFirst } from "../../steps/machines";
 import type { HostScript } from "../../steps/hostScript";
+import { renderAddons } from "../../steps/network/addonsScript";
 import { answer, hostCommand } from "../command/hostCommand";
 import type { ClusterContext } from "../command/quorateCommand";
 import { canRender, rendered, secretIfAnyIs } from "../command/rendered";
 import { ControlPlane } from "./controlPlane";
 import { clusterDeparture, departure, endedRemovals } from "./departure";
 import { Etcd } from "./etcd";
-import { founding } from "./founding";
 import { Host } from "./host";
 import { LoadBalancer } from "./loadBalancer";
 import { type Departures, LocalBalancers } from "./localBalancers";
-import { Network } from "./network";
 import { oneAtATime } from "./oneAtATime";
 import { type ReplacementResources, replacement } from "./replacement";
 import { runtimes } from "./runtimes";
@@ -31,6 +31,9 @@ import type { HaClusterArgs } from "./settings/clusterArgs";
 import { Snapshots } from "./snapshots";
 import { pendingChangeId, upGuard } from "./upGuard";
 import { joinWorkers } from "./workerPool";
+
+/** Uses Node.js, which is certain to be installed because it runs this program. `-p` prints the result. */
+const MAKE_ID = `node -p "require('crypto').randomBytes(8).toString('hex')"`;
 
 /** The outputs of HaCluster. */
 export interface ClusterOutputs {
@@ -231,4 +234,33 @@ function sequentialBalancers(
         const args = { host, access, config, certificates };
         return new LoadBalancer(`${host.name}-load-balancer`, args, { parent, dependsOn }).ready;
     });
+}
+
+/** The pod network (unless the user brings one) and cluster DNS. */
+class Network extends pulumi.ComponentResource {
+    constructor(name: string, { config, access, first }: HaClusterArgs, options?: pulumi.ComponentResourceOptions) {
+        super("quorate:index:Network", name, {}, options);
+        hostCommand(`${name}-addons`, { host: first, access, script: () => renderAddons(config) }, { parent: this });
+        this.registerOutputs({});
+    }
+}
+
+/**
+ * The cluster ID, which distinguishes this cluster from an earlier one with the same name. It is generated once on the
+ * operator's machine and kept in the Pulumi state. It is not a secret: every host's ownership marker and the inventory
+ * contain it.
+ * @param recorded the ID of a cluster that exists, which outlasts a lost state
+ */
+function founding(
+    name: string,
+    recorded: string | undefined,
+    options: pulumi.CustomResourceOptions,
+): pulumi.Output<string> {
+    const command = new local.Command(
+        name,
+        { create: MAKE_ID, addPreviousOutputInEnv: false, logging: "none" },
+        // Never rerun: a new ID would identify another cluster.
+        { ...options, ignoreChanges: ["create"] },
+    );
+    return command.stdout.apply((id: string | undefined) => recorded || (id ?? "").trim());
 }

@@ -2,6 +2,9 @@ import type { Command } from "commander";
 import { clusterFileNote, MEMBER_COMMANDS } from "../../model/installers";
 import { RefusedError } from "../base/errors";
 import { incompleteFileError } from "../ports/fileDifference";
+import type { Io } from "../base/io";
+import type { Notifier } from "../engine/notifier";
+import type { RunOptions } from "./options/runOptions";
 
 /** Reads `--cluster` into the options `clusterFile` and `commandName`. @throws ConfigError; RefusedError for an unsupported command */
 export function admitCommand(command: Command): void {
@@ -37,4 +40,17 @@ export function describeLimits(command: Command): void {
 /** A command's full name, without the leading `quorate`. */
 export function nameOf(command: Command): string {
     return command.parent?.parent ? `${nameOf(command.parent)} ${command.name()}` : command.name();
+}
+
+/** Sets the option `notifier` of a command that reports its outcome, before anything can refuse that command. */
+export function openNotifier(command: Command, io: Io): Notifier | undefined {
+    const options = command.opts<RunOptions & { readonly unattended?: boolean; readonly list?: boolean }>();
+    const { notify: url, unattended = false } = options;
+    if (options.dryRun || options.list || (url === undefined && !unattended)) return undefined;
+    const loaded = require("../engine/notifier") as typeof import("../engine/notifier");
+    const source = options.cluster ?? options.outputs ?? options.stack ?? options.cwd;
+    const named = (text: string) => options.naming?.apply(text) ?? text;
+    const notifier = new loaded.Notifier({ url, command: nameOf(command), source, unattended, named }, io);
+    command.setOptionValue("notifier", notifier);
+    return notifier;
 }

@@ -6,6 +6,7 @@ import type { Reachable } from "../ports/hosts";
 import type { Outage } from "../ports/outages";
 import { EvictionQueues } from "../drain/evictions/evictionQueues";
 import type { RecoveryPorts } from "../ports/recoveryPorts";
+import type { Reporter } from "../ports/report";
 import type { SurgeSettings } from "../ports/pods";
 import type { RunBaseline } from "../ports/runBaseline";
 import type { GateFacts } from "../ports/disruptionFacts";
@@ -72,12 +73,6 @@ export interface HostNotes {
     write(key: string, value: string): Promise<void>;
 }
 
-/** Where a phase reports its progress. The last line is shown next to the phase's name. */
-export interface HostProgress {
-    report(line: string): void;
-    warn(line: string): void;
-}
-
 /**
  * What the phases of one host can use.
  *
@@ -140,7 +135,8 @@ export interface HostRunScope extends BatchScope {
     /** What is unavoidably down during the host's change; undefined for an action that allows no downtime. */
     readonly outages?: readonly Outage[] | undefined;
     readonly notes: HostNotes;
-    readonly progress: HostProgress;
+    /** Where a phase reports its progress. The last line is shown next to the phase's name. */
+    readonly progress: Reporter;
     /** Whether a phase has already finished for this host, and has not been rolled back. A resumed run repeats such phases. */
     hasFinished(phase: string): boolean;
     /**

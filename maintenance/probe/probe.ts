@@ -1,24 +1,32 @@
-import type { ClusterInventory } from "../../model/inventory";
+import { createSecureContext } from "node:tls";
+import { type ClusterInventory, inventoryHosts } from "../../model/inventory";
 import { Duration } from "../../model/duration";
+import { layoutOf } from "../../model/hostLayout";
 import type { ClusterAccess } from "../adapters/kubernetes/client/kubeconfig";
-import { apiSession, renewCredentials } from "./apiSession";
+import { trusting } from "../base/trust";
+import { distributionOf } from "../ports/distributions/distribution";
+import { apiSession, renewCredentials, type ApiSession } from "./apiSession";
 import { CANARY_OBJECTS, makeCanary } from "./canary";
-import { apiTargets, readinessTargets, type ProbePlan } from "./clusterTargets";
+import { apiTargets, readinessTargets, type ProbePlan, ingressTargets, parseEndpoint } from "./clusterTargets";
 import { keptWrites } from "./keptWrites";
 import type { Measurement } from "./measurement";
 import { openLoop } from "./openLoop";
 import { watchCost } from "./ownCost";
 import { preciseNow } from "./preciseClock";
-import { prepareIngress } from "./prepareIngress";
 import { httpLane, readLane, writeLane, type Api, type OpenLane, type Recorder } from "./runLanes";
 import type { Sample } from "./sample";
 import type { SampleLog } from "./sampleLog";
 import { watchStalls } from "./stallWatch";
 import { Tally } from "./tally";
-import type { HttpTarget, Target } from "./target";
+import type { HttpTarget, Target, HttpEndpoint } from "./target";
 import { openWatchCanary, type WatchCanary } from "./watchCanary";
 import { type HeldSessions, holdSessions } from "./webSocketSessions";
-import { followReadyServer, READY_CHECK_MS, serversToFollow } from "./readyServer";
+import { applicationsOf } from "./applications";
+import { firstHandshake } from "./firstHandshake";
+import { precheckTarget } from "./precheckTarget";
+import { fixedLookup } from "./fixedLookup";
+import { routeTarget } from "./routes/routeChoice";
+import { exchange } from "./httpExchange";
 
 /** A run of the prober. */
 export interface ProbeRun {
@@ -49,6 +57,9 @@ export interface ProbeRun {
 
 /** Tokens of credential plugins are valid for at least 15 minutes. */
 const CREDENTIALS_EVERY = Duration.seconds(60);
+/** The interval of the readiness check. It must be well below an API server's shutdown delay. */
+const READY_CHECK_MS = 1000;
+const READY_TIMEOUT_MS = 3000;
 
 /**
  * Probes for the given duration or until stopped, then deletes its ConfigMaps.
@@ -188,4 +199,65 @@ function apiLane(target: Target, api: Api, recorder: Recorder, watch: WatchCanar
     if (target.kind === "api-read") return [readLane(target, api, recorder)];
     if (target.kind !== "api-write") return [];
     return [writeLane(target, api, recorder, (write) => watch?.written(write))];
+}
+
+/**
+ * The ingress targets, with their names resolved once, after a check of their certificates, protocols and responses.
+ * @param timeout milliseconds
+ * @throws ConfigError for an unknown name, a bad certificate, or a status that would fail every request
+ */
+async function prepareIngress(
+    inventory: ClusterInventory,
+    plan: ProbePlan,
+    timeout: number,
+    warn: (line: string) => void,
+): Promise<HttpTarget[]> {
+    const secureContext = createSecureContext(trusting(plan.ingressCa));
+    const prepared = async (endpoint: HttpEndpoint): Promise<HttpEndpoint> => {
+        return { ...endpoint, secureContext, lookup: await fixedLookup(endpoint.host) };
+    };
+    const withHttp2 = new Set<string>();
+    for (const application of applicationsOf(plan.ingressUrl, plan.ingressHost)) {
+        const endpoint = parseEndpoint(application.url, application.host);
+        // If the server is down, assume that it offers HTTP/2. The client falls back to HTTP/1.1 if it does not.
+        if (endpoint.secure && (await firstHandshake(await prepared(endpoint), timeout)) !== false)
+            withHttp2.add(JSON.stringify(application));
+    }
+    const planned = ingressTargets(inventory, plan, (application) => withHttp2.has(JSON.stringify(application)));
+    const targets = await Promise.all(
+        planned.map(async (target) => ({ ...target, endpoint: await prepared(target.endpoint) })),
+    );
+    const fresh = targets.filter(({ counted, connection }) => counted && connection === "new");
+    for (const target of fresh) {
+        const warning = await precheckTarget(target, timeout);
+        if (warning !== undefined) warn(warning);
+    }
+    return [...targets, ...(plan.choice?.routes ?? []).map(routeTarget)];
+}
+
+type Server = Pick<ApiSession, "host" | "port">;
+
+/**
+ * The API servers that the prober may switch between. That is all of them if the kubeconfig names a single server only
+ * because the installer sets up no shared endpoint, and otherwise none.
+ */
+export function serversToFollow(inventory: ClusterInventory, used: Server): Server[] {
+    if (!distributionOf(inventory).defaultsToNodeProxies || used.host !== inventory.endpoint.address) return [];
+    const servers = inventoryHosts(inventory, "control-plane").map((each) => ({
+        host: each.address,
+        port: layoutOf(each).apiPort,
+    }));
+    return servers.length > 1 && servers.some(({ host, port }) => host === used.host && port === used.port)
+        ? servers
+        : [];
+}
+
+/** Points the session at another server if its own is not ready, as the `kubernetes` Service does for new connections. */
+export async function followReadyServer(session: ApiSession, servers: readonly Server[]): Promise<void> {
+    const isReady = async (server: Server): Promise<boolean> =>
+        (await exchange({ ...session, ...server, method: "GET", path: "/readyz" }, false, READY_TIMEOUT_MS)).status ===
+        200;
+    if (servers.length === 0 || (await isReady(session))) return;
+    const ready = await Promise.all(servers.map(isReady));
+    Object.assign(session, servers[ready.indexOf(true)]);
 }

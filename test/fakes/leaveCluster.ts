@@ -1,7 +1,7 @@
 import type { DepartureReadings } from "../../maintenance/actions/leave/prepareDeparture";
 import type { ClusterPorts } from "../../maintenance/ports/clusterPorts";
 import type { EtcdMemberView } from "../../maintenance/ports/etcd";
-import type { HostProgress } from "../../maintenance/phases/hostScope";
+import type { Reporter } from "../../maintenance/ports/report";
 import type { HostTeardown } from "../../maintenance/adapters/host/hostTeardown";
 import type { ClusterMark, StoredHostState } from "../../maintenance/adapters/host/storedHostState";
 import { HostKeyError, RemoteError, UnreachableError, type RemoteHost } from "../../maintenance/adapters/ssh/remote";
@@ -42,7 +42,7 @@ export class LeaveCluster {
 
     readonly clock = fakeClock();
 
-    readonly progress: HostProgress = {
+    readonly progress: Reporter = {
         report: (line) => void this.reports.push(line),
         warn: (line) => void this.warnings.push(line),
     };

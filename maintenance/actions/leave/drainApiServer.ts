@@ -5,7 +5,7 @@ import { endServerConnectionsScript } from "../../../steps/connections/connectio
 import { ADMIN_SOCKET } from "../../../steps/loadBalancer/haproxyConfig";
 import { execOk, type Remote } from "../../adapters/ssh/remote";
 import { errorLine } from "../../base/errors";
-import type { HostProgress } from "../../phases/hostScope";
+import type { Reporter } from "../../ports/report";
 
 const TIMEOUT = Duration.seconds(60);
 /** How long to wait for each connection to have no request in flight. */
@@ -15,7 +15,7 @@ const IDLE_SECONDS = 15;
  * Drains an API server that the next step of `pulumi up` restarts, and closes its connections between requests. The load balancers end
  * the drain by themselves. A failure is only a warning: the restart is still graceful, and may be a repair.
  */
-export async function drainApiServer(request: DrainApiRequest, remote: Remote, progress: HostProgress): Promise<void> {
+export async function drainApiServer(request: DrainApiRequest, remote: Remote, progress: Reporter): Promise<void> {
     const { host, loadBalancers, backend, port, configuration } = request;
     const run = (on: LeavingHost, what: string, script: string): Promise<string> =>
         execOk(remote, on, script, { timeout: TIMEOUT, what });

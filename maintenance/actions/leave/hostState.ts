@@ -1,6 +1,6 @@
 import { isNode } from "../../../model/hosts";
 import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
-import type { HostProgress } from "../../phases/hostScope";
+import type { Reporter } from "../../ports/report";
 import { type StoredHostState, RESET } from "../../adapters/host/storedHostState";
 import { dialAddress, HostKeyError, type RemoteHost, UnreachableError } from "../../adapters/ssh/remote";
 import { ownership, resolveOwnership, trustedCaHash, foreignHostWarning } from "./ownership";
@@ -21,7 +21,7 @@ export async function hostState(
     { host, gone, outOfService, cluster, controlPlanes }: HostLeaveRequest,
     serving: LeavingHost | undefined,
     storedState: ReadStoredState,
-    progress: HostProgress,
+    progress: Reporter,
 ): Promise<HostState> {
     const own =
         gone || outOfService

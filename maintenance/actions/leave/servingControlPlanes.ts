@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import type { HostLeaveRequest, LeavingHost } from "../../../model/leaveRequest";
 import { StoredFormatError } from "../../../model/storedFormat";
-import type { HostProgress } from "../../phases/hostScope";
+import type { Reporter } from "../../ports/report";
 import type { Clock } from "../../base/clock";
 import { errorLine } from "../../base/errors";
 import { DeadlineError, until } from "../../base/until";
@@ -35,7 +35,7 @@ export interface ServingReadings {
 /** The clock and the progress output of a wait. */
 export interface WaitContext {
     readonly clock: Clock;
-    readonly progress: HostProgress;
+    readonly progress: Reporter;
 }
 
 /** Longer than the API is down during the reboot of a single control plane, or during an etcd election. */

@@ -15,7 +15,7 @@ import {
 } from "../../ports/wholeCluster";
 import { queryEach } from "../../base/concurrently";
 import { summary } from "../../phases/waits";
-import type { HostProgress } from "../../phases/hostScope";
+import type { Reporter } from "../../ports/report";
 
 // What `quorate shutdown` and `quorate start` share. Neither stops for a single host, so their waits return what is
 // missing instead of throwing.
@@ -39,7 +39,7 @@ export interface PowerContext<Settings> {
 
 interface Waiting {
     readonly ports: { readonly clock: Clock };
-    readonly progress: HostProgress;
+    readonly progress: Reporter;
 }
 
 const INTERVAL = Duration.seconds(2);

@@ -17,7 +17,7 @@ import type { Planned } from "../../rolling/preflight/check";
 import { packageFindings, packagesToInstall } from "./packageRules";
 import type { HostWork, UpgradeSettings } from "./settings";
 import { kubeadmWork, withStaging } from "./staging";
-import type { HostFacts, UpgradeFacts, UpgradeChoices } from "./upgradeFacts";
+import type { HostFacts, UpgradeFacts, UpgradeChoices, PackageFacts } from "./upgradeFacts";
 import { stagingProblems, versionProblems, versionWarnings } from "./upgradeRules";
 
 /** The options that shape a plan. */
@@ -279,7 +279,7 @@ function lastOfEtcdMinor(
 }
 
 /** A host's entry in the plan. @param to missing if only packages are upgraded */
-export function describe(
+function describe(
     { host, from, updates, packageState, work, offer }: HostUpgrade,
     to?: Release,
 ): UpgradePlan["hosts"][number] {
@@ -304,4 +304,36 @@ function manifestDiff(upgrades: readonly HostUpgrade[]): readonly string[] {
         ),
     );
     return diffs.find((diff) => diff.length > 0) ?? [];
+}
+
+/** The hosts that have updates or need a reboot. Each is taken out of service completely. Pure. */
+export function packageUpgrades({ hosts }: PackageFacts, choices: UpgradeChoices): HostUpgrade[] {
+    return hosts.flatMap((facts) => {
+        const { host, needsReboot } = facts;
+        const updates = packagesToInstall(facts, choices);
+        if (updates.length === 0 && !needsReboot) return [];
+        const work: HostWork = {
+            // kubelet and the control plane always restart, because they are stopped before it is known whether the
+            // host needs a reboot.
+            restarts: host.role === "control-plane" ? ["kubelet", "control-plane"] : [],
+            ...(updates.length > 0 && { packages: choices.packages }),
+            reboot: needsReboot ? "always" : (facts.reboot ?? choices.reboot),
+            isIrreversible: false,
+        };
+        return [{ ...facts, updates, sequence: host.role, work }];
+    });
+}
+
+/** Plans an upgrade of packages only. Hosts go in the same order as for a new release. Pure. */
+export function planPackages(health: DisruptionFacts, facts: PackageFacts, options: UpgradeOptions): PlannedUpgrade {
+    const evaluated = options.surge ? withoutSurging(health) : health;
+    const upgrades = packageUpgrades(facts, options);
+    const steps = ordered(upgrades, false, evaluated, options);
+    const inOrder = plannedHosts({ steps }).flatMap((name) => upgrades.filter(({ host }) => host.name === name));
+    const surged = options.surge ? surgingPods(health, drainedBy(upgrades)) : [];
+    return {
+        plan: { steps, hosts: inOrder.map((upgrade) => describe(upgrade)), cluster: [], manifestDiff: [], surged },
+        upgrade: { hosts: Object.fromEntries(inOrder.map(({ host, work }) => [host.name, work])) },
+        findings: [...facts.findings, ...packageFindings(facts.hosts, options)],
+    };
 }

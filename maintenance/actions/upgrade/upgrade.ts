@@ -62,8 +62,7 @@ import {
     verifyRelease,
 } from "./hostPhases";
 import { gatherKubeadmFacts } from "./kubeadmFacts";
-import { uncordonOnlyWithNetwork, verifyNetworkAndRecord } from "./networkAfterRollback";
-import { packageUpgrades, planPackages } from "./planPackages";
+import { uncordonOnlyWithNetwork, verifyNetworkAndRecord } from "./verification";
 import {
     drainedBy,
     type PlannedUpgrade,
@@ -71,6 +70,8 @@ import {
     type HostUpgrade,
     hostUpgradesOf,
     type UpgradeOptions,
+    packageUpgrades,
+    planPackages,
 } from "./planUpgrade";
 import { readUpgradeSettings, type RebootMode, type UpgradeContext, type UpgradeSettings } from "./settings";
 import { deleteDownloads, stageRelease } from "./staging";

@@ -6,6 +6,9 @@ import { errorLine } from "../../base/errors";
 import { DeadlineError, until } from "../../base/until";
 import type { RunningComponents } from "../../ports/releases";
 import type { HostScope } from "../../phases/hostScope";
+import type { Phase } from "../../base/phase";
+import { cordon } from "../../phases/node/cordon";
+import { verifyNetwork } from "../../phases/node/verifyNetwork";
 import { targetRelease, type UpgradeContext } from "./settings";
 
 type Scope = HostScope<UpgradeContext>;
@@ -22,6 +25,7 @@ const CANARY_TIMEOUT = Duration.seconds(75);
  * see three more.
  */
 const FIRST_COUNTS = "first-restart-counts";
+const NETWORK_FAILED = "network-failed";
 
 interface Observation {
     readonly wrong: readonly string[];
@@ -101,5 +105,30 @@ function watchRestarts({
                     `${key.split("/").at(-1)} is crash-looping (see ${key.includes("/") ? `${key}, or its copy in /var/log/quorate/rolled-back` : `journalctl -u ${key}`})`,
             );
         return { looping, isSteady: clock.monotonic() - changedAt >= STEADY.milliseconds };
+    };
+}
+
+/** The pod network check. It records a timeout in the journal, for {@link uncordonOnlyWithNetwork}. */
+export const verifyNetworkAndRecord: Phase<HostScope> = {
+    ...verifyNetwork,
+    run: (scope) =>
+        verifyNetwork.run(scope).catch(async (error: unknown) => {
+            if (error instanceof DeadlineError) await scope.notes.write(NETWORK_FAILED, "true");
+            throw error;
+        }),
+};
+
+/**
+ * Makes the rollback of the cordon repeat a failed network check before it uncordons the node, because the new release
+ * may not have been the cause. Other phases are returned unchanged.
+ */
+export function uncordonOnlyWithNetwork(phase: Phase<HostScope>): Phase<HostScope> {
+    if (phase.name !== cordon.name) return phase;
+    return {
+        ...phase,
+        async undo(scope) {
+            if (scope.notes.read(NETWORK_FAILED) !== undefined) await verifyNetwork.run(scope);
+            await phase.undo?.(scope);
+        },
     };
 }

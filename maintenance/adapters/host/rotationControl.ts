@@ -5,7 +5,6 @@ import { Duration } from "../../../model/duration";
 import { type ClusterInventory, inventoryHosts } from "../../../model/inventory";
 import { refuseNewerFormat, StoredFormatError } from "../../../model/storedFormat";
 import { KEY_PREFIX, ROTATION } from "../../../steps/keys/keyFunctions";
-import { STAGES } from "../../../steps/rotation/rotationScripts";
 import * as scripts from "../../../steps/rotation/rotationScripts";
 import { shellQuote } from "../../../steps/shellQuote";
 import { errorLine } from "../../base/errors";
@@ -33,7 +32,7 @@ const progressSchema = z.object({
     scope: z.enum(["all", "encryption"]),
     generation: z.coerce.number().int().optional(),
     newCaHash: z.string().optional(),
-    applied: z.enum(STAGES).optional(),
+    applied: z.enum(scripts.STAGES).optional(),
     done: z.enum(MILESTONES).optional(),
 });
 

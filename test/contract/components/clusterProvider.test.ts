@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { providerDiff } from "../../../lab/engine/kubernetes/providerDiff";
-import { clusterProvider } from "../../../stacks/clusterProvider";
+import { clusterProvider } from "../../../stacks/workloads";
 import { settled } from "./support/recordedProgram";
 
 const kubeconfig = (server: string) =>

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
-import { followReadyServer, serversToFollow } from "../../../../maintenance/probe/readyServer";
+import { followReadyServer, serversToFollow } from "../../../../maintenance/probe/probe";
 import { kubeadmInventory } from "../../../fakes/kubeadmCluster";
 
 describe("probing the API of a cluster without a shared endpoint", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { parseOpened } from "../../../../maintenance/adapters/host/snapshotOutput";
+import { parseOpened } from "../../../../maintenance/adapters/host/snapshotProgram";
 import { bashHost } from "../bashHost";
 import { snapshotFunctions } from "./program";
 
