@@ -1,15 +1,13 @@
-import { inventoryNodes } from "../../model/inventory";
 import { errorLine, LockLostError, RefusedError } from "../base/errors";
 import { EXIT } from "../base/exitCodes";
 import { type RunReporter, combineReporters } from "../base/runReporter";
 import { shortList } from "../base/shortList";
 import type { Window } from "../base/window";
-import type { NodeEvents, NodeEvent } from "../ports/nodes";
+import type { NodeEvents } from "../ports/nodes";
 import { remediesFor } from "../ports/distributions/distribution";
 import type { Context, RollingContext } from "../phases/hostScope";
 import { lostIn } from "../phases/pods/losses";
 import type { RequestCounts } from "../probe/requestCounts";
-import { cutTo } from "../base/cutTo";
 import { type Action, type Guard, type PlanRun, RESUME, type RunOutcome } from "./action";
 import { type Plan, plannedHosts, subjectOf } from "./plan";
 import { currentOutages } from "./plannedOutages";
@@ -17,6 +15,7 @@ import { budgetAdvice, stopForBudget, whyOverBudget } from "./errorBudget";
 import { HostRunFailed } from "./hostRun";
 import type { JournalFile } from "./journal/journalFile";
 import { hostsIn, runState } from "./journal/runState";
+import { nodeEventReporter } from "./nodeEvents";
 import type { Notice } from "./notify";
 import { type Display, openDisplay } from "./runDisplay";
 import { abortRun, hostsLeft, cleanUpRun, runPlan } from "./runPlan";
@@ -290,50 +289,4 @@ export function leftBehind({ action, journal, runId }: Pick<PlanRun<Context>, "a
     const left = inProgress.join(", ") || "no host half done";
     const abort = action.resumeCommand === RESUME ? ", `quorate abort` rolls it back" : "";
     return `one more signal exits at once and leaves behind ${left}, and the lock of run ${runId}: \`${action.resumeCommand}\` then finishes it${abort}; without a signal the run stops by itself`;
-}
-
-const END_EVENTS = {
-    done: ["Normal", "MaintenanceFinished", "has finished"],
-    skipped: ["Normal", "MaintenanceSkipped", "has skipped this node"],
-    "put-back": ["Warning", "MaintenanceRolledBack", "was rolled back"],
-    failed: ["Warning", "MaintenanceFailed", "has failed"],
-} as const;
-
-/** The API refuses longer messages. */
-const MESSAGE_COLUMNS = 1000;
-
-interface ReportedRun extends Pick<Context, "inventory"> {
-    readonly action: { readonly command: string };
-    readonly runId: string;
-}
-
-/** Records on each Node when a run starts and ends its work there, and what it has lost. `flush` returns once all Events are sent. */
-export function nodeEventReporter(
-    create: NodeEvents,
-    { inventory, action, runId }: ReportedRun,
-): RunReporter & { lost(node: string, what: string): void; flush(): Promise<unknown> } {
-    const nodes = new Set(inventoryNodes(inventory).map(({ name }) => name));
-    const active = new Set<string>();
-    const sent: Promise<void>[] = [];
-    const record = (node: string, type: NodeEvent["type"], reason: string, what: string) => {
-        const message = cutTo(`${action.command} ${what} (run ${runId})`, MESSAGE_COLUMNS);
-        sent.push(create({ node, type, reason, message }));
-    };
-    return {
-        ...combineReporters([]),
-        event({ host }) {
-            if (!nodes.has(host) || active.has(host)) return;
-            active.add(host);
-            record(host, "Normal", "MaintenanceStarted", "has started");
-        },
-        hostEnded(host, how, why) {
-            const [type, reason, what] = END_EVENTS[how];
-            // A lockstep step ends for all its hosts at once.
-            for (const node of host === "cluster" && !active.has(host) ? [...active] : [host]) {
-                if (active.delete(node)) record(node, type, reason, why === "" ? what : `${what}: ${why}`);
-            }
-        },
-        lost: (node, what) => record(node, "Warning", "LocalStateLost", what),
-        flush: () => Promise.all(sent),
-    };
 }

@@ -1,4 +1,4 @@
-import type { V1Node, V1Taint, V1Pod, V1Container, V1DaemonSet } from "@kubernetes/client-node";
+import type { V1Node, V1Taint, V1Pod } from "@kubernetes/client-node";
 import pLimit from "p-limit";
 import { ZONE_LABEL } from "../../../model/spread";
 import { tolerates } from "../../../model/tolerates";
@@ -12,12 +12,11 @@ import {
     type Resources,
     type StrandedPods,
     CORDONED_BY,
-    type Rebooter,
 } from "../../ports/nodes";
-import { orUndefined, ApiError, NOT_FOUND, FORBIDDEN } from "../../ports/apiErrors";
+import { orUndefined } from "../../ports/apiErrors";
 import type { ApiCaller } from "./client/apiCaller";
 import { attachedVolumes } from "../../drain/volumes/attachedVolumes";
-import { patchBody, readJson, retryOnConflict, writeJson, listedIn } from "./client/apiRequests";
+import { patchBody, readJson, retryOnConflict, writeJson } from "./client/apiRequests";
 import type { ClusterReads, MetadataOnly } from "../../ports/clusterReads";
 import { freshReads, listPages, METADATA_ONLY } from "./client/freshReads";
 import { missingLocalPods, nodeLocalPods, unreadyLocalPods, localPodKey } from "../../drain/nodeWork";
@@ -38,6 +37,7 @@ import {
     sum,
 } from "../../drain/objects/podView";
 import { deletePod } from "./podDeletion";
+import { readRebooters } from "./rebooters";
 import { readRemediators } from "./remediation";
 
 /** Taints nodes that are still to be rebooted, so that the scheduler prefers the others. */
@@ -56,15 +56,6 @@ const NOT_READY_TAINTS: ReadonlySet<string> = new Set([
     // Cilium's operator removes it once the node's agent is ready.
     "node.cilium.io/agent-not-ready",
 ]);
-
-const UPGRADE_API = "/apis/upgrade.cattle.io/v1";
-const PLANS = `${UPGRADE_API}/plans`;
-
-/** A Plan of system-upgrade-controller. */
-interface UpgradePlan {
-    readonly metadata: { readonly namespace: string; readonly name: string };
-    readonly status?: { readonly applying?: readonly string[] };
-}
 
 /** The resources and pod slots that a node's pods use. */
 interface Load {
@@ -261,40 +252,4 @@ function taintPatch(node: V1Node, taint: V1Taint, isWanted: boolean): NodePatch 
 
 function taintsExcept({ spec }: V1Node, key: string): V1Taint[] {
     return (spec?.taints ?? []).filter((taint) => taint.key !== key);
-}
-
-/** Every kured that has pods, and every Plan of system-upgrade-controller that is being applied. */
-export async function readRebooters(api: ApiCaller, reads: Pick<ClusterReads, "list">): Promise<Rebooter[]> {
-    const [daemonSets, plans] = await Promise.all([reads.list("apps/v1/daemonsets"), readPlans(api)]);
-    const applying = plans.filter(({ status }) => (status?.applying ?? []).length > 0);
-    return [
-        ...daemonSets.filter(isActiveKured).map(({ metadata }) => rebooter("kured", metadata)),
-        ...applying.map(({ metadata }) => rebooter("system-upgrade-controller", metadata)),
-    ];
-}
-
-async function readPlans(api: ApiCaller): Promise<readonly UpgradePlan[]> {
-    try {
-        return listedIn<UpgradePlan>(await readJson(api, PLANS), PLANS);
-    } catch (error) {
-        if (!(error instanceof ApiError) || ![NOT_FOUND, FORBIDDEN].includes(error.code)) throw error;
-        // Authorization comes first, so a restricted user gets 403 also where the resource does not exist. Discovery is
-        // open to every user.
-        if (error.code === NOT_FOUND || (await orUndefined(readJson(api, UPGRADE_API))) === undefined) return [];
-        throw new Error(
-            "could not check whether system-upgrade-controller is rebooting a node; allow these credentials to list plans.upgrade.cattle.io",
-            { cause: error },
-        );
-    }
-}
-
-function isActiveKured({ spec, status }: V1DaemonSet): boolean {
-    const isKured = ({ image = "", command = [] }: V1Container) =>
-        [image, ...command.slice(0, 1)].some((text) => /(^|\/)kured([:@][^/]*)?$/.test(text));
-    const hasPods = (status?.desiredNumberScheduled ?? 0) + (status?.numberMisscheduled ?? 0) > 0;
-    return hasPods && (spec?.template.spec?.containers ?? []).some(isKured);
-}
-
-function rebooter(kind: Rebooter["kind"], metadata: V1DaemonSet["metadata"]): Rebooter {
-    return { kind, namespace: metadata?.namespace ?? "", name: metadata?.name ?? "" };
 }

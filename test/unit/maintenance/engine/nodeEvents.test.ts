@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { nodeEventReporter } from "../../../../maintenance/engine/execution";
+import { nodeEventReporter } from "../../../../maintenance/engine/nodeEvents";
 import { sampleInventory } from "../../../fakes/sampleCluster";
 
 describe("Kubernetes Events of a run", () => {
