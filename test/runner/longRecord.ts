@@ -2,11 +2,12 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import type { DigestOf, Results, Run } from "./longResults";
+import { type DigestOf, type Results, type Run, withPass } from "./longResults";
 import { checkout } from "./programs";
 import { testInputs } from "./testInputs";
 
 const FILE = path.join(checkout, ".long-results.json");
+const PASSES = path.join(checkout, "docs/development/long-tests.md");
 const WITHOUT_MARKDOWN = ["--", ".", ":!*.md"];
 
 const sha256 = (content: Buffer | string): string => createHash("sha256").update(content).digest("hex");
@@ -37,9 +38,10 @@ export function readResults(): Results {
     return existsSync(FILE) ? (JSON.parse(readFileSync(FILE, "utf8")) as Results) : {};
 }
 
-/** Records a run atomically. */
+/** Records a run atomically, and a pass also in the committed table. */
 export function recordRun(name: string, run: Run): void {
     const partial = `${FILE}.${process.pid}`;
     writeFileSync(partial, JSON.stringify({ ...readResults(), [name]: run }, undefined, 2), { flush: true });
     renameSync(partial, FILE);
+    writeFileSync(PASSES, withPass(readFileSync(PASSES, "utf8"), name, run));
 }

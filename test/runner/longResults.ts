@@ -55,11 +55,30 @@ function cells(run: Run | undefined, digest: string, now: number): string[] {
 export function resultTable(names: readonly string[], results: Results, digestOf: DigestOf, now: number): string {
     const head = ["Test", "Result", "Passed", "Failed", "Skipped", "Time", "Age", "Commit"];
     const rows = names.map((name) => [name, ...cells(results[name], digestOf(name), now)]);
-    const widths = head.map((title, column) => Math.max(title.length, ...rows.map((row) => row[column]?.length ?? 0)));
-    const line = (row: readonly string[]): string =>
-        `| ${widths.map((width, column) => (row[column] ?? "").padEnd(width)).join(" | ")} |`;
     const done = names.length - pending(names, results, digestOf).length;
     const seconds = names.reduce((total, name) => total + (results[name]?.seconds ?? 0), 0);
     const totals = `${done} of ${names.length} long tests have passed on this code; the listed runs took ${minutes(seconds)}`;
-    return [...[head, widths.map((width) => "-".repeat(width)), ...rows].map(line), "", totals].join("\n");
+    return `${markdownTable(head, rows)}\n${totals}`;
+}
+
+/** The page of last passes, whose table ends it, after a run. Only a complete pass of unchanged code replaces a row. */
+export function withPass(page: string, name: string, run: Run): string {
+    if (verdict(run) !== "passed" || run.digest === undefined) return page;
+    const start = page.search(/^\| Test /m);
+    const lines = page.slice(start).trimEnd().split("\n");
+    const [head = [], , ...rows] = lines.map((line) =>
+        line
+            .slice(1, -1)
+            .split("|")
+            .map((cell) => cell.trim()),
+    );
+    const all = [...rows.filter(([test]) => test !== name), [name, run.commit, minutes(run.seconds)]];
+    return page.slice(0, start) + markdownTable(head, all.sort());
+}
+
+function markdownTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
+    const widths = head.map((title, column) => Math.max(title.length, ...rows.map((row) => row[column]?.length ?? 0)));
+    const line = (row: readonly string[]): string =>
+        `| ${widths.map((width, column) => (row[column] ?? "").padEnd(width)).join(" | ")} |\n`;
+    return [head, widths.map((width) => "-".repeat(width)), ...rows].map(line).join("");
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { longTestFile } from "../../runner/longRecord";
-import { pending, type Results, resultTable, type Run } from "../../runner/longResults";
+import { pending, type Results, resultTable, type Run, withPass } from "../../runner/longResults";
 import { RELEASE_GATE } from "../../runner/releaseGate";
 
 const HOUR = 3_600_000;
@@ -65,6 +65,24 @@ describe("results of long tests", () => {
             "| d    | not run        |        |        |         |         |         |                        |",
             "",
             "1 of 4 long tests have passed on this code; the listed runs took 4.5 min",
+        ]);
+    });
+
+    it("keep each test's last pass in the committed page", () => {
+        let page = "# Passes\n\n| Test | Commit | Time |\n| ---- | ------ | ---- |\n";
+        page = withPass(page, "rotate", PASS);
+        page = withPass(page, "drain", PASS);
+        page = withPass(page, "rotate", { ...PASS, commit: "bbbbbbbb", seconds: 600 });
+        for (const change of [{ failed: 1 }, { skipped: 1 }, { digest: undefined }])
+            page = withPass(page, "drain", { ...PASS, commit: "cccccccc", ...change });
+        assert.deepEqual(page.split("\n"), [
+            "# Passes",
+            "",
+            "| Test   | Commit   | Time     |",
+            "| ------ | -------- | -------- |",
+            "| drain  | aaaaaaaa | 1.5 min  |",
+            "| rotate | bbbbbbbb | 10.0 min |",
+            "",
         ]);
     });
 });
