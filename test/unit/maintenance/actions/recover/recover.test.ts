@@ -214,6 +214,7 @@ describe("etcd of another installer", () => {
         });
         world.lose("cp2", "cp3");
         const { err } = await world.run(recover);
+        const result = err.slice(err.indexOf("quorate: etcd is recovered")).replace(/before-\w+/, "before-ID");
         assert.doesNotMatch(result, /^ {7}.*`/m);
         assert.equal(result, fenced("docs/operations/disaster-recovery.md", "recovered kubeadm cluster"));
     });
@@ -222,6 +223,7 @@ describe("etcd of another installer", () => {
         const world = new EtcdWorld({ ...kubeadmInventory(), loadBalancers: [], foundingId: undefined });
         world.lose("cp2", "cp3");
         const { err } = await world.run(recover);
+        assert.doesNotMatch(err, /drain/);
         assert.match(err, /`quorate discover --save FILE`, with --balancer HOST/);
     });
 
