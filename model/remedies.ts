@@ -165,7 +165,7 @@ export const KUBEADM_REMEDIES: Remedies = {
         "copy /etc/kubernetes/admin.conf from a control plane, and update the cluster file with `quorate discover`",
     declareNode: "run `quorate discover --save FILE`",
     keepShutdownDelay:
-        "`kubeadm upgrade` rewrites the file, so also add the flags to apiServer.extraArgs in the ConfigMap kubeadm-config, and the grace period to a kubeadm patch",
+        "`quorate upgrade` keeps these edits; if you run `kubeadm upgrade` yourself, also add the flags to apiServer.extraArgs in the ConfigMap kubeadm-config, and the grace period to its --patches",
     renewEtcdCertificates:
         "renew them with the CA that signed them (`kubeadm certs renew` on a host that has its key), then restart one member at a time",
     installSnapshots: "check that bash and coreutils are installed",

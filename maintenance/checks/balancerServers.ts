@@ -147,7 +147,7 @@ function notServing(view: SharedFacts & PlannedDisruption, { balancer, backend, 
 }
 
 function notUp(view: ServerView): Finding[] {
-    const { balancer, backend, host, administrative, up, lastCheck } = view;
+    const { balancer, backend, host, purpose, administrative, up, lastCheck } = view;
     const fault = (state: string, expected: string, next: string) => [
         problem({ subject: balancer, host, found: `server ${backend}/${host} is ${state}`, expected, next }),
     ];
@@ -156,6 +156,7 @@ function notUp(view: ServerView): Finding[] {
         return fault(`set to ${administrative}`, "ready, unless its host is under maintenance", next);
     }
     if (up) return [];
-    const next = `check ${host}, and if it is healthy, the network from ${balancer} to it`;
+    const pods = purpose === "ingress" ? "the backend's pods and " : "";
+    const next = `check ${host}, and if it is healthy, ${pods}the network from ${balancer} to it`;
     return fault(lastCheck ? `down (${lastCheck})` : "down", "up", next);
 }

@@ -52,6 +52,9 @@ export interface ServerView extends Pick<BalancerServer, "backend" | "label" | "
     readonly lastCheck?: string;
 }
 
+/** Matches a passed health check, also while the next one runs, and the empty status of a server without checks. */
+export const CHECKED = /^(\* )?(L[467]OK)?$/;
+
 /** The servers of one load balancer, or why it is unreachable. */
 export interface BalancerView {
     readonly balancer: string;

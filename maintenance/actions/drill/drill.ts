@@ -205,7 +205,7 @@ function planText({ seed, repeat, drills }: DrillPlan, { probeIngress, requireAl
     const rounds = repeat === 1 ? "" : `, ${repeat} times`;
     const quorum = "; THE API STOPS, AND A STACKED ETCD LOSES QUORUM";
     return [
-        `Would inject these faults, one at a time${rounds} (seed ${seed}). Requests may fail, and Services may lose their pods.`,
+        `The drills inject these faults, one at a time${rounds} (seed ${seed}). Requests may fail, and Services may lose their pods.`,
         ...drills
             .filter(({ skipped }) => skipped === null)
             .map(

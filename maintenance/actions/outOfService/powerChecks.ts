@@ -125,7 +125,12 @@ async function unverifiedFindings(fence: PlannedFence): Promise<Finding[]> {
             blocker(`${unverified}, and may control ${shortList(unwatched)} (unreachable or out of service)`, byHand),
         ];
     if (power.state === "off" && !wasTurnedOff(fence))
-        return [blocker(`${unverified}, so their report that it is off is inconclusive`, byHand)];
+        return [
+            blocker(
+                `${unverified}, so their report that it is off is inconclusive, even with --accept-unverified-power`,
+                byHand,
+            ),
+        ];
     const risk = `${unverified}; if they are wrong, another machine loses power, and two pods may write to one volume`;
     if (request.acceptUnverifiedPower) return findingsOf("warning", [risk]);
     const emergency = `in an emergency, check that they control ${host.name}, and pass --accept-unverified-power`;

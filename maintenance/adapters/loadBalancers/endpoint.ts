@@ -1,7 +1,7 @@
 import { Duration } from "../../../model/duration";
 import { balancerUnits, type InventoryLoadBalancer } from "../../../model/inventory";
 import { balancerStatesScript } from "../../../steps/loadBalancer/balancerQueries";
-import { type BalancerReadings, type BalancerServer, isAmong, type ServerName } from "../../ports/balancers";
+import { type BalancerReadings, type BalancerServer, CHECKED, isAmong, type ServerName } from "../../ports/balancers";
 import type { ClusterPorts } from "../../ports/clusterPorts";
 import { inventoryHost } from "../ssh/inventoryHost";
 import { controlAll, type EndpointContext } from "./balancer";
@@ -18,8 +18,6 @@ import { moveServiceAddresses } from "./kubeVip/serviceLeases";
 import { openPound } from "./pound/pound";
 
 const TIMEOUT = Duration.seconds(10);
-/** Matches a passed health check, also while the next one runs, and the empty status of a server without checks. */
-const CHECKED = /^(\* )?(L[467]OK)?$/;
 
 /** Everything between clients and the cluster's servers, as checks and phases use it. */
 export function endpointPorts(context: EndpointContext): Pick<ClusterPorts, "balancers" | "virtualAddress"> {

@@ -1,5 +1,5 @@
 import type { Duration } from "../../../model/duration";
-import { isAmong, notUpText, type ServerName } from "../../ports/balancers";
+import { CHECKED, isAmong, notUpText, type ServerName, type ServerView } from "../../ports/balancers";
 import { hasNoReadyPod, type IngressPod, type MovableIngress } from "../../ports/services";
 import { awaitNonePending, ifTimedOut } from "../waits";
 import type { HostScope } from "../hostScope";
@@ -30,12 +30,14 @@ export async function awaitLocalIngress(scope: HostScope): Promise<readonly Mova
     });
     const down = await downBefore(scope);
     if (down.length === 0 && !movable.some(isUnserved)) return movable;
+    const isStillFailing = (server: ServerView): boolean =>
+        isAmong(down, server) && !CHECKED.test(server.lastCheck ?? "");
     // HAProxy counts a server that leaves maint as up until a check fails. In drain, it is checked and gets no requests.
     await ports.balancers.setIngress(host.name, "drain");
     await waitOrWarn(`the health checks of ${host.name}`, CONVERGENCE, async () => {
         movable = await ports.services.movableIngress();
         return (await ports.balancers.ingressServers(host.name))
-            .filter((server) => server.up && (isUnserved(server) || (isAmong(down, server) && server.lastCheck !== "")))
+            .filter((server) => server.up && (isUnserved(server) || isStillFailing(server)))
             .map(({ backend, balancer }) => `${backend}/${host.name} has no pod, but is still up on ${balancer}`);
     });
     return movable;

@@ -84,7 +84,11 @@ export class ClusterBehindNodePort extends ClusterWithService {
         await super.start();
         const { observe, ingressServers, setIngress } = this.ports.balancers;
         const withHealthChecks = (servers) =>
-            servers.map((each) => (each.purpose === "ingress" ? { ...each, up: this.isChecked(each.host) } : each));
+            servers.map((each) => (each.purpose === "ingress" ? { ...each, ...healthOf(each.host) } : each));
+        const healthOf = (host) => ({
+            up: this.isChecked(host),
+            lastCheck: this.responds(host) && !this.firewalled.includes(host) ? "L7OK" : "L4CON",
+        });
         Object.assign(this.ports.balancers, {
             observe: async () =>
                 (await observe()).map((view) => ({ ...view, servers: withHealthChecks(view.servers) })),

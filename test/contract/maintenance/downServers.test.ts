@@ -72,6 +72,13 @@ describe("ingress servers of an existing cluster that are down before a run", fu
         assert.doesNotMatch(await reboot({ dryRun: true }, 0, [0, 0, 0]), /Downtime:/);
     });
 
+    it("are not waited for if they pass their health check after the boot", async () => {
+        await serving(["w1", "w2", "w3"]);
+        cluster.firewalled = ["w3"];
+        cluster.operator = () => (cluster.firewalled = cluster.boots()[2] > 0 ? [] : ["w3"]);
+        assert.doesNotMatch(await reboot({ host: ["w3"] }, 0, [0, 0, 1]), /is still up/);
+    });
+
     it("do not include a server that fails during the run", async () => {
         await serving(["w1", "w2"]);
         cluster.operator = () => (cluster.firewalled = cluster.boots()[2] > 0 ? ["w2"] : []);
