@@ -96,12 +96,9 @@ const applicationSchema = z.strictObject({
         }),
 });
 
-/**
- * Two applications with the same name would be one object, and requests for a shared host name would reach either of
- * them.
- */
+/** Pulumi names an application's resources without its namespace, and requests for a shared host name would reach either. */
 function rejectDuplicates(applications: readonly z.output<typeof applicationSchema>[], context: z.RefinementCtx): void {
-    const names = applications.map(({ namespace, name }) => `${namespace}/${name}`);
+    const names = applications.map(({ name }) => name);
     const hosts = applications.map(({ host }) => host);
     for (const [key, values] of Object.entries({ name: names, host: hosts })) {
         values.forEach((value, index) => {

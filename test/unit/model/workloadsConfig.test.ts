@@ -9,12 +9,12 @@ const withAnother = (change: Partial<Application>) =>
     parseWorkloadsConfig({ ...validWorkloads, applications: [web, { ...web, ...change }] });
 
 describe("applications", () => {
-    it("have unique names within a namespace", () => {
-        assert.throws(
-            () => withAnother({ host: "shop.example.org" }),
-            /applications\[1\]\.name: default\/web is already applications\[0\]; each needs its own/,
-        );
-        withAnother({ host: "shop.example.org", namespace: "shop" });
+    it("have unique names, even across namespaces, because Pulumi's resources are named after them", () => {
+        for (const namespace of ["default", "shop"])
+            assert.throws(
+                () => withAnother({ host: "shop.example.org", namespace }),
+                /applications\[1\]\.name: web is already applications\[0\]; each needs its own/,
+            );
     });
 
     it("have unique host names, because requests could reach either", () => {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ApiError } from "../../../../maintenance/ports/apiErrors";
 import type { ApiCaller } from "../../../../maintenance/adapters/kubernetes/client/apiCaller";
-import { readRebooters } from "../../../../maintenance/adapters/kubernetes/nodeControl";
+import { readRebooters } from "../../../../maintenance/adapters/kubernetes/rebooters";
 import { EXIT } from "../../../../maintenance/base/exitCodes";
 import { rebootCluster, upgradeCluster } from "../../../../maintenance/cli/session";
 import { statusReport } from "../../../../maintenance/report/statusReport";
