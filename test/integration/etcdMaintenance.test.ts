@@ -42,10 +42,14 @@ function cases(etcd: ReturnType<typeof loopbackEtcd>, installer: string | undefi
     // Only another installer's API servers can have an --etcd-prefix.
     const root = installer === "kubeadm" ? "/clusters/prod" : "/registry";
     beforeEach(() => {
-        for (const name of installer === "kubeadm" ? HOSTS : []) {
+        // cp1 has lost its manifest.
+        for (const name of installer === undefined ? [] : ["cp2", "cp3"]) {
             const manifests = etcd().at(name, "/etc/kubernetes/manifests");
             mkdirSync(manifests, { recursive: true });
-            writeFileSync(`${manifests}/kube-apiserver.yaml`, `    - --etcd-prefix=${root}\n`);
+            writeFileSync(
+                `${manifests}/kube-apiserver.yaml`,
+                `    - --etcd-servers=https://127.0.0.1:2379\n    - --etcd-prefix=${root}\n`,
+            );
         }
     });
 

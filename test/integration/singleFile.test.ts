@@ -89,6 +89,7 @@ describe("the CLI as one file", function () {
         assert.deepEqual(await quorate("bin/quorate", "version"), { stdout: `${QUORATE_VERSION}\n`, stderr: "" });
         assert.equal(readFileSync(pathOf("linked"), "utf8"), "kept");
         assert.ok(/^\/\/ ssh2 .*\n\/\/ \n\/\/ Copyright/m.test(readFileSync(pathOf("bin/quorate"), "utf8")));
+        assert.ok(/^\/\/ Copyright 2008 Google Inc/m.test(readFileSync(pathOf("bin/quorate"), "utf8")));
         assert.ok(statSync(pathOf("bin/quorate")).size < 12e6);
     });
 

@@ -98,7 +98,15 @@ function licenses(inputs: readonly string[]): string {
         const read = (file: string): string => readFileSync(path.resolve(ROOT, directory, file), "utf8");
         const { name, version, license = "" } = JSON.parse(read("package.json")) as Record<string, string>;
         const files = readdirSync(path.resolve(ROOT, directory)).filter((file) => /^(licen[cs]e|notice)/i.test(file));
-        return [`${name} ${version} ${license}`, ...files.map(read)];
+        const sources = inputs.filter((file) => file.startsWith(`${directory}/`));
+        return [`${name} ${version} ${license}`, ...(files.length > 0 ? files.map(read) : headersOf(sources))];
     });
     return notices.join("\n\n").replaceAll("\r", "").replace(/^/gm, "// ");
+}
+
+/** The copyright notices at the top of source files, for a package that has no license file. */
+function headersOf(files: readonly string[]): Set<string> {
+    const headerOf = (file: string) =>
+        /^\/\/ Copyright.*\n(\/\/.*\n)*/m.exec(readFileSync(path.resolve(ROOT, file), "utf8"));
+    return new Set(files.flatMap((file) => headerOf(file)?.[0].replace(/^\/\/ ?/gm, "") ?? []));
 }

@@ -6,6 +6,8 @@ import { FILL_DEADLINE, showFillScript } from "../../../steps/etcd/etcdScripts";
 import { etcdctlScript } from "../../../steps/etcd/etcdctlCommand";
 import { DEFRAGMENT_DEADLINE, defragmentScript } from "../../../steps/members/defragmentScript";
 import { shellQuote } from "../../../steps/shellQuote";
+import { errorLine } from "../../base/errors";
+import { distributionOf } from "../../ports/distributions/distribution";
 import type { EtcdMaintenance, KindSize } from "../../ports/etcdMaintenance";
 import { runDetached } from "../ssh/detachedStep";
 import { inventoryHost } from "../ssh/inventoryHost";
@@ -40,9 +42,6 @@ export function openEtcdMaintenance(remote: Remote, inventory: ClusterInventory)
         });
     };
     const perform = async (host: string, command: string) => void succeeded(host, command, await exec(host, command));
-    const prefixOn = (on: InventoryHost) =>
-        execOk(remote, on, `${API_FLAG}etcd_prefix`, { what: "reading the API server's --etcd-prefix" });
-    const registry = async () => (await Promise.any(inventoryHosts(inventory, "control-plane").map(prefixOn))).trim();
     /** The Lease at a revision, or the current one for 0; undefined if it is missing or compacted. */
     const leaseAt = async (host: string, key: string, revision: number): Promise<Renewal | undefined> => {
         const command = `get ${shellQuote(key)} -w json --rev=${revision}`;
@@ -74,7 +73,7 @@ export function openEtcdMaintenance(remote: Remote, inventory: ClusterInventory)
             return { hash: response.hash, revision, compactedTo: response.compact_revision };
         },
         async revisionBefore(host, age) {
-            const key = `${await registry()}/${LEASE}`;
+            const key = `${await etcdPrefix(remote, inventory)}/${LEASE}`;
             const newest = await leaseAt(host, key, 0);
             if (newest === undefined)
                 throw new RemoteError(host, `etcd has no Lease at ${key}, which tells the age of a revision`);
@@ -83,7 +82,7 @@ export function openEtcdMaintenance(remote: Remote, inventory: ClusterInventory)
         async fill(host) {
             const on = inventoryHost(inventory, host);
             const what = "measuring etcd's usage by resource";
-            const script = showFillScript(on, await registry());
+            const script = showFillScript(on, await etcdPrefix(remote, inventory));
             return parseFill(await execOk(remote, on, script, { timeout: FILL_DEADLINE, what }));
         },
         async compact(host, revision) {
@@ -103,6 +102,19 @@ export function openEtcdMaintenance(remote: Remote, inventory: ClusterInventory)
         // Granting a lease is a write that counts against the quota, and the lease expires by itself.
         verifyWrite: (host) => perform(host, "lease grant 1"),
     };
+}
+
+/** The API servers' `--etcd-prefix`, from the first control plane that has a manifest. A stack cannot set it. */
+async function etcdPrefix(remote: Remote, inventory: ClusterInventory): Promise<string> {
+    if (distributionOf(inventory).hasStack) return "/registry";
+    const script = `${API_FLAG}[ -n "$(api_flag etcd-servers)" ] && etcd_prefix`;
+    const readOn = (host: InventoryHost) => execOk(remote, host, script, { what: "reading --etcd-prefix" });
+    const printed = await Promise.any(inventoryHosts(inventory, "control-plane").map(readOn)).catch(
+        (error: unknown) => {
+            throw new Error(`${errorLine(error)}; expected a control plane with an API server's manifest`);
+        },
+    );
+    return printed.trim();
 }
 
 /** A renewal of the Lease: its revision, and its time in milliseconds since 1970. */

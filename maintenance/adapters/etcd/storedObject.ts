@@ -1,5 +1,6 @@
 import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { z } from "zod";
+import { attempt } from "../../../model/attempt";
 
 // Kubernetes objects as etcd stores them, for when no API server runs. A path lists protobuf field numbers, which are
 // defined in the generated.proto files of k8s.io/api and k8s.io/apimachinery, and never change.
@@ -18,10 +19,10 @@ const MAGIC = Buffer.from("k8s\0");
 const RAW = 2;
 const LEASE_RENEWAL_SECONDS = [2, 4, 1];
 
-/** The object's message; undefined for any other value, such as an encrypted one. */
+/** The object's message; undefined for any other value, such as an encrypted or truncated one. */
 export function objectIn(stored: Buffer): FieldValue | undefined {
     return stored.subarray(0, MAGIC.length).equals(MAGIC)
-        ? valuesAt(stored.subarray(MAGIC.length), [RAW])[0]
+        ? attempt(() => valuesAt(stored.subarray(MAGIC.length), [RAW])[0])
         : undefined;
 }
 
