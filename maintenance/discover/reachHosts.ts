@@ -9,6 +9,8 @@ import { errorLine } from "../base/errors";
 import { withoutName } from "../base/withoutName";
 import { describeHost, type HostDescription } from "./hostDescription";
 
+// Connects to hosts during discovery, when their SSH destinations are not known yet.
+
 /** An SSH destination on the command line. */
 export const givenDestination = storedText("an SSH destination: [USER@]HOST or ssh://[USER@]HOST:PORT", (text) => {
     const { destination, user, port } = parseDestination(text);
@@ -18,8 +20,6 @@ export const givenDestination = storedText("an SSH destination: [USER@]HOST or s
         storedPort.optional().safeParse(port),
     ].every(({ success }) => success);
 });
-
-// Connects to hosts during discovery, when their SSH destinations are not known yet.
 
 /** How discovery logs in. */
 export interface Login {
@@ -69,11 +69,13 @@ export async function reach(
     { name, address, mismatch, ...query }: HostLookup,
 ): Promise<Reached | string> {
     const given = new Map(Object.entries(login.destinations)).get(name);
-    const { ssh: saved, address: before = name } = knownHost(login.known, { name, address }) ?? {};
+    const known = knownHost(login.known, { name, address });
+    const fromFile = known?.ssh?.address ?? known?.address;
+    const attempts = given === undefined ? [fromFile, name, address].filter((text) => text !== undefined) : [given];
     const failures: string[] = [];
-    for (const text of new Set(given === undefined ? [saved?.address ?? before, name, address ?? name] : [given])) {
-        const { destination, ...own } = parseDestination(text);
-        const ssh = { ...saved, ...own };
+    for (const text of new Set(attempts)) {
+        const { destination, ...userAndPort } = parseDestination(text);
+        const ssh = { ...known?.ssh, ...userAndPort };
         try {
             const host = hostAt(login, { destination, ssh });
             const found = await describeHost(login.remote, host, { timeout: login.timeout, ...query });

@@ -43,7 +43,7 @@ interface PhaseEventOptions {
 
 /** Runs one sequence for a host or a lockstep step, resuming from its state in the journal. */
 export class HostRun<C extends Context> {
-    private canRollBack = false;
+    private isInterruptible = false;
     private isPrepared = false;
     /** When the last gate that passed read the cluster. */
     private lastGateAt: ClockReading | undefined;
@@ -84,7 +84,7 @@ export class HostRun<C extends Context> {
             confirmOut: () => this.confirmOut(),
             passedGate: (checkedAt) => void (this.lastGateAt = checkedAt),
         };
-        const clock = interruptibleClock(ports.clock, stop, () => this.canRollBack);
+        const clock = interruptibleClock(ports.clock, stop, () => this.isInterruptible);
         // Lockstep phases are typed without a host.
         this.scope = { ...context, ...runScope, ports: { ...ports, clock }, host: host as InventoryHost };
     }
@@ -99,14 +99,15 @@ export class HostRun<C extends Context> {
             if (this.isPastPointOfNoReturn()) await this.prepareAgain();
             else {
                 await this.prepare();
-                await this.journalHost("back");
+                await this.journalHost("back"); // Marks the point of no return.
             }
             await this.runPhase(this.sequence.change);
             for (const group of this.sequence.back) await this.runConcurrently(group);
         } catch (error) {
             const because = causeOf(error);
-            if (!(because instanceof Error && this.rollsBack(error))) throw error;
-            // If the process dies during the rollback, `abort` finishes it; `resume` finishes it and starts over.
+            if (!(because instanceof Error && this.shouldRollBackAfter(error))) throw error;
+            // "away" clears the mark of the point of no return. So if the process dies during the rollback, `abort`
+            // finishes the rollback; `resume` finishes it and starts over.
             if (this.isPastPointOfNoReturn()) await this.journalHost("away");
             await this.rollBack(because);
             return { kind: "put-back", because };
@@ -160,9 +161,8 @@ export class HostRun<C extends Context> {
     }
 
     private scopeOf({ name }: Phase<HostScope<C>>): HostScope<C> {
-        return (
-            (this.stuckIn.includes(name) && this.context.action.stuckHosts?.withShortTimeouts(this.scope)) || this.scope
-        );
+        const impatient = this.stuckIn.includes(name) && this.context.action.stuckHosts?.withShortTimeouts(this.scope);
+        return impatient || this.scope;
     }
 
     /** Whether the change may have started. */
@@ -170,28 +170,28 @@ export class HostRun<C extends Context> {
         return this.record()?.stage === "back";
     }
 
-    private rollsBack(error: unknown): boolean {
+    private shouldRollBackAfter(error: unknown): boolean {
         const { rollback } = this.sequence;
         const isFailure = error instanceof HostRunFailed && !(error.cause instanceof LockLostError);
         if (causeOf(error) instanceof RollbackError) return true;
         if (this.isPastPointOfNoReturn()) return isFailure && rollback === "always" && this.step.mode !== "finish";
-        return allowsRollback(causeOf(error)) || (isFailure && rollback !== undefined);
+        return isRefusalOrSignal(causeOf(error)) || (isFailure && rollback !== undefined);
     }
 
     private async prepare(): Promise<void> {
-        const checkStop = () => this.canRollBack && this.context.stop.check();
+        const checkStop = () => this.isInterruptible && this.context.stop.check();
         this.context.stop.check();
         await this.journalHost("away");
-        this.canRollBack = true;
+        this.isInterruptible = true;
         try {
             for (const group of this.sequence.away) {
                 checkStop();
-                if (group.some(({ isFinal }) => isFinal)) this.canRollBack = false;
+                if (group.some(({ isFinal }) => isFinal)) this.isInterruptible = false;
                 await this.runConcurrently(group);
             }
             checkStop();
         } finally {
-            this.canRollBack = false;
+            this.isInterruptible = false;
         }
         this.isPrepared = true;
     }
@@ -244,7 +244,7 @@ export class HostRun<C extends Context> {
     private async runConcurrently(phases: readonly Phase<HostScope<C>>[]): Promise<void> {
         const results = await Promise.allSettled(phases.map((phase) => this.runPhase(phase)));
         const failures = results.flatMap((result) => (result.status === "rejected" ? [result.reason as unknown] : []));
-        if (failures.length > 0) throw failures.find((failure) => !allowsRollback(causeOf(failure))) ?? failures[0];
+        if (failures.length > 0) throw failures.find((failure) => !isRefusalOrSignal(causeOf(failure))) ?? failures[0];
     }
 
     private async runPhase(phase: Phase<HostScope<C>>): Promise<void> {
@@ -255,14 +255,15 @@ export class HostRun<C extends Context> {
         await this.journalPhase(phase.name, "finished");
     }
 
-    /** After the point of no return, a refusal becomes an ordinary failure. */
+    /** After the point of no return, a refusal becomes an ordinary failure, unless the phase may still refuse. */
     private async invoke(phase: Phase<HostScope<C>>): Promise<void> {
         try {
             await phase.run(this.scopeOf(phase));
         } catch (error) {
             const { lockstep, away, rollback } = this.sequence;
-            const isHarmless = rollback === "always" || (lockstep && away.flat().some((each) => each === phase));
-            if (!(error instanceof RefusedError && this.isPastPointOfNoReturn()) || isHarmless) throw error;
+            const isLateRefusal = error instanceof RefusedError && this.isPastPointOfNoReturn();
+            const mayStillRefuse = rollback === "always" || (lockstep && away.flat().some((each) => each === phase));
+            if (!isLateRefusal || mayStillRefuse) throw error;
             const next = `it stays out of service: fix this, then run \`${this.context.action.resumeCommand}\``;
             throw new Error(this.sequence.lockstep ? error.seen.join("; ") : `${error.seen.join("; ")}; ${next}`);
         }
@@ -325,7 +326,7 @@ function causeOf(error: unknown): unknown {
     return error instanceof HostRunFailed ? error.cause : error;
 }
 
-/** Whether an error is a refusal or a signal. Nothing is broken then, so the host is rolled back. */
-function allowsRollback(cause: unknown): cause is RefusedError | InterruptedError {
+/** Nothing is broken after a refusal or a signal, so the host is rolled back. */
+function isRefusalOrSignal(cause: unknown): cause is RefusedError | InterruptedError {
     return cause instanceof RefusedError || cause instanceof InterruptedError;
 }

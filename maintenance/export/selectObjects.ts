@@ -7,7 +7,7 @@ export interface Selection {
     readonly namespaces: readonly string[];
     /** The namespace of the kubeconfig's context. */
     readonly defaultNamespace: string;
-    /** As with `kubectl apply -f`: `--namespace` keeps cluster-scoped objects, unless the input spans other namespaces. */
+    /** As with `kubectl apply -f`: keeps cluster-scoped objects if all the other objects are in `namespaces`. */
     readonly likeKubectl: boolean;
 }
 
@@ -21,21 +21,22 @@ export function selectObjects(
     { namespaces, defaultNamespace, likeKubectl }: Selection,
     warn: (message: string) => void,
 ): readonly ApiObject[] {
-    const isNamespaced = scopes(objects, resources);
+    const namespacedByKind = scopes(objects, resources);
     const fallback = (new Set(namespaces).size === 1 ? namespaces[0] : undefined) ?? defaultNamespace;
     const unique = new Map<string, ApiObject>();
     for (const given of objects) {
-        const { namespace = fallback, ...others } = given.metadata;
-        const scope = isNamespaced.get(groupKind(given));
-        const object = scope === undefined ? given : { ...given, metadata: scope ? { ...others, namespace } : others };
+        const { namespace = fallback, ...withoutNamespace } = given.metadata;
+        const isNamespaced = namespacedByKind.get(groupKind(given));
+        const metadata = isNamespaced ? { ...withoutNamespace, namespace } : withoutNamespace;
+        const object = isNamespaced === undefined ? given : { ...given, metadata }; // An unknown kind stays as given.
         const key = objectKey(object);
         if (unique.has(key)) warn(`${objectLabel(object)} is defined more than once; the last definition is used`);
         unique.set(key, object);
     }
     const all = [...unique.values()];
     const isChosen = (namespace: string | undefined) => namespace !== undefined && namespaces.includes(namespace);
-    const hasOthers = all.some((object) => namespaceOf(object) !== undefined && !isChosen(namespaceOf(object)));
-    if (namespaces.length === 0 || (likeKubectl && !hasOthers)) return all;
+    const keepsClusterScoped = likeKubectl && all.map(namespaceOf).every((ns) => ns === undefined || isChosen(ns));
+    if (namespaces.length === 0 || keepsClusterScoped) return all;
     const chosen = all.filter((object) => isChosen(namespaceOf(object)));
     if (chosen.length < all.length)
         warn(`skipped ${all.length - chosen.length} of ${all.length} objects: not in ${namespaces.join(" or ")}`);

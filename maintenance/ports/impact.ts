@@ -1,6 +1,8 @@
 import type { LocalVolume } from "../../policies/graph/live";
 import type { VolumePlace } from "../../steps/reboot/rebootScripts";
 
+// What a drain would cost: the facts about each pod that the checks read, and the `Impact` that is reported from them.
+
 /** What a pod's running containers have written to a volume. */
 export interface VolumeUsage {
     /** Without a container's temporary files. */
@@ -16,21 +18,21 @@ export interface VolumeUsage {
 export interface PodVolume extends LocalVolume {
     /** Undefined if that is not known. */
     readonly place?: VolumePlace | undefined;
-    /** Its host was asked for its files. */
+    /** Whether the volume's files were looked for on the host. If so, a missing `usage` means that the check failed. */
     readonly isSeen?: boolean;
-    /** Undefined if its host did not show it. */
+    /** Undefined if the host was not asked, or could not measure the volume. */
     readonly usage?: VolumeUsage | undefined;
 }
 
 /** What a pod's object says about the state that its eviction destroys. */
 export interface LocalState {
-    /** Missing if there is none. Only `withLocalData` has looked beyond the pod's object. */
+    /** Those in the pod's spec, if any. `withLocalData` completes them with what the API and the host show. */
     readonly localVolumes?: readonly PodVolume[];
-    /** Nothing starts it again, so its work ends with it. The controller of a Job does, as often as the Job allows. */
+    /** Its `restartPolicy` is not `Always`, and no Job would retry it, so an eviction ends its work for good. */
     readonly runsOnce?: true;
     /** An annotation that asks not to evict it, with its value. */
     readonly doNotEvict?: string;
-    /** An annotation gives up its state, or it is one of quorate's probes. */
+    /** Its state needs no protection: it has the `safe-to-evict` annotation, or KubeVirt or Longhorn moves it. */
     readonly isSafeToEvict?: true;
 }
 
@@ -44,7 +46,7 @@ export interface PodRisks {
     readonly unprobed: readonly string[];
     /** It exits when its work is done, like a Job's pod. */
     readonly runsToCompletion: boolean;
-    /** A ResourceQuota of its namespace may have no room for its surge together with that of a pod on another node. */
+    /** Its replacement and that of a pod on another node may not both fit into their namespace's ResourceQuota. */
     readonly sharesQuota?: true;
     /** The pods on its node whose liveness probe rules out the SIGTERM delay, as `namespace/name`. */
     readonly pauseBlockers?: readonly string[] | undefined;
@@ -55,7 +57,7 @@ export interface ReplacementResult {
     /** `namespace/Kind/name`. */
     readonly workload: string;
     readonly kind: "rejected" | "unchecked";
-    /** Why it is unchecked, if another attempt may succeed: it was not tried, or the API has failed. */
+    /** Set if a retry may check it. `limit`: the dry runs hit their limit before its turn. `failure`: the API failed. */
     readonly cause?: "limit" | "failure";
     readonly reason: string;
 }

@@ -7,12 +7,13 @@ import { RECOVERY } from "./targetTally";
 /** Requests can fail for this many milliseconds before an EndpointSlice shows why. */
 const LAG = 2000;
 
-/** By target, when the outages of Services excuse its failures. */
+/** For each target's name, the time spans in which a Service's outage excuses the target's failed requests. */
 export function excusedSpans(
     { targets, tally }: Pick<Measurement, "targets" | "tally">,
     records: readonly ServiceOutage[] | undefined,
 ): ReadonlyMap<string, readonly Span[]> {
     const outages = latestOutages(records);
+    // A span ends only once its outage is over: soon after the next success, at the latest `RECOVERY.atMost` later.
     const spanOf = (name: string, { start, milliseconds, state }: ServiceOutage): Span => {
         if (state !== "over") return { start: start - LAG, end: Infinity };
         const over = start + milliseconds;
@@ -20,17 +21,14 @@ export function excusedSpans(
         const firstSuccess = successes.reduce((first, { planned }) => Math.min(first, planned), Infinity);
         return { start: start - LAG, end: Math.min(firstSuccess + RECOVERY.afterSuccess, over + RECOVERY.atMost) };
     };
-    return new Map(
-        targets.map((target) => [
-            target.name,
-            outages.filter((outage) => excuses(outage, target)).map((outage) => spanOf(target.name, outage)),
-        ]),
-    );
+    const spansOf = (target: Target): Span[] =>
+        outages.filter((outage) => excuses(outage, target)).map((outage) => spanOf(target.name, outage));
+    return new Map(targets.map((target) => [target.name, spansOf(target)]));
 }
 
 /**
- * An outage of the route's own Service or ingress controller excuses it if the plan has announced that, or someone else
- * has removed the pod. That of any other Service does only if it {@link covers} the route's Service.
+ * The route's own Service or ingress controller excuses it if the outage was announced, or someone else removed the pod.
+ * Another Service, such as a database, must "cover" it: same namespace, an announced outage, and a pod that is replaced.
  */
 function excuses(outage: ServiceOutage, { behind }: Target): boolean {
     if (behind === undefined) return false;

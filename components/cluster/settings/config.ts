@@ -59,12 +59,11 @@ export function readClusterSettings(
 ): ClusterSettings {
     const { unknown = [], isComplete = true, sshPrivateKey } = given;
     const input = withRecordedVersions(given.cluster ?? configuredCluster(), recorded);
-    const parse = (whole: unknown): ClusterConfig => parseKnownConfig(whole, unknown);
-    const parsed = parseWithSecretFiles(input, parseSecretFiles(secretMap(SECRET_FILES)), (withStored) =>
-        parseWithSecretFiles(withStored, parseSecretFiles(given.secretFiles ?? {}), (whole) =>
-            parseWithRecordedDomain(whole, recorded, parse),
-        ),
-    );
+    const parseKnown = (cluster: unknown) => parseKnownConfig(cluster, unknown);
+    const parseKeepingDomain = (cluster: unknown) => parseWithRecordedDomain(cluster, recorded, parseKnown);
+    const parseWithGivenFiles = (cluster: unknown) =>
+        parseWithSecretFiles(cluster, parseSecretFiles(given.secretFiles ?? {}), parseKeepingDomain);
+    const parsed = parseWithSecretFiles(input, parseSecretFiles(secretMap(SECRET_FILES)), parseWithGivenFiles);
     const config = withPresetOf(recorded, parsed);
     const problems = [
         ...(isComplete ? [...releaseProblems(config), ...digestProblems(config)] : []),
@@ -132,8 +131,9 @@ function parseWithRecordedDomain(
     if (!isRecord(input) || !isRecord(input["network"]) || input["network"]["domain"] !== domain) {
         return parse(input);
     }
-    const standIn = domainSchema.safeParse(domain.toLowerCase()).data;
-    const config = parse({ ...input, network: { ...input["network"], domain: standIn } });
+    // The parser would reject this domain, so it gets the lower-case form or, if that is invalid too, the default.
+    const validDomain = domainSchema.safeParse(domain.toLowerCase()).data;
+    const config = parse({ ...input, network: { ...input["network"], domain: validDomain } });
     return { ...config, network: { ...config.network, domain } };
 }
 

@@ -23,10 +23,9 @@ export async function canReplaceFirst(scope: HostScope, pod: EvictablePod): Prom
     const { ports, settings } = scope;
     const { bound, readyBefore } = workloadOf(scope, pod);
     if (bound.length > 0 || readyBefore === 0 || (await surgeObstacle(ports.reads, pod, settings))) return false;
+    if ((await wantedPods(ports.reads, pod)) === 1) return true;
     // A PDB that forbids the eviction of one of several replicas is meant to stop the drain.
-    return (
-        (await wantedPods(ports.reads, pod)) === 1 || (await ports.pods.evict(pod, { dryRun: true })).kind === "evicted"
-    );
+    return (await ports.pods.evict(pod, { dryRun: true })).kind === "evicted";
 }
 
 /** What the caller does with the pods of {@link replaceFirst}. */
@@ -55,60 +54,63 @@ export async function replaceFirst(
     const { ports, settings, batch, spares } = scope;
     const [first] = pods;
     const workload = { ...first, readyBefore: workloadOf(scope, first).readyBefore };
-    const leaving = () => spares.leftBefore(first);
-    const stalled = stallWatch(scope);
-    let left: readonly EvictablePod[] = pods;
-    let why: string | undefined;
+    const spareUids = () => spares.leftBefore(first); // Of this Deployment, on all hosts of the batch.
+    const whyStopWaiting = stallWatch(scope, rejects);
+    let remaining: readonly EvictablePod[] = pods;
+    let takeBackReason: string | undefined;
     let isEvicting = false;
 
-    /** @returns what the remaining pods wait for */
-    const poll = async (): Promise<string[]> => {
-        const state = await surgeState(ports.reads, workload, batch, leaving);
-        left = left.filter(({ uid }) => state?.pods.has(uid) && !isStopped?.());
+    /** Hands over the spare pods, then releases more or takes the rest back. @returns what the rest wait for */
+    const advance = async (): Promise<string[]> => {
+        const state = await surgeState(ports.reads, workload, batch, spareUids);
+        remaining = remaining.filter(({ uid }) => state?.pods.has(uid) && !isStopped?.());
         if (state === undefined) return [];
-        isEvicting = [...leaving()].some((uid) => releasedFrom(state.pods.get(uid) ?? {}));
-        const released = left.filter(({ uid }) => releasedFrom(state.pods.get(uid) ?? {}));
+        isEvicting = [...spareUids()].some((uid) => releasedFrom(state.pods.get(uid) ?? {}));
+        const released = remaining.filter(({ uid }) => releasedFrom(state.pods.get(uid) ?? {}));
         for (const pod of released) {
             if (state.availableWithout(pod.uid) < state.required) continue;
             spares.noteLeaving(pod);
-            left = left.filter((each) => each !== pod);
+            remaining = remaining.filter((each) => each !== pod);
             onSpare({ ...pod, isSpare: true });
         }
-        const waiting = left.find((pod) => released.includes(pod));
-        if (waiting !== undefined)
-            why ??= (state.starting && rejects?.(state.starting)) ?? (await stalled(state, waiting));
-        for (const pod of left.filter((each) => !released.includes(each)).slice(0, Math.max(0, state.room))) {
-            const denial = why === undefined && (await ports.pods.release(pod, { dryRun: false }));
-            if (denial) why = `denies a patch of its pod (${denial})`;
+        // Unless waiting has become useless, release as many more as `maxSurge` allows.
+        const waiting = remaining.find((pod) => released.includes(pod));
+        if (waiting && takeBackReason === undefined) takeBackReason = await whyStopWaiting(state, waiting);
+        for (const pod of remaining.filter((each) => !released.includes(each)).slice(0, Math.max(0, state.room))) {
+            if (takeBackReason !== undefined) break;
+            const denial = await ports.pods.release(pod, { dryRun: false });
+            if (denial) takeBackReason = `denies a patch of its pod (${denial})`;
         }
-        if (left.length > 0 && why === undefined)
-            return [`${ownerLabel(first)} has no ready replacement for ${shortList(left.map(({ name }) => name))}`];
-        for (const pod of left) await ports.pods.takeBack(pod);
-        left = [];
+        if (remaining.length > 0 && takeBackReason === undefined)
+            return [`${ownerLabel(first)} has no ready replacement for ${shortList(remaining.map((pod) => pod.name))}`];
+        for (const pod of remaining) await ports.pods.takeBack(pod);
+        remaining = [];
         return [];
     };
 
-    while (left.length > 0) {
-        const before = leaving().size;
+    while (remaining.length > 0) {
+        const before = spareUids().size;
         await awaitNonePending(scope, {
             what: `the replacements of the pods on ${scope.host.name}`,
             deadline: settings.deadlines.drain,
             ...(interval && { interval }),
-            // Progress on any host of the batch restarts the timeout.
-            missing: () => spares.take(first, poll).then((missing) => (leaving().size > before ? [] : missing)),
+            // `take` lets one host of the batch at a time advance this Deployment. Progress on any restarts the timeout.
+            missing: () => spares.take(first, advance).then((missing) => (spareUids().size > before ? [] : missing)),
         }).catch((error: unknown) => {
             // A spare pod takes up room until its eviction, which has its own timeouts.
             if (!(error instanceof DeadlineError && isEvicting)) throw error;
             isEvicting = false;
         });
     }
-    return why;
+    return takeBackReason;
 }
 
-/** Returns a function that says why waiting for the replacement of a released pod is of no use, once that has lasted. */
-function stallWatch({ ports: { reads, clock } }: HostScope) {
+/** Returns a function that says why waiting for a released pod's replacement is of no use: it is rejected, or stalls. */
+function stallWatch({ ports: { reads, clock } }: HostScope, rejects: Replacing["rejects"]) {
     let [crowdedSince, startingSince] = [Infinity, Infinity];
     return async ({ pods, noRoom, starting, required }: SurgeState, old: EvictablePod): Promise<string | undefined> => {
+        const rejection = starting && rejects?.(starting);
+        if (rejection !== undefined) return rejection;
         const now = clock.monotonic();
         crowdedSince = noRoom === undefined ? Infinity : Math.min(crowdedSince, now);
         if (now - crowdedSince >= NO_ROOM_MILLISECONDS) return noRoom;
