@@ -1,16 +1,15 @@
 import { z } from "zod";
 import { Duration } from "../../../model/duration";
-import { type ClusterInventory, type InventoryHost, inventoryHosts } from "../../../model/inventory";
+import type { ClusterInventory } from "../../../model/inventory";
 import { API_FLAG } from "../../../steps/apiServer/apiServerScripts";
 import { FILL_DEADLINE, showFillScript } from "../../../steps/etcd/etcdScripts";
 import { etcdctlScript } from "../../../steps/etcd/etcdctlCommand";
 import { DEFRAGMENT_DEADLINE, defragmentScript } from "../../../steps/members/defragmentScript";
 import { shellQuote } from "../../../steps/shellQuote";
-import { errorLine } from "../../base/errors";
 import { distributionOf } from "../../ports/distributions/distribution";
 import type { EtcdMaintenance, KindSize } from "../../ports/etcdMaintenance";
 import { runDetached } from "../ssh/detachedStep";
-import { inventoryHost } from "../ssh/inventoryHost";
+import { fromAnyControlPlane, inventoryHost } from "../ssh/inventoryHost";
 import { execOk, RemoteError, tail, type ExecResult, type Remote } from "../ssh/remote";
 import { read } from "./etcdOutput";
 import { openEtcd } from "./etcdctl";
@@ -108,13 +107,8 @@ export function openEtcdMaintenance(remote: Remote, inventory: ClusterInventory)
 async function etcdPrefix(remote: Remote, inventory: ClusterInventory): Promise<string> {
     if (distributionOf(inventory).hasStack) return "/registry";
     const script = `${API_FLAG}[ -n "$(api_flag etcd-servers)" ] && etcd_prefix`;
-    const readOn = (host: InventoryHost) => execOk(remote, host, script, { what: "reading --etcd-prefix" });
-    const printed = await Promise.any(inventoryHosts(inventory, "control-plane").map(readOn)).catch(
-        (error: unknown) => {
-            throw new Error(`${errorLine(error)}; expected a control plane with an API server's manifest`);
-        },
-    );
-    return printed.trim();
+    const options = { what: "reading the API server's manifest" };
+    return (await fromAnyControlPlane(inventory, (host) => execOk(remote, host, script, options))).trim();
 }
 
 /** A renewal of the Lease: its revision, and its time in milliseconds since 1970. */
