@@ -23,6 +23,7 @@ describe("the runner behind npm test", function () {
             "test/run.ts",
             "test/long.ts",
             "test/runner",
+            "docs/development/long-tests.md",
         ]) {
             cpSync(path.join(checkout, file), path.join(directory, file), { recursive: true });
         }
@@ -267,6 +268,7 @@ describe("the runner behind npm test", function () {
             assert.ok(lines.some((line) => line.includes("good in second")));
             assert.ok(!lines.some((line) => line.includes("good in first")));
             assert.equal(lines.at(-1), "2 passed, 0 failed, 0 skipped");
+            assert.match(readFileSync(path.join(directory, "docs/development/long-tests.md"), "utf8"), /^\| second /m);
         });
 
         it("resumes with --all, until something other than Markdown changes", function () {
