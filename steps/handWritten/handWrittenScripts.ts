@@ -20,9 +20,15 @@ const RETURN_SECONDS = 600;
 /** kubeadm's directory of static pods. */
 export const MANIFESTS = "/etc/kubernetes/manifests";
 
+/** The keywords that start a section of HAProxy's configuration. */
+export const HAPROXY_SECTIONS: readonly string[] = [
+    ...["global", "defaults", "frontend", "backend", "listen", "userlist", "peers", "resolvers", "mailers", "program"],
+    ...["ring", "cache", "http-errors", "log-forward", "fcgi-app", "crt-store", "log-profile", "traces", "acme"],
+];
+
 /** Describes the HAProxy that listens on a port. */
 export function showHaproxyScript(port: number): string {
-    return maintenanceScript("show-haproxy", { port }, load("showHaproxy.sh"));
+    return maintenanceScript("show-haproxy", { port, sections: HAPROXY_SECTIONS.join("|") }, load("showHaproxy.sh"));
 }
 
 /** Describes keepalived, without its password. */

@@ -1,4 +1,4 @@
-# Inputs: port
+# Inputs: port sections
 # Includes: process.sh ../connections/admin.sh
 
 # Describes the HAProxy that listens on `port`, as lines of a key, a tab and a value; prints nothing if there is none. Needs process.sh and
@@ -42,7 +42,7 @@ bound_path() {
 }
 
 # Only these lines leave the host: others may hold passwords.
-wanted='global|defaults|frontend|backend|listen|userlist|peers|resolvers|mailers|program|ring|cache|http-errors|log-forward|fcgi-app|crt-store|log-profile|traces|acme'
+wanted=$sections
 wanted+='|master-worker|mode|bind|default_backend|use_backend|server(-template)?|default-server|(no +)?option|http-check|tcp-check'
 wanted+='|source|timeout|ca-base|crt-base|ssl-[a-z-]+|acl +[^ ]+ +(req\.)?hdr\([Hh]ost\)'
 admin_socket=

@@ -6,9 +6,10 @@
 forget_api_servers
 # The lock and the notes of a run of back then. What was written since stays: it may be this restore's own lock. Webhooks of then may have to
 # start first.
+registry=$(etcd_prefix)
 for object in leases/kube-system/quorate-maintenance configmaps/kube-system/quorate-run; do
     # etcdctl 3.5 cannot filter by revision.
-    found=$(store get "$(etcd_prefix)/$object" --keys-only -w fields) || exit 1
+    found=$(store get "$registry/$object" --keys-only -w fields) || exit 1
     found=$(awk -v revision="$revision" '$1 == "\"ModRevision\"" && $3 <= revision' <<<"$found")
     [ -z "$found" ] || retry "$seconds" 2 api -n kube-system delete "${object%%/*}/${object##*/}" --ignore-not-found >/dev/null || exit 1
 done

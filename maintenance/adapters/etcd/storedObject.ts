@@ -72,7 +72,7 @@ function fieldsOf(message: FieldValue | undefined) {
         const start = reader.pos;
         const [number, type] = reader.tag();
         if (type !== WireType.Varint && type !== WireType.LengthDelimited) return [];
-        const value = type === WireType.Varint ? Number(reader.int64()) : Buffer.from(reader.bytes());
+        const value = type === WireType.Varint ? Number(reader.int64()) : (reader.bytes() as Buffer);
         fields.push({ number, value, bytes: message.subarray(start, reader.pos) });
     }
     return fields;

@@ -1,7 +1,7 @@
 import { isIPv4 } from "node:net";
 import type { InventoryHandWritten } from "../../../../model/inventory";
 import { resolveScript } from "../../../../steps/discover/discoverScripts";
-import { showHaproxyScript } from "../../../../steps/handWritten/handWrittenScripts";
+import { HAPROXY_SECTIONS, showHaproxyScript } from "../../../../steps/handWritten/handWrittenScripts";
 import { type Remote, RemoteError, type RemoteHost } from "../../ssh/remote";
 import {
     type ConfigLine,
@@ -50,10 +50,6 @@ export interface HaproxySetup {
     readonly hasStateDirectory: boolean;
     readonly sections: readonly Section[];
 }
-
-/** The keywords that start a section. showHaproxy.sh must pass each of them. */
-const SECTION =
-    /^(global|defaults|frontend|backend|listen|userlist|peers|resolvers|mailers|program|ring|cache|http-errors|log-forward|fcgi-app|crt-store|log-profile|traces|acme)$/;
 
 /** The HAProxy that listens on a port of the host; undefined if none does. */
 export async function readHaproxy(remote: Remote, host: RemoteHost, port: number): Promise<HaproxySetup | undefined> {
@@ -115,7 +111,7 @@ function sectionsOf(lines: readonly ConfigLine[]): Section[] {
     for (const line of lines) {
         const words = line.text.replace(/#.*/, "").replace(/["']/g, "").trim().split(/\s+/);
         const [kind = "", name = ""] = words;
-        if (SECTION.test(kind)) {
+        if (HAPROXY_SECTIONS.includes(kind)) {
             // A section inherits from the `defaults` that `from` names, or else from the last; a `defaults` only by name.
             const from = valueAfter(words, "from");
             const defaults = sections.filter((each) => each.kind === "defaults");

@@ -6,7 +6,7 @@ import { showHaproxyScript } from "../../../../steps/handWritten/handWrittenScri
 
 /** The lines of a configuration that the script lets leave the host. */
 function sentOf(lines) {
-    const wanted = showHaproxyScript(6443).match(/^wanted\+?=.*$/gm);
+    const wanted = showHaproxyScript(6443).match(/^(sections|wanted\+?)=.*$/gm);
     const script = [...wanted, 'grep -E "^ *($wanted)( |\\$)"'].join("\n");
     return execFileSync("bash", ["-c", script], { input: lines.join("\n"), encoding: "utf8" })
         .trimEnd()
