@@ -28,11 +28,13 @@ export interface PoweredCluster {
     readonly faults?: RegExp;
     /** Waits until the workloads have reacted to the fence of a worker. */
     readonly afterFence?: () => Promise<unknown>;
+    /** Whether to run the case `slow:`, which takes ten minutes and checks none of the cluster's workloads. */
+    readonly hasSlowBoot?: boolean;
 }
 
 /** `quorate shutdown` and `quorate start`, with a simulated BMC for each host. Every case ends with a healthy cluster. */
 export function shutdownCases(cluster: PoweredCluster): void {
-    const { lab, machines, operator, around = (cycle) => cycle(), faults, afterFence } = cluster;
+    const { lab, machines, operator, around = (cycle) => cycle(), faults, afterFence, hasSlowBoot = true } = cluster;
     const hardware = new Hardware(lab);
     const outputs = path.join(lab.state, "outputs.json");
     const worker = machines.at(-1)!;
@@ -158,25 +160,27 @@ export function shutdownCases(cluster: PoweredCluster): void {
         await healthy();
     });
 
-    it("slow: a pod without a controller outlasts a worker that needs seven minutes to boot, although nobody runs start at first", async () => {
-        const [namespace] = statefulSet("unused");
-        const pod = barePod("by-hand");
-        await applyObjects(lab, [namespace, { ...pod, spec: { ...pod.spec, nodeName: names.get(worker) } }]);
-        const read = (field) => kubectlOk(lab, ...IN_NAMESPACE, "get", "pod/by-hand", `--output=jsonpath={${field}}`);
-        const before = await read(".metadata.uid} {.spec.tolerations");
-        await shutDown("--deadline", "10m");
-        await turnOnInReverse(machines.slice(0, -1));
-        const tainted = () =>
-            lab.kubectl("get", "node", names.get(worker), "--output=jsonpath={.spec.taints[*].effect}");
-        await untilPrinted("the countdown to begin", 300_000, tainted, /NoExecute/);
-        // The boot is the input: it outlasts the five minutes after which Kubernetes deletes the pod.
-        await setTimeout(6 * 60_000);
-        await exits(0, "start");
-        await kubectlOk(lab, ...IN_NAMESPACE, "wait", "--for=condition=Ready", "pod/by-hand", "--timeout=60s");
-        assert.equal(await read(".metadata.uid} {.spec.tolerations"), before);
-        await removeApplications({ lab });
-        await healthy();
-    });
+    if (hasSlowBoot)
+        it("slow: a pod without a controller outlasts a worker that needs seven minutes to boot, although nobody runs start at first", async () => {
+            const [namespace] = statefulSet("unused");
+            const pod = barePod("by-hand");
+            await applyObjects(lab, [namespace, { ...pod, spec: { ...pod.spec, nodeName: names.get(worker) } }]);
+            const read = (field) =>
+                kubectlOk(lab, ...IN_NAMESPACE, "get", "pod/by-hand", `--output=jsonpath={${field}}`);
+            const before = await read(".metadata.uid} {.spec.tolerations");
+            await shutDown("--deadline", "10m");
+            await turnOnInReverse(machines.slice(0, -1));
+            const tainted = () =>
+                lab.kubectl("get", "node", names.get(worker), "--output=jsonpath={.spec.taints[*].effect}");
+            await untilPrinted("the countdown to begin", 300_000, tainted, /NoExecute/);
+            // The boot is the input: it outlasts the five minutes after which Kubernetes deletes the pod.
+            await setTimeout(6 * 60_000);
+            await exits(0, "start");
+            await kubectlOk(lab, ...IN_NAMESPACE, "wait", "--for=condition=Ready", "pod/by-hand", "--timeout=60s");
+            assert.equal(await read(".metadata.uid} {.spec.tolerations"), before);
+            await removeApplications({ lab });
+            await healthy();
+        });
 
     it("fenced: a fenced host stays off, also in a start after an outage", async () => {
         const name = names.get(worker)!;

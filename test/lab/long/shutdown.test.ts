@@ -37,6 +37,7 @@ describeProfile("stateful", 30 * 60_000, () => {
         lab,
         machines: HOSTS,
         around: losesNothing,
+        hasSlowBoot: false,
         // The broken workloads, and the instance whose volume is on a fenced worker.
         faults: /crash-loop|never-ready|database\/db-\d is not scheduled|\bdb has 2 of 3 pods ready/,
         afterFence: () => untilPrinted("a Pending instance", 300_000, () => lab.kubectl(...pending), /^db-\d/m),
