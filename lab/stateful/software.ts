@@ -15,7 +15,7 @@ import { recipeHash } from "../settings";
 import { ensurePostgresLayer, postgresImage } from "./postgresImage";
 
 const MODULE = "stateful";
-const CNPG = { source: "github.com/cloudnative-pg/cloudnative-pg", version: "1.30.2" };
+const CNPG = { source: "github.com/cloudnative-pg/cloudnative-pg", version: "1.31.0" };
 const LOCAL_PATH = { source: "github.com/rancher/local-path-provisioner", version: "0.0.37" };
 const METALLB = { source: "go.universe.tf/metallb", version: "0.16.2" };
 
