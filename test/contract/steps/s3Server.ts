@@ -11,7 +11,7 @@ import { freePort } from "./freePort";
 import { killAndWait } from "./killAndWait";
 
 /** The version of a third-party S3 server that stores objects in a directory. */
-const VERSION = "1.8.0";
+const VERSION = "1.12.0";
 const DIRECTORY = `versitygw_v${VERSION}_Linux_${architecture === "amd64" ? "x86_64" : architecture}`;
 const RELEASE = `https://github.com/versity/versitygw/releases/download/v${VERSION}`;
 const versitygw: Artifact = {
