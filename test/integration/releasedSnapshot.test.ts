@@ -30,21 +30,21 @@ import {
 import { bashHost } from "../unit/steps/bashHost";
 import { fakeSystemd } from "../unit/steps/fakeServices";
 
-const KEY = path.join(RELEASED, "snapshot/throwaway.key");
-const IDENTITIES = releasedText("snapshot/throwaway.key");
 const ignore = () => undefined;
 
-describe("a snapshot of the released version", function () {
-    this.timeout(20 * 60_000);
+/** The cases for every released snapshot, in a directory of the fixtures. @param profile the stack of its cluster */
+function snapshotCases(directory: string, profile: string) {
+    const key = path.join(RELEASED, directory, "throwaway.key");
+    const keyText = releasedText(`${directory}/throwaway.key`);
     const host = bashHost();
     const tools = startedForEachTest({ tools: snapshotTools, start: async (found) => found, stop: ignore });
-    const files = releasedNames("snapshot").filter((file) => file.startsWith("lab-"));
-    const manifest = releasedJson(`snapshot/${files[0]}`);
+    const files = releasedNames(directory).filter((file) => file.startsWith("lab-"));
+    const manifest = releasedJson(`${directory}/${files[0]}`);
     const { name } = manifest;
 
     /** Sets up cp1 of that cluster with the current snapshot script, the snapshot on its disk, and no etcd running. */
     function controlPlane() {
-        const stack = releasedStack("snapshots");
+        const stack = releasedStack(profile);
         const config = parseClusterConfig(JSON.parse(stack.config["quorate:cluster"]!));
         const inventory = parseInventory(stack.outputs.inventory);
         fakeSystemd(host(), {});
@@ -53,7 +53,7 @@ describe("a snapshot of the released version", function () {
         const cp1 = config.hosts.find(({ name }) => name === "cp1")!;
         host().changes(renderSnapshots(config, cp1, { inventory, hasCredentials: false }));
         for (const file of files)
-            cpSync(path.join(RELEASED, "snapshot", file), host().at(`/var/backups/quorate/${file}`));
+            cpSync(path.join(RELEASED, directory, file), host().at(`/var/backups/quorate/${file}`));
         mkdirSync(host().at("/var/lib/etcd"), { recursive: true });
         // A restore compares the host's keys with those in the snapshot.
         mkdirSync(host().at("/etc/kubernetes"), { recursive: true });
@@ -64,8 +64,8 @@ describe("a snapshot of the released version", function () {
             "-c",
             unpack,
             "-",
-            KEY,
-            path.join(RELEASED, "snapshot", files[1]!),
+            key,
+            path.join(RELEASED, directory, files[1]!),
             host().at("/etc/kubernetes"),
         ]);
         const options = { inventory, clock: systemClock, timeout: Duration.seconds(60) };
@@ -89,9 +89,9 @@ describe("a snapshot of the released version", function () {
         const [own] = await cluster.snapshots.contents();
         assert.deepEqual(lostFields([manifest], own?.snapshots), []);
         const { io, printed } = fakeIo();
-        const options = { cwd: "/", json: true, timeout: Duration.seconds(60), key: KEY, deep: true };
+        const options = { cwd: "/", json: true, timeout: Duration.seconds(60), key, deep: true };
         assert.equal(await verifySnapshot(cluster, name, options, io), 0, printed().out);
-        assert.deepEqual(lostFields(releasedJson("snapshot/verify.json"), JSON.parse(printed().out)), []);
+        assert.deepEqual(lostFields(releasedJson(`${directory}/verify.json`), JSON.parse(printed().out)), []);
     });
 
     it("is restored into a member's data directory, with every key", async () => {
@@ -99,7 +99,7 @@ describe("a snapshot of the released version", function () {
         const { snapshot, place, identities } = await inspectSnapshot(
             cluster,
             ports,
-            { name, identities: IDENTITIES, options: {}, hosts: ["cp1"] },
+            { name, identities: keyText, options: {}, hosts: ["cp1"] },
             ignore,
         );
         await ports.makeData(
@@ -116,6 +116,19 @@ describe("a snapshot of the released version", function () {
         assert.deepEqual(lostFields(inventory, parseInventory(inventory)), []);
     });
 
+    return { host, files, manifest, keyText, controlPlane };
+}
+
+describe("a snapshot of 0.5.0 from after a rotation of all keys", function () {
+    this.timeout(20 * 60_000);
+    snapshotCases("snapshot-0.5.0", "5510f1c9-rotated");
+});
+
+describe("a snapshot of the first release", function () {
+    this.timeout(20 * 60_000);
+    const { host, files, manifest, keyText, controlPlane } = snapshotCases("snapshot", "snapshots");
+    const { name } = manifest;
+
     /** Replaces the host's snapshot script with the released one, as it is before the next `pulumi up`. */
     function installReleasedScript(): void {
         const step = releasedStack("snapshots").resources.find(({ urn }) => urn.endsWith("::cp1-snapshots"));
@@ -129,7 +142,7 @@ describe("a snapshot of the released version", function () {
         installReleasedScript();
         host().run("rm /var/backups/quorate/*; echo '# edited' >>/etc/kubernetes/quorate/encryption.yaml");
         const snapshots = await withSnapshotFile(cluster.snapshots, path.join(RELEASED, "snapshot", files[0]!));
-        const request = { name, identities: IDENTITIES, options: {}, hosts: ["cp1"] };
+        const request = { name, identities: keyText, options: {}, hosts: ["cp1"] };
         const { snapshot, place, identities } = await inspectSnapshot(
             { ...cluster, snapshots },
             ports,
@@ -165,7 +178,7 @@ describe("a snapshot of the released version", function () {
         assert.ok(revision > manifest.database.revision);
         const request = {
             name: await ports.snapshotOfFormer("cp1", id, ignore),
-            identities: IDENTITIES,
+            identities: keyText,
             options: {},
             hosts: ["cp1"],
         };
