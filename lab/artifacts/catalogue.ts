@@ -240,6 +240,7 @@ export const pulumiArtifact: Artifact = {
     version: versions.pulumi,
     programs: ["pulumi"],
     build: {
+        module: "pulumi",
         packages: ["github.com/pulumi/pulumi/pkg/v3/cmd/pulumi"],
         variables: { "github.com/pulumi/pulumi/sdk/v3/go/common/version.Version": `v${versions.pulumi}` },
     },

@@ -8,7 +8,7 @@ export const artifactVersions = {
     flannel: "0.28.4",
     metricsServer: "0.8.1",
     kubeNetworkPolicies: "1.1.1",
-    pulumi: "3.250.0",
+    pulumi: "3.281.0",
     pause: "3.10.2",
     agnhost: "2.62",
     skipper: "0.26.0",
