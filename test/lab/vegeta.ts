@@ -15,7 +15,7 @@ import type { ClusterLab } from "./clusterLab";
 /** vegeta is an independent load generator: it shares no language, HTTP client, clock or scheduling with our prober. */
 const vegeta: Artifact = {
     name: "vegeta",
-    version: "12.12.0",
+    version: "12.13.1",
     programs: ["vegeta"],
     build: { module: "vegeta", packages: ["github.com/tsenart/vegeta/v12"] },
 };
