@@ -20,6 +20,7 @@ export function renderImageConfig(recipe: ImageRecipe, layers: readonly string[]
         config: {
             Env: [searchPath],
             WorkingDir: "/",
+            ...(recipe.user && { User: recipe.user }),
             ...(recipe.volume && { Volumes: { [recipe.volume]: {} } }),
             ...(recipe.entrypoint.length > 0 ? { Entrypoint: recipe.entrypoint } : {}),
             ...(recipe.command ? { Cmd: recipe.command } : {}),

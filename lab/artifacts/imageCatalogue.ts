@@ -13,6 +13,8 @@ export interface ImageRecipe {
     readonly command?: readonly string[];
     /** As a Dockerfile's VOLUME. */
     readonly volume?: string;
+    /** As a Dockerfile's USER. */
+    readonly user?: string;
 }
 
 const kubernetesImage = (program: string, version: string, networkTools: boolean): ImageRecipe => ({

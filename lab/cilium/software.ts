@@ -38,7 +38,7 @@ export const ciliumArtifact: Artifact = {
 };
 
 /** conda-forge's build, for amd64 only. */
-const helmArtifact: Artifact = {
+export const helmArtifact: Artifact = {
     name: "helm",
     version: "4.2.0",
     programs: ["helm"],

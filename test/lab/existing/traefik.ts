@@ -9,7 +9,7 @@ import { run } from "../../../lab/process";
 import { Progress } from "../../../lab/progress";
 
 /** conda-forge's build, for amd64 only. */
-const TRAEFIK = {
+export const TRAEFIK = {
     name: "traefik",
     version: "3.7.1",
     programs: ["traefik"],
@@ -26,30 +26,34 @@ const TRAEFIK = {
 
 const IMAGE = { name: "nginx-traefik", reference: "lab.test/nginx-traefik:1", programs: {}, entrypoint: [] };
 
-const NGINX_CONF = `daemon off;
+const nginxConf = (server: string) => `daemon off;
 pid /tmp/nginx.pid;
 events {}
 http {
     access_log off;
     ${["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path /tmp/${name};`).join(" ")}
-    server { listen [::]:8080 ipv6only=off; return 200 $hostname; }
+    server { listen [::]:8080 ipv6only=off; ${server} }
 }
 `;
 
+/** Debian's nginx, which listens on port 8080 and responds as these directives say. */
+export async function nginxLayer(server: string): Promise<string> {
+    const packages = await ensureDebianFiles("nginx", ["nginx"], new Progress());
+    return ensureLayer("nginx", [packages, nginxConf(server)], async (stage) => {
+        await run("cp", ["--archive", "--link", path.join(packages, "usr"), stage]);
+        for (const link of ["lib", "lib64"]) await symlink(`usr/${link}`, path.join(stage, link));
+        await mkdir(path.join(stage, "etc/nginx"), { recursive: true });
+        await writeFile(path.join(stage, "etc/nginx/nginx.conf"), nginxConf(server));
+    });
+}
+
 /** The archive of one image with Debian's nginx and Traefik. */
 export async function ensureTraefikImage(): Promise<string> {
-    const progress = new Progress();
-    const packages = await ensureDebianFiles("nginx", ["nginx"], progress);
     const layers = [
         await ensureSkeletonLayer(),
-        await ensureLayer("nginx", [packages, NGINX_CONF], async (stage) => {
-            await run("cp", ["--archive", "--link", path.join(packages, "usr"), stage]);
-            for (const link of ["lib", "lib64"]) await symlink(`usr/${link}`, path.join(stage, link));
-            await mkdir(path.join(stage, "etc/nginx"), { recursive: true });
-            await writeFile(path.join(stage, "etc/nginx/nginx.conf"), NGINX_CONF);
-        }),
+        await nginxLayer("return 200 $hostname;"),
         await ensureProgramLayer("traefik", {
-            "/traefik": path.join(await ensureArtifact(TRAEFIK, progress), "traefik"),
+            "/traefik": path.join(await ensureArtifact(TRAEFIK, new Progress()), "traefik"),
         }),
     ];
     return ensureImageArchive(IMAGE, layers);
