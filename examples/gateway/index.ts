@@ -12,7 +12,10 @@ const provider = new kubernetes.Provider("cluster", {
     clusterIdentifier: cluster.requireOutput("inventory").apply(({ foundingId }) => foundingId),
 });
 
-type Metadata = { name: string; namespace?: pulumi.Input<string> };
+interface Metadata {
+    name: string;
+    namespace?: pulumi.Input<string>;
+}
 
 const objectsOf = (apiVersion: string) => (kind: string, metadata: Metadata, spec: object) =>
     new kubernetes.apiextensions.CustomResource(metadata.name, { apiVersion, kind, metadata, spec }, { provider });

@@ -20,7 +20,7 @@ const SOURCES = {
 for (const [source, inventoryOf] of Object.entries(SOURCES))
     describe(`gates in a ${source}`, () => {
         it("reach the inventory as the guide shows them, and are not checks on objects", () => {
-            const shown = parse(fenced("docs/guide/stateful.md", "gates")).healthChecks;
+            const shown = parse(fenced("docs/guide/local-data.md", "gates")).healthChecks;
             const { healthChecks } = parseInventory(JSON.parse(JSON.stringify(inventoryOf(shown))));
             const untimed = (entries) => entries.map(({ timeout, ...others }) => others);
             assert.deepEqual(untimed(healthChecks), untimed(shown));

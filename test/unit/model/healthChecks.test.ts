@@ -45,7 +45,7 @@ describe("health checks", () => {
 
     it("are added, changed and disabled as the guide shows", () => {
         const documentedChecks = (page) => parse(/```yaml\n(healthChecks:[^`]*)/.exec(read(page))[1]).healthChecks;
-        const checks = checksOf(["docs/reference/add-ons.md", "docs/guide/stateful.md"].flatMap(documentedChecks));
+        const checks = checksOf(["docs/reference/add-ons.md", "docs/guide/local-data.md"].flatMap(documentedChecks));
         assert.deepEqual(Object.keys(checks), ["rook-ceph", "cloudnative-pg", "kafka"]);
         assert.deepEqual([checks["rook-ceph"].kind, checks["rook-ceph"].timeout.wholeSeconds], ["CephCluster", 7200]);
         const failure = (status) =>
