@@ -5,7 +5,8 @@ import { HaStatefulWorkload } from "quorate/components";
 import { HEALTH_PATH, PORTS, traefik } from "./traefik";
 
 const config = new pulumi.Config();
-const host = config.require("host");
+const domain = config.require("domain");
+const host = `www.${domain}`;
 const cluster = new pulumi.StackReference(config.require("cluster"));
 const provider = new kubernetes.Provider("cluster", {
     kubeconfig: cluster.requireOutput("kubeconfig"),
@@ -22,11 +23,11 @@ const objectsOf = (apiVersion: string) => (kind: string, metadata: Metadata, spe
 const certManager = objectsOf("cert-manager.io/v1");
 const gatewayApi = objectsOf("gateway.networking.k8s.io/v1");
 
-function newNamespace(name: string): pulumi.Output<string> {
-    return new kubernetes.core.v1.Namespace(name, { metadata: { name } }, { provider }).metadata.name;
+function newNamespace(name: string, options?: pulumi.CustomResourceOptions): pulumi.Output<string> {
+    return new kubernetes.core.v1.Namespace(name, { metadata: { name } }, { provider, ...options }).metadata.name;
 }
 
-// A private CA that lasts ten years. A renewal keeps its key, so the certificates that it has issued stay valid.
+// A private CA for one domain, for ten years. A renewal keeps its key, so the certificates that it has issued stay valid.
 certManager("ClusterIssuer", { name: "self-signed" }, { selfSigned: {} });
 certManager(
     "Certificate",
@@ -35,6 +36,7 @@ certManager(
         isCA: true,
         commonName: "Private CA",
         duration: "87600h",
+        nameConstraints: { critical: true, permitted: { dnsDomains: [domain] } },
         privateKey: { rotationPolicy: "Never" },
         secretName: "private-ca",
         issuerRef: { kind: "ClusterIssuer", name: "self-signed" },
@@ -79,7 +81,8 @@ gatewayApi(
 traefik({ provider });
 
 // The website. Each replica has its own volume, which stays on its node, so the others serve while that node reboots.
-const namespace = newNamespace("site");
+// Deleting the namespace would delete the volumes, so Pulumi never does.
+const namespace = newNamespace("site", { retainOnDelete: true });
 const image = "docker.io/nginxinc/nginx-unprivileged:stable";
 const pages = { name: "pages", mountPath: "/usr/share/nginx/html" };
 const firstPage = `cd ${pages.mountPath} && { test -e index.html || echo "$HOSTNAME, since $(date)" >index.html; }`;

@@ -68,6 +68,7 @@ describe("examples/gateway on an empty cluster", function () {
         });
         await succeeds(addOns);
         await succeeds(fenced(GUIDE, "deploy").replace("quorate/prod", `quorate/${lab.stack}`));
+        await succeeds(fenced(GUIDE, "up"));
         console.log(`      ${await succeeds(check)}`);
         const redirect = await succeeds(`curl -si --resolve ${HOST}:80:${VIP} http://${HOST}/page`);
         assert.match(redirect, /^location: https:\/\/www.example.org(:443)?\/page\r$/im);
@@ -97,5 +98,11 @@ describe("examples/gateway on an empty cluster", function () {
         const after = await bootIds(lab);
         for (const host of HOSTS) assert.notEqual(after.get(host), boots.get(host), host);
         assert.deepEqual(await pages(), before);
+    });
+
+    it("destroy: keeps the volumes", async () => {
+        await succeeds("pulumi destroy --yes");
+        const claims = await succeeds("kubectl get pvc --namespace site -o 'jsonpath={.items[*].status.phase}'");
+        assert.equal(claims, "Bound Bound");
     });
 });
