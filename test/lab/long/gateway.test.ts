@@ -92,7 +92,7 @@ describe("examples/gateway on an empty cluster", function () {
             const { status, stdout, stderr } = await lab.quorate("reboot", "--yes");
             assert.equal(status, 0, stderr + stdout);
             console.log(stdout.trim().replace(/^/gm, "      "));
-            assert.match(stdout, /^Application: 0 of \d{3,} requests failed/m);
+            assert.match(stdout, /^Applications: 0 of \d{3,} requests failed/m);
         };
         await whileProbing(lab, "reboot", reboot, [...client, "--no-api"]);
         const after = await bootIds(lab);
