@@ -242,7 +242,7 @@ describe("kubernetes plugin", () => {
     });
 
     it("reports the version that the npm package pins", async () => {
-        assert.equal(await suite.plugin.version(), "4.34.2");
+        assert.equal(await suite.plugin.version(), "v4.34.2");
     });
 });
 

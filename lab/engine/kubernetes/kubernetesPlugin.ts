@@ -22,8 +22,8 @@ import { ProviderSettings, loadKubeconfig, providerSettings, refusedSettings } f
 import { NotReadyError, Wait, untilGone, untilReady } from "./waiting";
 import { decodeYaml } from "./yamlDecode";
 
-/** Version of the published plugin whose semantics this one follows. */
-const kubernetesPluginVersion = "4.34.2";
+/** Version of the published plugin whose semantics this one follows. It reports its release tag. */
+const kubernetesPluginVersion = "v4.34.2";
 
 const unreachableWords =
     "configured Kubernetes cluster is unreachable; if it is gone for good, set PULUMI_K8S_DELETE_UNREACHABLE=true";
