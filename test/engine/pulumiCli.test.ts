@@ -19,20 +19,21 @@ const connection = {
     privateKey: config.requireSecret("privateKey"),
     hostKey: config.require("hostKey"),
 };
+// Every command reads its input: one that exits before the input is sent may fail with EOF.
 const common = { connection, addPreviousOutputInEnv: false };
 
 const first = new remote.Command("first", {
     ...common,
     create: \`cat > /dev/null; echo \${config.get("first") ?? "one"}\`,
     stdin: config.requireSecret("token"),
-    delete: "echo first deleted",
+    delete: "cat > /dev/null; echo first deleted",
 });
 const second = new remote.Command("second", {
     ...common,
     create: "cat",
     stdin: pulumi.secret(pulumi.interpolate\`kubeadm-\${config.requireSecret("token")}\`),
     logging: "none",
-    delete: "echo second deleted",
+    delete: "cat > /dev/null; echo second deleted",
     triggers: [config.get("trigger") ?? "t"],
 }, { additionalSecretOutputs: ["stdout"], dependsOn: first });
 new local.Command("third", { create: config.get("third") ?? "true", delete: "cat > /dev/null", stdin: "x" });
@@ -148,7 +149,7 @@ describe("pulumi command line with the engine's plugins", function () {
         const commands = host.commands.length;
         const output = await up();
         assert.match(output, /\+-1 replaced/);
-        assert.deepEqual(host.commands.slice(commands), ["cat", "echo second deleted"]);
+        assert.deepEqual(host.commands.slice(commands), ["cat", "cat > /dev/null; echo second deleted"]);
     });
 
     it("refresh leaves commands as they are and runs nothing", async () => {
@@ -231,7 +232,10 @@ describe("pulumi command line with the engine's plugins", function () {
     it("destroy runs the delete commands, and does not contact a lost host that has none", async () => {
         const commands = host.commands.length;
         await project().succeed("destroy", "--yes", "--skip-preview");
-        assert.deepEqual(host.commands.slice(commands), ["echo second deleted", "echo first deleted"]);
+        assert.deepEqual(host.commands.slice(commands), [
+            "cat > /dev/null; echo second deleted",
+            "cat > /dev/null; echo first deleted",
+        ]);
         await project().succeed("stack", "rm", "--yes", "dev");
     });
 
