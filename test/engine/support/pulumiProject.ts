@@ -51,6 +51,8 @@ class PulumiProject {
             PULUMI_BACKEND_URL: folderBackend(project.backend),
             PULUMI_CONFIG_PASSPHRASE: "contract",
             SSH_AUTH_SOCK: undefined,
+            // A preview with the default provider would send its dry runs to the user's own cluster.
+            KUBECONFIG: join(project.directory, "none"),
             ...variables,
         };
         const tsconfig = JSON.parse(readFileSync(join(root, "tsconfig.json"), "utf8").replace(/^\s*\/\/.*$/gm, ""));
