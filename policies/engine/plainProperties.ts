@@ -1,6 +1,6 @@
 import { UnknownValueError } from "@pulumi/policy";
 import { asset } from "@pulumi/pulumi";
-import { UNKNOWN, type Value } from "../graph/value";
+import { UNKNOWN, type Value, at } from "../graph/value";
 
 /** The key under which @pulumi/policy 1.21.0 exposes the target of its proxies (proxy.js). */
 const PROXY_TARGET = "__getSpecialProxyTarget";
@@ -18,15 +18,16 @@ export async function plainProperties(properties: unknown): Promise<Value> {
     return Array.isArray(properties) ? entries.map(([, value]) => value) : Object.fromEntries(entries);
 }
 
+/** The `command` plugin replaces an unknown secret with an empty value, and every connection is a secret. */
 async function read(from: object, key: string): Promise<Value> {
-    let value: unknown;
     try {
-        value = Reflect.get(from, key);
+        const value = await plainProperties(Reflect.get(from, key));
+        const isEmpty = (key === "connection" ? at(value, "host") : value) === "";
+        return isEmpty && /^(connection|create|update|delete|stdin)$/.test(key) ? UNKNOWN : value;
     } catch (error) {
         if (error instanceof UnknownValueError) return UNKNOWN;
         throw error;
     }
-    return plainProperties(value);
 }
 
 /** The text of a text asset. Its promise works only outside the proxy. */

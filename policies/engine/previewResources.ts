@@ -9,7 +9,7 @@ export type PolicyArgs = Pick<ResourceValidationArgs, "urn" | "type" | "name" | 
 /**
  * Turns the resources of one preview into what rules read. A stack policy gets a resource's outputs, which for a
  * Kubernetes object are empty while its provider's kubeconfig is unknown, and otherwise include what the cluster added.
- * So it reads the inputs that the resource policies got.
+ * The outputs of a new CopyToRemote hide its source. So it reads the inputs that the resource policies got.
  */
 export class PreviewResources {
     private readonly inputs = new Map<string, object>();
@@ -18,15 +18,14 @@ export class PreviewResources {
 
     /** Keeps the inputs of a resource that a resource policy got. */
     remember({ urn, type, props }: PolicyArgs): void {
-        if (isObject(type) && !this.inputs.has(urn)) this.inputs.set(urn, props);
+        if ((isObject(type) || type.endsWith(":CopyToRemote")) && !this.inputs.has(urn)) this.inputs.set(urn, props);
     }
 
     /** The resource, with its inputs if they were kept. */
     async read({ urn, type, name, props, opts }: PolicyArgs): Promise<GraphResource> {
         const known = this.inputs.get(urn) ?? props;
         const isUnknown = isObject(type) && Object.keys(known).length === 0;
-        const converted = this.converted.getOrInsertComputed(known, plainProperties);
-        const properties: Value = isUnknown ? UNKNOWN : await converted;
+        const properties = isUnknown ? UNKNOWN : await this.converted.getOrInsertComputed(known, plainProperties);
         const deleteBeforeReplace = opts.deleteBeforeReplace === true;
         return { urn, type, name, properties, protect: opts.protect, deleteBeforeReplace };
     }

@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { specialArchiveSig, specialAssetSig, specialSigKey } from "../../lab/engine/protocol/signatures";
+import { unknown } from "../../lab/engine/protocol/values";
 import { commandSuite, urnOf } from "./support/commandSuite";
 import { SshHost } from "./support/sshHost";
 
@@ -80,7 +81,8 @@ describe("command plugin: remote.CopyToRemote", () => {
             source: asset({ text: "t" }),
             remotePath: pathOf("preview"),
         });
-        await suite.plugin.create(urn, inputs, { preview: true });
+        const preview = await suite.plugin.create(urn, inputs, { preview: true });
+        assert.equal(preview.state["source"], unknown);
         assert.ok(!existsSync(pathOf("preview")));
         const { state } = await suite.plugin.create(urn, inputs);
         await suite.plugin.delete(urn, state, inputs);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { PropertyMap, isSecret, plain, secret } from "../../lab/engine/protocol/values";
+import { PropertyMap, isSecret, plain, secret, unknown } from "../../lab/engine/protocol/values";
 import { commandSuite, urnOf } from "./support/commandSuite";
 import { SshHostOptions, newKeyPair } from "./support/sshHost";
 
@@ -20,6 +20,13 @@ describe("command plugin: connections", () => {
             assert.ok(isSecret(inputs["connection"]));
             const connection = plain(inputs["connection"]) as PropertyMap;
             assert.deepEqual(connection, { host: "h", port: 22, user: "root", dialErrorLimit: 10, perDialTimeout: 15 });
+        });
+
+        it("replaces an unknown secret with an empty value", async () => {
+            const given = { connection: secret(unknown), stdin: secret(unknown) };
+            const { inputs } = await suite.plugin.check(urnOf(type, "empty"), given);
+            const connection = { host: "", port: 22, user: "root", dialErrorLimit: 10, perDialTimeout: 15 };
+            assert.deepEqual(inputs, { connection: secret(connection), stdin: secret("") });
         });
 
         it("names an unknown property and shows no value of the connection", async () => {

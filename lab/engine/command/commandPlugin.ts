@@ -74,8 +74,9 @@ export class CommandPlugin implements ResourcePlugin {
         const isCopy = operation.type === copyType;
         const id = `${isCopy ? "" : operation.name}${randomBytes(4).toString("hex")}`;
         if (isCopy) {
-            if (!preview) await copyToRemote(operation, plainProperties(inputs));
-            return { id: preview ? "" : id, state: inputs };
+            if (preview) return { id: "", state: { ...inputs, source: unknown } };
+            await copyToRemote(operation, plainProperties(inputs));
+            return { id, state: inputs };
         }
         if (preview) return { id, state: { ...inputs, stdout: unknown, stderr: unknown } };
         const none = { stdout: "", stderr: "" };

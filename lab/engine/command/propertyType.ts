@@ -1,5 +1,15 @@
 import { CheckFailure } from "../protocol/resourcePlugin";
-import { PropertyMap, isAbsent, isArchive, isAsset, isObject, isSecret, isUnknown, secret } from "../protocol/values";
+import {
+    PropertyMap,
+    isAbsent,
+    isArchive,
+    isAsset,
+    isObject,
+    isSecret,
+    isUnknown,
+    secret,
+    unknown,
+} from "../protocol/values";
 
 /** What a property may hold. */
 export type PropertyType =
@@ -35,6 +45,14 @@ function typeName(type: PropertyType): string {
     return "mapOf" in type ? "map" : "object";
 }
 
+/** What the real plugin makes of an unknown secret, if it is a string or an object. */
+function empty(type: PropertyType): unknown {
+    if (type === "string") return "";
+    if (typeof type === "string" || !("object" in type)) return unknown;
+    const required = Object.entries(type.object).filter(([, property]) => property.required);
+    return Object.fromEntries(required.map(([name, property]) => [name, empty(property.type)]));
+}
+
 /** Checks values against types. Messages name properties and never contain a value, as values may be secret. */
 class Checker {
     readonly failures: CheckFailure[] = [];
@@ -45,7 +63,7 @@ class Checker {
 
     /** The value with defaults and secret marks; failures are collected. */
     value(path: string, value: unknown, type: PropertyType): unknown {
-        if (isSecret(value)) return secret(this.value(path, value.value, type));
+        if (isSecret(value)) return secret(this.value(path, isUnknown(value.value) ? empty(type) : value.value, type));
         if (isUnknown(value) || type === "any") return value;
         if (typeof type === "string") return this.scalar(path, value, type);
         if ("oneOf" in type) {

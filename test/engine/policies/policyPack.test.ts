@@ -177,6 +177,15 @@ describe("pulumi preview --policy-pack policies", function () {
         });
     });
 
+    it("reports an unknown connection and an unknown secret as not checked, and passes", async () => {
+        const { code, output, findings } = await check(program("unknownSecrets"));
+        assert.equal(code, 0, output);
+        const [connection, input, ...others] = findings.map(short).toSorted();
+        assert.match(connection ?? "", /^not-checked: .*\nCommand connection: .* not known yet \(host-key-pinned\)/);
+        assert.match(input ?? "", /^not-checked: .*\nCommand input: .* not known yet \(no-secret-in-command-text/);
+        assert.deepEqual(others, []);
+    });
+
     it("finds nothing in the manual's program, whose kubeconfig is unknown in the first preview", async () => {
         await initSmallStack("shop");
         const components = JSON.stringify(path.join(root, "dist/stacks/components"));
