@@ -150,7 +150,7 @@ export function watchedOutput(stream: typeof process.stdout): WatchedOutput {
 }
 
 /**
- * Whether `pulumi plugin run` started this process, by the variable that it sets (Pulumi 3.250,
+ * Whether `pulumi plugin run` started this process, by the variable that it sets (Pulumi 3.281,
  * pkg/cmd/pulumi/plugin/plugin_run.go). Removes the variable, so that child processes do not inherit it.
  */
 export function startedByPulumi(environment: NodeJS.ProcessEnv): boolean {
